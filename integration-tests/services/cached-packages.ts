@@ -6,12 +6,12 @@ import { runCommand, type CommandOptions } from './run-command.ts'
 
 /**
  * Installs a package of npm once for all runs, and not with the workspace, whose install it would make longer for
- * everybody. Answers its folder. Its scripts do not run; `prepare` does what is needed of them.
+ * everybody. Answers its folder. Its scripts do not run.
  */
 export async function cachedPackage(
   name: string,
   version: string,
-  { env, prepare }: Pick<CommandOptions, 'env'> & { prepare?: (folder: string) => Promise<unknown> } = {},
+  { env }: Pick<CommandOptions, 'env'> = {},
 ): Promise<string> {
   const cache = cacheFolder()
   const target = join(cache, `${name.replace('/', '-')}-${version}`)
@@ -24,7 +24,6 @@ export async function cachedPackage(
     await writeFile(join(folder, 'package.json'), '{"private":true}')
     const args = ['install', '--ignore-scripts', '--no-audit', '--no-fund', `${name}@${version}`]
     await runCommand('npm', args, { cwd: folder, timeoutMs: 200_000, ...(env === undefined ? {} : { env }) })
-    await prepare?.(join(folder, ...within))
     if (!existsSync(target)) await rename(folder, target)
   } finally {
     await rm(folder, { recursive: true, force: true })
