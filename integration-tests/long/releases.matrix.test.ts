@@ -1,9 +1,8 @@
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { withScope } from '@litebus/conformance'
-import { strictOptions } from '../packaging/check-types.ts'
 import { closure } from '../packaging/install-consumer.ts'
 import {
   createInstalledProject,
@@ -11,11 +10,10 @@ import {
   type InstalledProject,
   type MessageRun,
 } from '../packaging/installed-project.ts'
-import { messageProgram, packagesOf, type MessageProgram } from '../packaging/message-program.ts'
+import { packagesOf, type MessageProgram } from '../packaging/message-program.ts'
 import { memoryPlace, openPlace, transportOf } from '../packaging/open-place.ts'
 import { packPackages, type PackedPackage } from '../packaging/pack-packages.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { runCommand } from '../services/run-command.ts'
 import { testedTransports } from '../transports/tested-transports.ts'
 
 let work: string
@@ -119,24 +117,17 @@ await describeWithServices('a message', ['postgres', 'rabbitmq', 'kafka', 'sqs']
     },
     200_000,
   )
-})
 
-describe('the types of all packages', () => {
   test.each(['5.6', '5.7', '5.8', '5.9', '6', '7'])(
-    'are strict for a program that TypeScript %s compiles',
+    'passes in a strict program that TypeScript %s compiles, through every broker',
     async (version) => {
-      const compiler = await createInstalledProject(join(work, `typescript-${version}`), [
+      const { folder } = await createInstalledProject(join(work, `typescript-${version}`), [
         `typescript@${version}`,
       ])
-      const transports = remote.map((one) => one.package) as MessageProgram['transports']
-      const program = messageProgram({ format: 'esm', storage: 'storage-postgres', transports })
-      await writeFile(join(all.folder, 'message.mts'), program)
-      const settings = { compilerOptions: strictOptions, files: ['message.mts'] }
-      await writeFile(join(all.folder, 'tsconfig.json'), JSON.stringify(settings))
-      const tsc = join(compiler.folder, 'node_modules/typescript/bin/tsc')
-      const checked = runCommand(process.execPath, [tsc, '-p', all.folder], { timeoutMs: 100_000 })
-      await expect(checked).resolves.toBe('')
+      const compiler = join(folder, 'node_modules/typescript/bin/tsc')
+      const sent = send(remote, 'storage-postgres', (run) => sendThrough(all.folder, { ...run, compiler }))
+      await expect(sent).resolves.toBeUndefined()
     },
-    200_000,
+    300_000,
   )
 })

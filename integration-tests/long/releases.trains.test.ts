@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { postgresStorage } from '@litebus/storage-postgres'
@@ -145,4 +145,22 @@ await describeWithServices('two trains', ['postgres', 'rabbitmq'], (services) =>
     },
     sideBySideMs + 120_000,
   )
+
+  test('leave two versions of core in one program, where it keeps the older one and takes a newer adapter', async () => {
+    await repository.change('transport-amqp', "export { train as core } from '@litebus/core'\n")
+    await repository.change('core', "export const train = 'third' as const\n")
+    await repository.release('stable')
+    const mixed = await createInstalledProject(
+      join(home.path, 'mixed'),
+      [...used.map((one) => `@litebus/${one}@1.0.0`), 'pg', 'amqplib'],
+      `${registry.settings}\nsave-exact=true\n`,
+    )
+    await mixed.install(`${changed}@latest`)
+    const cores = ['.', join('node_modules', changed)].map(async (within) => {
+      const manifest = join(mixed.folder, within, 'node_modules/@litebus/core/package.json')
+      return (JSON.parse(await readFile(manifest, 'utf8')) as { version: string }).version
+    })
+    expect(await Promise.all(cores)).toEqual(['1.0.0', '1.1.0'])
+    expect(await runQuickStart(await readQuickStart(), mixed, services)).toEqual(['7'])
+  }, 400_000)
 })

@@ -1,7 +1,8 @@
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { findProgram } from '../services/find-program.ts'
 import { runCommand } from '../services/run-command.ts'
+import { strictOptions } from './check-types.ts'
 import {
   expectedOutput,
   messageProgram,
@@ -59,8 +60,21 @@ export async function createInstalledProject(
 export interface MessageRun extends MessageProgram {
   /** The Node that runs it. @defaultValue the one of this process */
   readonly node?: string
+  /** The `tsc` that checks the program strictly and compiles it. @defaultValue none: it is written in JavaScript */
+  readonly compiler?: string
   readonly databaseUrl?: string
   readonly places: readonly InstalledPlace[]
+}
+
+/** Compiles the program to a file, whose extension says which kind of module the imports become. */
+async function compile(file: string, compiler: string, program: MessageProgram): Promise<void> {
+  const source = file.replace(/js$/, 'ts')
+  const settings = join(dirname(file), 'tsconfig.json')
+  const compilerOptions = { ...strictOptions, noEmit: false, verbatimModuleSyntax: program.format === 'esm' }
+  await rm(file, { force: true })
+  await writeFile(source, messageProgram({ ...program, format: 'esm' }))
+  await writeFile(settings, JSON.stringify({ compilerOptions, files: [source] }))
+  await runCommand(process.execPath, [compiler, '-p', settings], { timeoutMs: 100_000 })
 }
 
 /**
@@ -70,7 +84,8 @@ export interface MessageRun extends MessageProgram {
  */
 export async function sendThrough(folder: string, run: MessageRun): Promise<void> {
   const file = join(folder, run.format === 'esm' ? 'message.mjs' : 'message.cjs')
-  await writeFile(file, messageProgram(run).replace(': unknown', ''))
+  if (run.compiler === undefined) await writeFile(file, messageProgram(run).replace(': unknown', ''))
+  else await compile(file, run.compiler, run)
   const printed = await runCommand(run.node ?? process.execPath, [file], {
     cwd: folder,
     env: {
