@@ -3,6 +3,7 @@ import {
   createBoundedLines,
   createDeadline,
   createGivenUpLog,
+  createLinkedList,
   errorFields,
   isolateLogger,
   isolateTelemetry,
@@ -107,6 +108,12 @@ const shape: OptionShape<DeliveryPipelineOptions> = {
   clock: { ...portRules.clock, optional: false },
 }
 
+interface OpenDelivery {
+  readonly delivery: Delivery
+  /** The end of its handling. */
+  handled: Promise<void> | undefined
+}
+
 const scope = 'LiteBus.Transport'
 /** At once, the broker would deliver it again at once. */
 const delayedReturn: ReturnOptions = { delayMs: 1000 }
@@ -146,8 +153,8 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const ledger = createLedger((outcome) => {
     telemetry.count(transportInstruments.settlements, 1, attributesOf(outcome))
   })
-  /** Deliveries without a terminal, each with the end of its handling. */
-  const open = new Map<Delivery, Promise<void>>()
+  /** Deliveries without a terminal. */
+  const open = createLinkedList<OpenDelivery>()
   const lanes = createDeliveryLanes({ ...options, capabilities: transport.capabilitiesOf(source) })
   let held = new AbortController()
   const givenUp = createGivenUpLog({ logger, telemetry, scope, clock })
@@ -197,16 +204,18 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
       giveBack: (onSent) => giveBack(delivery, { onSent }),
     })
   }
-  const take = (delivery: Delivery, isStray: boolean): Promise<void> => {
+  const take = (delivery: Delivery, isStray: boolean): void => {
     const close = ledger.open()
     const recorded = record?.(delivery)
-    return guarded(
+    const taken: OpenDelivery = { delivery, handled: undefined }
+    const listed = open.add(taken)
+    taken.handled = guarded(
       delivery,
       () => (isStray ? giveBack(delivery, delayedReturn) : inTurn(delivery, recorded)),
       (terminal) => {
         close(terminal)
         recorded?.end(terminal)
-        open.delete(delivery)
+        listed.remove()
         reportLastReturn(delivery, terminal, { transport, source, givenUp })
         if (terminal === 'unresolved' && stopping.signal.aborted) unresolved.push(nameOf(delivery))
       },
@@ -222,9 +231,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
       past.abort()
       lanes.lost()
     },
-    onDelivery: (delivery, isStray) => {
-      open.set(delivery, take(delivery, isStray))
-    },
+    onDelivery: take,
   })
   const unobserve = [
     telemetry.observe(transportInstruments.inFlight, () => ledger.counts().inFlight, attributes),
@@ -238,7 +245,10 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const deadline = createDeadline(clock)
   /** Handlers whose deliveries are gone already may still run: they are waited for as well, within the deadline. */
   const joined = (): Promise<unknown> =>
-    Promise.race([Promise.all(open.values()), sleep(clock, maxTimerMs, deadline.signal)])
+    Promise.race([
+      Promise.all(open.values().flatMap(({ handled }) => handled ?? [])),
+      sleep(clock, maxTimerMs, deadline.signal),
+    ])
   const stopIntake = async (budgetMs: number): Promise<{ readonly unsettled: number } | undefined> => {
     const answered = new AbortController()
     /** Closing may take a while beyond the deadline, but not for ever. */
@@ -287,7 +297,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
       elapsedMs: clock.monotonic() - startedAt,
       settlements: ledger.counts(),
       unsettled,
-      unresolved: [...unresolved, ...[...open.keys()].map(nameOf)],
+      unresolved: [...unresolved, ...open.values().map(({ delivery }) => nameOf(delivery))],
     }
   }
   return {

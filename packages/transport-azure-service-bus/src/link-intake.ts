@@ -34,7 +34,7 @@ export function createLinkIntake(path: string, credit: number, events: IntakeEve
         credit,
         onMessage(held) {
           events.onMessage(held)
-          const [oldest = held] = link.held
+          const oldest = link.held.first ?? held
           if (link === current && held.index - oldest.index >= mostBehindOldest)
             replace('one delivery is held for long')
         },
@@ -70,7 +70,7 @@ export function createLinkIntake(path: string, credit: number, events: IntakeEve
       const hasReceived = link.received !== receivedBefore
       receivedBefore = link.received
       if (hasReceived || link.held.size - absent >= credit) return true
-      const own = new Set([...link.held].map(({ message }) => String(message.sequenceNumber)))
+      const own = new Set(link.held.values().map(({ message }) => String(message.sequenceNumber)))
       const waiting = await peek(generation, path, Math.min(own.size + 1, mostPeeked))
       const oldest = waiting.find(
         ({ state, sequenceNumber }) => state === 'active' && !own.has(String(sequenceNumber)),

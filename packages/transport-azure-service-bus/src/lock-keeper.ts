@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
+import { createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
 import { codeOf } from './errors.ts'
 
 /** A lock of a message or session that is held. */
@@ -15,15 +15,18 @@ export interface HeldLock {
  * need not agree. What is given up soon is never renewed, so that it costs nothing.
  */
 export interface LockKeeper {
-  /** A lock was given just now, for the duration that was declared; the service may say that it ends earlier. */
-  hold(lock: HeldLock, declaredMs: number, until?: Date): void
-  /** It is held no more. */
-  release(lock: HeldLock): void
+  /**
+   * A lock was given just now, for the duration that was declared; the service may say that it ends earlier. It is renewed
+   * until the returned entry is removed.
+   */
+  hold(lock: HeldLock, declaredMs: number, until?: Date): ListEntry
   /** Renews nothing any more. */
   close(): void
 }
 
 interface Held {
+  readonly lock: HeldLock
+  listed: ListEntry | undefined
   readonly durationMs: number
   /** When the last request left that was granted. */
   renewedAt: number
@@ -39,22 +42,22 @@ const shortestLockMs = 5000
 
 /** Holds nothing yet. */
 export function createLockKeeper(clock: Clock): LockKeeper {
-  const held = new Map<HeldLock, Held>()
+  const held = createLinkedList<Held>()
   let timer: Timer | undefined
   let closed = false
 
-  const lose = (lock: HeldLock): void => {
-    if (held.delete(lock)) lock.onLost()
+  const lose = ({ lock, listed }: Held): void => {
+    if (listed?.remove() === true) lock.onLost()
   }
-  const renew = async (lock: HeldLock, state: Held): Promise<void> => {
+  const renew = async (state: Held): Promise<void> => {
     state.renewing = true
     const askedAt = clock.monotonic()
     try {
-      await lock.renew()
+      await state.lock.renew()
       state.renewedAt = askedAt
     } catch (error) {
       // Anything else may pass while there is time left.
-      if (['MessageLockLost', 'SessionLockLost'].includes(codeOf(error) ?? '')) lose(lock)
+      if (['MessageLockLost', 'SessionLockLost'].includes(codeOf(error) ?? '')) lose(state)
     }
     state.renewing = false
   }
@@ -62,11 +65,11 @@ export function createLockKeeper(clock: Clock): LockKeeper {
     timer = undefined
     const now = clock.monotonic()
     let shortest = Number.POSITIVE_INFINITY
-    for (const [lock, state] of held) {
+    for (const state of held.values()) {
       const age = now - state.renewedAt
       shortest = Math.min(shortest, state.durationMs)
-      if (age >= state.durationMs) lose(lock)
-      else if (age >= state.durationMs * renewAfter && !state.renewing) void renew(lock, state)
+      if (age >= state.durationMs) lose(state)
+      else if (age >= state.durationMs * renewAfter && !state.renewing) void renew(state)
     }
     if (held.size > 0) lookAfter(shortest)
   }
@@ -77,11 +80,16 @@ export function createLockKeeper(clock: Clock): LockKeeper {
     hold(lock, declaredMs, until) {
       const saidMs = until === undefined ? declaredMs : until.getTime() - clock.now()
       const durationMs = Math.min(declaredMs, Math.max(shortestLockMs, saidMs))
-      held.set(lock, { durationMs, renewedAt: clock.monotonic(), renewing: false })
+      const state: Held = {
+        lock,
+        listed: undefined,
+        durationMs,
+        renewedAt: clock.monotonic(),
+        renewing: false,
+      }
+      state.listed = held.add(state)
       lookAfter(durationMs)
-    },
-    release(lock) {
-      held.delete(lock)
+      return state.listed
     },
     close() {
       closed = true

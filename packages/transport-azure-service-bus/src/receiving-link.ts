@@ -5,7 +5,12 @@ import type {
   ServiceBusReceiver,
   ServiceBusSessionReceiver,
 } from '@azure/service-bus'
-import type { SettlementResult } from '@litebus/core/adapter'
+import {
+  createLinkedList,
+  type LinkedList,
+  type ListEntry,
+  type SettlementResult,
+} from '@litebus/core/adapter'
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
 import { forgetSettlements, isLinkOpen, withAttachHandlers } from './sdk-internals.ts'
@@ -24,6 +29,12 @@ export class HeldMessage implements HeldLock {
   answer: ((result: SettlementResult) => void) | undefined
   /** Whether it keeps its place until it is back. */
   goesBack = false
+  /** Its position among the messages that its link holds. */
+  holding: ListEntry | undefined
+  /** Its position among the settlements without an answer. */
+  settling: ListEntry | undefined
+  /** Removing it ends the renewal of its lock. */
+  renewal: ListEntry | undefined
 
   /** It came just now. */
   constructor(link: ReceivingLink, message: ServiceBusReceivedMessage, index: number) {
@@ -66,7 +77,7 @@ export interface ReceivingLinkOptions {
 /** One link of the SDK that receives, with what it brought. */
 export interface ReceivingLink {
   /** Messages that are not settled, in the order in which they came. */
-  readonly held: ReadonlySet<HeldMessage>
+  readonly held: Pick<LinkedList<HeldMessage>, 'size' | 'first' | 'values'>
   /** How many came. */
   readonly received: number
   /** Resolves when the service has agreed, and rejects with its refusal. */
@@ -99,10 +110,10 @@ const revoked: Promise<SettlementResult> = Promise.resolve('revoked')
 export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink {
   const { receiver, credit } = options
   const isSession = 'sessionId' in receiver
-  const held = new Set<HeldMessage>()
+  const held = createLinkedList<HeldMessage>()
   /** The SDK asks for a message more whenever one of these is called; any one will do. */
   const places: (() => void)[] = []
-  const unanswered = new Set<HeldMessage>()
+  const unanswered = createLinkedList<HeldMessage>()
   const opened = Promise.withResolvers<undefined>()
   opened.promise.catch(() => undefined)
   const over = new AbortController()
@@ -137,13 +148,13 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     opened.reject(error)
     held.clear()
     // Their answers would come from a link that is gone: never, or after minutes.
-    for (const entry of unanswered) entry.answer?.('unknown')
+    for (const entry of unanswered.values()) entry.answer?.('unknown')
     unanswered.clear()
     forgetSettlements(receiver)
     if (attached && retiring === undefined) options.onEnd(error)
   }
   const answered = (entry: HeldMessage, result: SettlementResult): void => {
-    if (!unanswered.delete(entry)) return
+    if (entry.settling?.remove() !== true) return
     entry.answer?.(result)
     if (entry.goesBack) goingBack -= 1
     balancePlaces()
@@ -157,7 +168,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
       if (isSession && retiring !== undefined) return place
       const entry = new HeldMessage(link, message, received)
       received += 1
-      held.add(entry)
+      entry.holding = held.add(entry)
       options.onMessage(entry)
       return place
     },
@@ -196,7 +207,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
       return new Promise((resolve) => {
         entry.answer = resolve
         entry.goesBack = goesBack
-        unanswered.add(entry)
+        entry.settling = unanswered.add(entry)
         how(receiver, entry.message).then(
           () => {
             answered(entry, 'settled')
@@ -205,7 +216,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
             answered(entry, isLockLost(error) ? 'revoked' : 'unknown')
           },
         )
-        held.delete(entry)
+        entry.holding?.remove()
         if (goesBack) goingBack += 1
         balancePlaces()
       })
@@ -213,7 +224,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     renew: ({ message }) => receiver.renewMessageLock(message),
     lose(entry) {
       entry.lost = true
-      held.delete(entry)
+      entry.holding?.remove()
       balancePlaces()
       options.onLockLost(entry)
     },

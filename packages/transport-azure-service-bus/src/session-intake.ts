@@ -62,14 +62,14 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
         events.onLinkEnd(link, error)
       },
     })
-    locks.hold(lock, options.lockDurationMs, receiver.sessionLockedUntilUtc)
+    const renewal = locks.hold(lock, options.lockDurationMs, receiver.sessionLockedUntilUtc)
     links.add(link)
     events.onLink(link)
     link.closed.addEventListener(
       'abort',
       () => {
         links.delete(link)
-        locks.release(lock)
+        renewal.remove()
       },
       { once: true },
     )

@@ -87,7 +87,8 @@ export async function createServiceBusSubscription(
   }
   const events: IntakeEvents = {
     onMessage(held) {
-      if (entity?.sessions !== true) locks.hold(held, lockDurationMs, held.message.lockedUntilUtc)
+      if (entity?.sessions !== true)
+        held.renewal = locks.hold(held, lockDurationMs, held.message.lockedUntilUtc)
       subscription.add(held, readDelivery(held.message, source))
     },
     onLockLost: tellLostLock,
@@ -132,7 +133,7 @@ export async function createServiceBusSubscription(
     generation.lost.addEventListener('abort', connectionLost, { once: true, signal: subscription.ended })
   }
   const settle = (held: HeldMessage, how: Settle): Promise<SettlementResult> => {
-    locks.release(held)
+    held.renewal?.remove()
     return held.link.settle(held, how, how === abandon)
   }
   const subscription = createSubscription<HeldMessage>({

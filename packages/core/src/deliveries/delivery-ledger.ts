@@ -2,6 +2,7 @@ import type { Mutable } from '../options/mutable.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { Delivery, ReturnOptions, SettlementResult } from '../ports/delivery.ts'
 import { sleep } from '../time/sleep.ts'
+import { createLinkedList, type ListEntry } from './linked-list.ts'
 import { createSettlementAuthority, type SettlementAuthority } from './settlement-authority.ts'
 import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
 
@@ -91,6 +92,8 @@ export interface DeliveryLedger<Ref> {
 interface Entry<Ref> {
   readonly ref: Ref
   readonly authority: SettlementAuthority
+  /** Its position among the deliveries in flight, or among the settlements on their way. */
+  listed: ListEntry | undefined
   /** Ends the wait of a return; only there while one is being held, as most deliveries never are. */
   hold?: AbortController
 }
@@ -113,11 +116,11 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   const options = readOptions('delivery ledger', given, { shape: ledgerShape })
   const { driver, maxWaitingReturns = 0 } = options
   const buffer: { readonly ref: Ref; readonly facts: DeliveryFacts }[] = []
-  const inFlight = new Set<Entry<Ref>>()
+  const inFlight = createLinkedList<Entry<Ref>>()
   /** A part of them. */
   const waitingReturns = new Set<Entry<Ref>>()
   /** Sent and not answered. */
-  const onTheirWay = new Set<Entry<Ref>>()
+  const onTheirWay = createLinkedList<Entry<Ref>>()
   /** The latest ones that the driver answers for with one promise. */
   let together: SentTogether<Ref> | undefined
   const waiting = new Set<() => void>()
@@ -138,8 +141,8 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   }
 
   const handOut = (ref: Ref, facts: DeliveryFacts): void => {
-    const entry: Entry<Ref> = { ref, authority: createSettlementAuthority() }
-    inFlight.add(entry)
+    const entry: Entry<Ref> = { ref, authority: createSettlementAuthority(), listed: undefined }
+    entry.listed = inFlight.add(entry)
     const delivery = deliveryOf(entry, facts)
     try {
       options.onDelivery(delivery)
@@ -165,8 +168,8 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   ): Promise<SettlementResult> => {
     if (isRevoked(entry.authority)) return revoked
     // The slot is free as soon as the settlement is sent: waiting for the answer holds no handler back.
-    inFlight.delete(entry)
-    onTheirWay.add(entry)
+    entry.listed?.remove()
+    entry.listed = onTheirWay.add(entry)
     try {
       const sending = send()
       onSent?.()
@@ -197,10 +200,10 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     return answer
   }
   const answered = (entry: Entry<Ref>, result: SendResult): SendResult => {
-    onTheirWay.delete(entry)
+    entry.listed?.remove()
     if (result === 'notSent' && !isRevoked(entry.authority)) {
       entry.authority.giveBack()
-      inFlight.add(entry)
+      entry.listed = inFlight.add(entry)
     } else {
       entry.authority.spend()
     }
@@ -231,14 +234,14 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   const extend = driver.extend?.bind(driver)
   const deliveryOf = (entry: Entry<Ref>, facts: DeliveryFacts): Delivery => {
     const { ref } = entry
-    const delivery: Mutable<Delivery> = {
-      ...facts,
+    const calls: Mutable<Omit<Delivery, keyof DeliveryFacts>> = {
       accept: () => settle(entry, () => driver.accept(ref)),
       returnToQueue: (how = {}) => giveBack(entry, how),
       discard: ({ reason }) => settle(entry, () => driver.discard(ref, reason)),
     }
-    if (extend !== undefined) delivery.extend = (holdMs) => extend(ref, holdMs)
-    return delivery
+    if (extend !== undefined) calls.extend = (holdMs) => extend(ref, holdMs)
+    // V8 is several times slower at adding properties to an object that began as a spread.
+    return Object.assign({}, facts, calls)
   }
 
   const takeUnstarted = (): readonly Ref[] => buffer.splice(0).map(({ ref }) => ref)
@@ -266,19 +269,19 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     },
     close() {
       closed = true
-      for (const entry of inFlight) entry.hold?.abort()
+      for (const entry of inFlight.values()) entry.hold?.abort()
       return takeUnstarted()
     },
     takeUnstarted,
     revokeAll() {
       const unsettled = inFlight.size
       buffer.length = 0
-      for (const entry of inFlight) {
+      for (const entry of inFlight.values()) {
         entry.authority.revoke()
         entry.hold?.abort()
       }
       // What is on its way keeps its answer, but a refusal gives no authority back.
-      for (const entry of onTheirWay) entry.authority.revoke()
+      for (const entry of onTheirWay.values()) entry.authority.revoke()
       inFlight.clear()
       waitingReturns.clear()
       options.onRevoked?.()

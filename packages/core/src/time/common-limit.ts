@@ -1,3 +1,4 @@
+import { createLinkedList, type ListEntry } from '../deliveries/linked-list.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 
 /** Bounds many waits of the same length by one timer, where a timer for each would cost more than what is waited for. */
@@ -15,24 +16,24 @@ export function createCommonLimit<Otherwise>(
   otherwise: Otherwise,
 ): CommonLimit<Otherwise> {
   /** In the order of their ends, since all of them last equally long. */
-  const waits = new Set<Wait<Otherwise>>()
+  const waits = createLinkedList<Wait<Otherwise>>()
   let timer: Timer | undefined
 
   const look = (): void => {
     timer = undefined
     const now = clock.monotonic()
-    for (const wait of waits) {
+    for (let wait = waits.first; wait !== undefined; wait = waits.first) {
       if (wait.endsAtMs > now) {
         timer = clock.schedule(wait.endsAtMs - now, look)
         return
       }
-      waits.delete(wait)
+      wait.listed?.remove()
       wait.resolve(otherwise)
     }
   }
   /** False where its time was over before. */
   const ended = (wait: Wait<Otherwise>): boolean => {
-    const isInTime = waits.delete(wait)
+    const isInTime = wait.listed?.remove() === true
     if (waits.size === 0) {
       timer?.cancel()
       timer = undefined
@@ -40,8 +41,8 @@ export function createCommonLimit<Otherwise>(
     return isInTime
   }
   const tell: CommonLimit<Otherwise>['tell'] = (work, resolve) => {
-    const wait: Wait<Otherwise> = { endsAtMs: clock.monotonic() + limitMs, resolve }
-    waits.add(wait)
+    const wait: Wait<Otherwise> = { endsAtMs: clock.monotonic() + limitMs, resolve, listed: undefined }
+    wait.listed = waits.add(wait)
     timer ??= clock.schedule(limitMs, look)
     work.then(
       (value) => {
@@ -62,6 +63,7 @@ export function createCommonLimit<Otherwise>(
 }
 
 interface Wait<Otherwise> {
+  listed: ListEntry | undefined
   readonly endsAtMs: number
   readonly resolve: (otherwise: Otherwise) => void
 }
