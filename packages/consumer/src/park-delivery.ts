@@ -2,7 +2,9 @@ import type { Failure } from '@litebus/core'
 import type { Delivery, OutboundMessage } from '@litebus/core/adapter'
 import {
   type Attempt,
+  type Hop,
   hopCopy,
+  parkDelivery,
   type SettlementTerminal,
   reportGivenUp,
   settleDelivery,
@@ -27,32 +29,34 @@ type ParkContext = Pick<
   'options' | 'carries' | 'handoff' | 'budget' | 'takenAtMs' | 'givenUp' | 'missingPlace'
 >
 
-/**
- * A dead-letter copy where one is configured, else the place that the broker has for them. With `nativeFirst` the
- * broker's place comes first: a body over the limit is not copied where it need not be, and what is rejected needs no
- * copy. Without either place nothing is taken off the source: the delivery goes back.
- */
-export async function park(
+/** Dead-letters a delivery, or returns it where no dead-letter destination exists. See {@link parkDelivery}. */
+export function park(
   delivery: Delivery,
   failed: Failed,
   context: ParkContext & { readonly nativeFirst?: boolean },
 ): Promise<SettlementTerminal> {
-  const { transport, source, retry } = context.options
-  const { deadLetterDestination } = retry
-  // Asked each time: the place may have been deleted since, or not been seen yet when the options were checked.
-  const native = transport.capabilitiesOf(source).nativeDeadLetter
-  const nativeFirst = context.nativeFirst === true || failed.refusal === 'oversize'
-  if (native && (deadLetterDestination === undefined || nativeFirst)) {
-    const discard = { act: 'discard', reason: failed.failure.code } as const
-    const terminal = await settleDelivery(delivery, discard, context.budget)
-    reportGivenUp({ ...failed, terminal, place: source, parksNatively: true }, context.givenUp)
-    return terminal
-  }
-  if (deadLetterDestination === undefined) {
-    context.missingPlace.met()
-    return settleDelivery(delivery, { act: 'return' }, context.budget)
-  }
-  return handOff(delivery, { kind: 'deadLetter', destination: deadLetterDestination, failed }, context)
+  const { options, budget, givenUp, missingPlace } = context
+  const { transport, source, holdLimitMs } = options
+  return parkDelivery(
+    delivery,
+    {
+      ...failed,
+      hop: deadLetterHop(failed, context),
+      nativeFirst: context.nativeFirst === true || failed.refusal === 'oversize',
+      mayLose: false,
+      heldUntil: context.takenAtMs + holdLimitMs,
+    },
+    {
+      transport,
+      source,
+      handoff: referringHandoff(context.handoff, delivery),
+      budget,
+      givenUp,
+      onMissingPlace: () => {
+        missingPlace.met()
+      },
+    },
+  )
 }
 
 /** A copy of a failed delivery to another destination. */
@@ -69,44 +73,47 @@ export interface HandoffRequest {
 export async function handOff(
   delivery: Delivery,
   request: HandoffRequest,
-  { options, carries, handoff, budget, takenAtMs, givenUp }: ParkContext,
+  context: ParkContext,
 ): Promise<SettlementTerminal> {
-  const { transport, source, retry, clock, holdLimitMs } = options
-  const now = new Date(clock.now())
-  const copyOf = ({ kind, destination, failed }: HandoffRequest): OutboundMessage => {
-    const { delayedDelivery, maxDelayMs } = transport.capabilitiesOf(destination)
-    return hopCopy(delivery.message, failed.messageId, {
-      kind,
-      destination,
-      failure: failed.failure,
-      attempt: failed.attempt,
-      firstFailureAt: failed.firstFailureAt ?? now,
-      lastFailureAt: now,
-      sanitized: failed.refusal !== undefined,
-      carries,
-      ...(kind === 'retry' && delayedDelivery ? { delayMs: Math.min(failed.delayMs, maxDelayMs) } : {}),
-    })
-  }
-  const { deadLetterDestination } = retry
-  const parked =
-    deadLetterDestination === undefined
-      ? undefined
-      : (): OutboundMessage =>
-          copyOf({ kind: 'deadLetter', destination: deadLetterDestination, failed: request.failed })
+  const { options, handoff, budget, takenAtMs, givenUp } = context
+  const { transport, source, holdLimitMs } = options
+  const copyOf = (hop: Hop): OutboundMessage => hopCopy(delivery.message, request.failed.messageId, hop)
+  const deadLetter = deadLetterHop(request.failed, context)
   const parksNatively = transport.capabilitiesOf(source).nativeDeadLetter
   const terminal = await settleDelivery(
     delivery,
     {
       act: request.kind,
-      copy: copyOf(request),
+      copy: copyOf(hopOf(request, context)),
       handoff: referringHandoff(handoff, delivery),
       heldUntil: takenAtMs + holdLimitMs,
       mayDiscard: parksNatively,
-      parked,
+      parked: deadLetter && (() => copyOf(deadLetter)),
     },
     budget,
   )
-  const destination = terminal === 'acked_dead_letter' ? deadLetterDestination : request.destination
+  const destination = terminal === 'acked_dead_letter' ? deadLetter?.destination : request.destination
   reportGivenUp({ ...request.failed, terminal, place: source, destination, parksNatively }, givenUp)
   return terminal
+}
+
+function deadLetterHop(failed: Failed, context: ParkContext): Hop | undefined {
+  const destination = context.options.retry.deadLetterDestination
+  return destination === undefined ? undefined : hopOf({ kind: 'deadLetter', destination, failed }, context)
+}
+
+function hopOf({ kind, destination, failed }: HandoffRequest, { options, carries }: ParkContext): Hop {
+  const { delayedDelivery, maxDelayMs } = options.transport.capabilitiesOf(destination)
+  const now = new Date(options.clock.now())
+  return {
+    kind,
+    destination,
+    failure: failed.failure,
+    attempt: failed.attempt,
+    firstFailureAt: failed.firstFailureAt ?? now,
+    lastFailureAt: now,
+    sanitized: failed.refusal !== undefined,
+    carries,
+    ...(kind === 'retry' && delayedDelivery ? { delayMs: Math.min(failed.delayMs, maxDelayMs) } : {}),
+  }
 }

@@ -1,16 +1,16 @@
 import {
   headerRuleOf,
-  hopCopy,
   isOversize,
   messageIdOf,
-  reportGivenUp,
+  parkDelivery,
   settleDelivery,
   type Handoff,
   type Intake,
+  type Parking,
   type SettlementBudget,
   type SettlementTerminal,
 } from '@litebus/delivery'
-import type { Failure, Headers } from '@litebus/core'
+import type { Headers } from '@litebus/core'
 import {
   checkHeaderBounds,
   classifyFailure,
@@ -59,31 +59,30 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
   /** There while intake stands still for too many discards; aborts when it goes on. */
   let standing: AbortController | undefined
 
-  const settle = async (
-    delivery: Delivery,
-    failure: Failure,
-    takenAtMs: number,
-  ): Promise<SettlementTerminal> => {
+  const park = (delivery: Delivery, error: unknown, takenAtMs: number): Promise<SettlementTerminal> => {
+    const failure = classifyFailure(error)
     const oversize = isOversize(delivery.message, options.maxMessageBytes)
-    // A body over the limit is not copied where the broker has a place for it.
-    const native = oversize && transport.capabilitiesOf(source).nativeDeadLetter
-    if (onDiscard === undefined || native)
-      return settleDelivery(delivery, { act: 'discard', reason: failure.code }, budget)
     const now = new Date(clock.now())
-    const copy = hopCopy(delivery.message, messageIdOf(delivery), {
-      kind: 'deadLetter',
-      destination: onDiscard.deadLetter,
+    const parking: Parking = {
+      messageId: messageIdOf(delivery),
       failure,
-      attempt: 1,
-      firstFailureAt: now,
-      lastFailureAt: now,
-      carries,
-      sanitized: oversize || !boundsHold(delivery.message.headers),
-    })
-    const heldUntil = takenAtMs + options.holdLimitMs
-    // What no place for dead letters takes would otherwise be held and given back without end.
-    const decision = { act: 'deadLetter', copy, handoff, heldUntil, mayDiscard: true } as const
-    return settleDelivery(delivery, decision, budget)
+      hop: onDiscard && {
+        kind: 'deadLetter',
+        destination: onDiscard.deadLetter,
+        failure,
+        attempt: 1,
+        firstFailureAt: now,
+        lastFailureAt: now,
+        carries,
+        sanitized: oversize || !boundsHold(delivery.message.headers),
+      },
+      nativeFirst: oversize,
+      // A delivery that no dead-letter destination takes would otherwise be redelivered for ever.
+      mayLose: true,
+      heldUntil: takenAtMs + options.holdLimitMs,
+      fields: { eventId: eventDiscarded, source, ...discardReason(error) },
+    }
+    return parkDelivery(delivery, parking, { transport, source, handoff, budget, givenUp })
   }
   const stand = (): void => {
     if (limit === undefined || inARow < limit || standing !== undefined) return
@@ -113,23 +112,11 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
   return {
     async discard(delivery, error, takenAtMs) {
       if (!(await mayDiscard(takenAtMs))) return settleDelivery(delivery, { act: 'return' }, budget)
-      const failure = classifyFailure(error)
-      const terminal = await settle(delivery, failure, takenAtMs)
+      const terminal = await park(delivery, error, takenAtMs)
       if (terminal === 'returned' || terminal === 'pending_redelivery') {
         inARow = Math.max(0, inARow - 1)
         if (limit !== undefined && inARow < limit) goOn()
-        return terminal
       }
-      const ended = {
-        failure,
-        terminal,
-        messageId: messageIdOf(delivery),
-        place: source,
-        destination: onDiscard?.deadLetter,
-        parksNatively: transport.capabilitiesOf(source).nativeDeadLetter,
-        fields: { eventId: eventDiscarded, source, ...discardReason(error) },
-      }
-      reportGivenUp(ended, givenUp)
       return terminal
     },
     accepted() {

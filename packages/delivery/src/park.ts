@@ -1,0 +1,74 @@
+import type { Failure, LogFields, Transport } from '@litebus/core'
+import type { Delivery, GivenUpLog } from '@litebus/core/adapter'
+import type { Handoff } from './handoff.ts'
+import { hopCopy, type Hop } from './hop-copy.ts'
+import type { SettlementTerminal } from './ledger.ts'
+import { reportGivenUp } from './report-given-up.ts'
+import { settleDelivery, type SettlementBudget, type SettlementDecision } from './settle-delivery.ts'
+
+/** A delivery that is not tried again. */
+export interface Parking {
+  /** Id of its message. */
+  readonly messageId: string
+  /** Why it failed. */
+  readonly failure: Failure
+  /** Describes its dead-letter copy; undefined where no destination is configured. */
+  readonly hop: Hop | undefined
+  /** Prefers the broker's own dead-letter queue to a copy, as for a body over the size limit. */
+  readonly nativeFirst: boolean
+  /** Whether it may be discarded when neither a copy nor the broker keeps it. Otherwise it is returned. */
+  readonly mayLose: boolean
+  /** Until when it may be held for its copy, by the monotonic clock. */
+  readonly heldUntil: number
+  /** More for the log line. */
+  readonly fields?: LogFields
+}
+
+/** What parking works with. */
+export interface ParkingContext {
+  /** The broker. */
+  readonly transport: Pick<Transport, 'capabilitiesOf'>
+  /** Queue, topic or subscription. */
+  readonly source: string
+  /** Publishes the copy. */
+  readonly handoff: Handoff
+  /** Settlement budget. */
+  readonly budget: SettlementBudget
+  /** Logs and counts the outcome. */
+  readonly givenUp: GivenUpLog
+  /** Called before a delivery is returned for lack of a dead-letter destination. */
+  readonly onMissingPlace?: () => void
+}
+
+/** Chooses between a confirmed dead-letter copy and the broker's own dead-lettering, settles, and reports the outcome. */
+export async function parkDelivery(
+  delivery: Delivery,
+  parking: Parking,
+  { transport, source, handoff, budget, givenUp, onMissingPlace }: ParkingContext,
+): Promise<SettlementTerminal> {
+  const { messageId, failure, hop, nativeFirst, mayLose, heldUntil } = parking
+  // Asked each time: the dead-letter queue may have been created or deleted since the start.
+  const parksNatively = transport.capabilitiesOf(source).nativeDeadLetter
+  const mayDiscard = parksNatively || mayLose
+  const copied = parksNatively && nativeFirst ? undefined : hop
+  if (copied === undefined && !mayDiscard) {
+    onMissingPlace?.()
+    return settleDelivery(delivery, { act: 'return' }, budget)
+  }
+  const decision: SettlementDecision =
+    copied === undefined
+      ? { act: 'discard', reason: failure.code }
+      : {
+          act: 'deadLetter',
+          copy: hopCopy(delivery.message, messageId, copied),
+          handoff,
+          heldUntil,
+          mayDiscard,
+        }
+  const terminal = await settleDelivery(delivery, decision, budget)
+  reportGivenUp(
+    { ...parking, terminal, place: source, destination: copied?.destination, parksNatively },
+    givenUp,
+  )
+  return terminal
+}
