@@ -4,45 +4,34 @@ import {
   createSubscription,
   plainQueue,
   publishFailures,
-  type Delivery,
   type DeliveryFacts,
-  type OutboundMessage,
   type SendResult,
-  type SubscribeOptions,
-  type ManagedSubscription,
-  type TransportCapabilities,
+  type Subscribe,
 } from '@litebus/core/adapter'
 import type { ToyBroker, ToyConsumer, ToyMessage } from './toy-broker.ts'
 
-const capabilities: TransportCapabilities = {
-  ...plainQueue,
-  deliveryCount: true,
-  maxBatchBytes: 2 ** 20 + 2 ** 16,
-  maxMessageBytes: 2 ** 20 + 2 ** 16,
-}
+const limit = 2 ** 20 + 2 ** 16
+const capabilities = { ...plainQueue, deliveryCount: true, maxBatchBytes: limit, maxMessageBytes: limit }
 
 /** A transport for the toy broker. */
 export function toyTransport(broker: ToyBroker): Transport {
   return createTransport({
     system: 'toy',
     capabilitiesOf: () => capabilities,
-    carriedBytes,
+    // Its protocol has header names of at most 255 characters.
+    carriedBytes: ({ headers, body }) =>
+      Object.keys(headers).some((name) => name.length > 255) ? undefined : body.byteLength,
     send({ destination, messageId: id, body, headers, contentType = 'application/json' }) {
       const sent = { id, body: Uint8Array.from(body), headers: { ...headers }, contentType, deliveries: 0 }
       return broker.send(destination, sent) === 'taken'
         ? { status: 'confirmed' }
         : { status: 'rejected', failure: publishFailures.unroutable }
     },
-    subscribe: (request, onDelivery) => subscribe(broker, request, onDelivery),
+    subscribe: subscribeTo(broker),
     probe(destination) {
       if (destination !== undefined && !broker.has(destination)) throw missing(destination)
     },
   })
-}
-
-/** Its protocol has names of at most 255 characters. */
-function carriedBytes({ headers, body }: OutboundMessage): number | undefined {
-  return Object.keys(headers).some((name) => name.length > 255) ? undefined : body.byteLength
 }
 
 function missing(name: string): TopologyMismatchError {
@@ -56,59 +45,57 @@ interface Ref {
 }
 
 /** What is the same for every broker is in the subscription: its state, pauses, recovery, the stop and its report. */
-async function subscribe(
-  broker: ToyBroker,
-  request: SubscribeOptions,
-  onDelivery: (delivery: Delivery) => void,
-): Promise<ManagedSubscription<Ref>> {
-  const { source } = request
-  let consumer: ToyConsumer | undefined
-  const connect = (): ToyConsumer => {
-    const opened: ToyConsumer = {
-      queue: source,
-      credit: request.prefetch ?? request.maxInFlight,
-      onMessage: (message) => {
-        subscription.add({ consumer: opened, message }, factsOf(source, message))
-      },
-      onEnd: (why) => {
-        if (why === 'cancelled') subscription.cancelled()
-        else {
-          consumer = undefined
-          subscription.lost()
-        }
-      },
+const subscribeTo =
+  (broker: ToyBroker): Subscribe =>
+  async (request, onDelivery) => {
+    const { source } = request
+    let consumer: ToyConsumer | undefined
+    const connect = (): ToyConsumer => {
+      const opened: ToyConsumer = {
+        queue: source,
+        credit: request.prefetch ?? request.maxInFlight,
+        onMessage: (message) => {
+          subscription.add({ consumer: opened, message }, factsOf(source, message))
+        },
+        onEnd: (why) => {
+          if (why === 'cancelled') subscription.cancelled()
+          else {
+            consumer = undefined
+            subscription.lost()
+          }
+        },
+      }
+      return opened
     }
-    return opened
+    const settle = (ref: Ref, how: 'done' | 'back'): Promise<SendResult> => {
+      broker.settle(ref.consumer, ref.message, how)
+      return Promise.resolve('settled')
+    }
+    const subscription = createSubscription<Ref>({
+      request,
+      onDelivery,
+      driver: {
+        attach() {
+          if (!broker.has(source)) throw missing(source)
+          broker.consume((consumer ??= connect()))
+        },
+        detach() {
+          if (consumer !== undefined) broker.stopConsumer(consumer)
+        },
+        close() {
+          if (consumer !== undefined) broker.endConsumer(consumer)
+        },
+        giveBack(refs) {
+          for (const ref of refs.toReversed()) void settle(ref, 'back')
+        },
+        accept: (ref) => settle(ref, 'done'),
+        returnToQueue: (ref) => settle(ref, 'back'),
+        discard: (ref) => settle(ref, 'done'),
+      },
+    })
+    await subscription.start()
+    return subscription
   }
-  const settle = (ref: Ref, how: 'done' | 'back'): Promise<SendResult> => {
-    broker.settle(ref.consumer, ref.message, how)
-    return Promise.resolve('settled')
-  }
-  const subscription = createSubscription<Ref>({
-    request,
-    onDelivery,
-    driver: {
-      attach() {
-        if (!broker.has(source)) throw missing(source)
-        broker.consume((consumer ??= connect()))
-      },
-      detach() {
-        if (consumer !== undefined) broker.stopConsumer(consumer)
-      },
-      close() {
-        if (consumer !== undefined) broker.endConsumer(consumer)
-      },
-      giveBack(refs) {
-        for (const ref of refs.toReversed()) void settle(ref, 'back')
-      },
-      accept: (ref) => settle(ref, 'done'),
-      returnToQueue: (ref) => settle(ref, 'back'),
-      discard: (ref) => settle(ref, 'done'),
-    },
-  })
-  await subscription.start()
-  return subscription
-}
 
 function factsOf(source: string, { id, body, headers, contentType, deliveries }: ToyMessage): DeliveryFacts {
   return {
