@@ -165,6 +165,7 @@ const others = [
   'createContractRegistry',
   'createDeadline',
   'createHandlerRegistry',
+  'createLinkedList',
   'createSettlementAuthority',
   'createSettlementBudget',
   'createSubscription',

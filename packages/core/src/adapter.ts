@@ -62,6 +62,7 @@ export { statusOf, type Axis, type MessageState, type MessageStatus } from './me
 export { type MessageMetadata, type NewMessage } from './messages/new-message.ts'
 export {
   defaultsOf,
+  resolveGroup,
   optional,
   resolveOptions,
   type DefaultedRule,

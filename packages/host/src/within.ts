@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
+import { withinOr } from '@litebus/core/adapter'
 
 /** How something with a deadline ended. */
 export type TimedResult<T> =
@@ -8,12 +8,11 @@ export type TimedResult<T> =
   | { readonly status: 'late' }
 
 /** Runs something within a limit. Never rejects; what comes late is ignored. */
-export async function within<T>(
+export function within<T>(
   clock: Clock,
   limitMs: number,
   work: () => Promise<T> | T,
 ): Promise<TimedResult<T>> {
-  const waiting = new AbortController()
   const run = async (): Promise<TimedResult<T>> => {
     try {
       return { status: 'done', value: await work() }
@@ -21,8 +20,5 @@ export async function within<T>(
       return { status: 'failed', error }
     }
   }
-  const late = sleep(clock, limitMs, waiting.signal).then((): TimedResult<T> => ({ status: 'late' }))
-  const result = await Promise.race([run(), late])
-  waiting.abort()
-  return result
+  return withinOr(run(), { clock, limitMs, otherwise: { status: 'late' } as const })
 }

@@ -12,12 +12,12 @@ import {
 } from '@litebus/core'
 import {
   backoffFaults,
-  definedOptions,
   isolateLogger,
   isolateTelemetry,
   optionFaults,
   portRules,
   optional,
+  resolveGroup,
   resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
@@ -134,7 +134,7 @@ const shape: OptionShape<IngressOptions> = {
   batch: 'object?',
   onDiscard: 'object?',
   deadLetterHeaders: optional.kind('object?', {}),
-  pauseAfterConsecutiveDiscards: 'any?',
+  pauseAfterConsecutiveDiscards: optional.integer(undefined, { min: 1 }),
   backlog: 'object?',
   allowLossyLimit: optional.any(false),
   holdLimitMs: 'any?',
@@ -148,7 +148,11 @@ const shape: OptionShape<IngressOptions> = {
   random: optional.random,
 }
 
-const batchShape: OptionShape<IngressBatchOptions> = { enabled: 'any?', size: 'any?', maxWaitMs: 'any?' }
+const batchShape: OptionShape<IngressBatchOptions> = {
+  enabled: optional.any(false),
+  size: optional.integer(10, { min: 1, max: 10_000 }),
+  maxWaitMs: optional.duration(200),
+}
 
 const backlogShape: OptionShape<IngressBacklogOptions> = {
   high: 'any?',
@@ -178,6 +182,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   const { options, checks } = resolveOptions<IngressOptions, Optional>('ingress', given, {
     shape,
   })
+  const batching = resolveGroup<IngressBatchOptions>('batch.', given.batch ?? { enabled: false }, batchShape)
   const trusted = given.trustApplicationHeaders ?? false
   const resolved: ResolvedIngressOptions = {
     ...options,
@@ -185,12 +190,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
       given.holdLimitMs ?? options.transport.capabilitiesOf(options.source).maxHoldMs ?? defaultHoldMs,
     trustApplicationHeaders: trusted,
     identity: trusted ? 'message' : (given.identity ?? 'brokerDelivery'),
-    batch: {
-      enabled: false,
-      size: 10,
-      maxWaitMs: 200,
-      ...definedOptions<Partial<IngressBatchOptions>>(given.batch ?? {}),
-    },
+    batch: batching.options,
   }
   const { batch, backlog, maxInFlightMessages } = resolved
   checks.text('source', resolved.source)
@@ -198,8 +198,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     options.inbox.requiresTransaction !== true,
     'expected an inbox that accepts without a transaction of the caller, found one with requireTransaction: make another one on the same store',
   )
-  checks.integer('batch.size', batch.size, { min: 1, max: 10_000 })
-  checks.duration('batch.maxWaitMs', batch.maxWaitMs)
   checks.that(
     !batch.enabled || batch.size <= maxInFlightMessages,
     `expected batch.size of at most maxInFlightMessages (${String(maxInFlightMessages)}), found ${String(batch.size)}: the batch would never fill`,
@@ -236,9 +234,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     checks.integer('backlog.low', backlog.low, { min: 0, max: backlog.high })
     checks.duration('backlog.intervalMs', backlog.intervalMs ?? 1000, { min: 1 })
   }
-  if (options.pauseAfterConsecutiveDiscards !== undefined) {
-    checks.integer('pauseAfterConsecutiveDiscards', options.pauseAfterConsecutiveDiscards, { min: 1 })
-  }
   if (resolved.holdLimitMs !== Number.POSITIVE_INFINITY) {
     checks.duration('holdLimitMs', resolved.holdLimitMs)
   }
@@ -246,7 +241,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     ...checks.faults,
     ...lossyLimitFaults(resolved),
     ...backoffFaults('requeueBackoff', resolved.requeueBackoff),
-    ...optionFaults('batch.', given.batch ?? { enabled: false }, { shape: batchShape }),
+    ...batching.faults,
     ...(backlog === undefined ? [] : optionFaults('backlog.', backlog, { shape: backlogShape })),
     ...(options.onDiscard === undefined
       ? []

@@ -1,11 +1,5 @@
 import type { BackoffOptions } from '@litebus/core'
-import {
-  backoffFaults,
-  checkOptions,
-  definedOptions,
-  optionFaults,
-  type OptionShape,
-} from '@litebus/core/adapter'
+import { backoffFaults, defaultsOf, optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 
 /** When messages are kept away from a destination that fails, and for how long. */
 export interface CircuitBreakerOptions {
@@ -25,36 +19,22 @@ export interface ResolvedBreakerOptions {
   readonly waits: BackoffOptions
 }
 
-/** Defaults of {@link CircuitBreakerOptions}. */
-export const breakerDefaults: Required<CircuitBreakerOptions> = Object.freeze({
-  failureThreshold: 5,
-  initialDelayMs: 500,
-  maxDelayMs: 15_000,
-})
-
 const shape: OptionShape<CircuitBreakerOptions> = {
-  failureThreshold: 'any?',
-  initialDelayMs: 'any?',
-  maxDelayMs: 'any?',
+  failureThreshold: optional.integer(5, { min: 1, max: 1_000_000 }),
+  initialDelayMs: optional.duration(500, { min: 1 }),
+  maxDelayMs: optional.any(15_000),
 }
+
+/** Defaults of {@link CircuitBreakerOptions}. */
+export const breakerDefaults = defaultsOf(shape) as Required<CircuitBreakerOptions>
 
 /** Fills in the defaults; every fault is named, none is thrown. */
 export function resolveBreakerOptions(
   given: CircuitBreakerOptions = {},
 ): ResolvedBreakerOptions & { readonly faults: readonly string[] } {
-  const { failureThreshold, initialDelayMs, maxDelayMs } = { ...breakerDefaults, ...definedOptions(given) }
+  const { options, faults } = resolveGroup('circuitBreaker.', given, shape)
+  const { failureThreshold, initialDelayMs, maxDelayMs } = options
   // Half of the wait is random, so that many processes do not probe at once, and half is not, so that none probes hot.
   const waits = { initialDelayMs, multiplier: 2, maxDelayMs, jitter: 'equal' } as const
-  const checks = checkOptions()
-  checks.integer('circuitBreaker.failureThreshold', failureThreshold, { min: 1, max: 1_000_000 })
-  checks.duration('circuitBreaker.initialDelayMs', initialDelayMs, { min: 1 })
-  return {
-    failureThreshold,
-    waits,
-    faults: [
-      ...optionFaults('circuitBreaker.', given, { shape }),
-      ...checks.faults,
-      ...backoffFaults('circuitBreaker', waits),
-    ],
-  }
+  return { failureThreshold, waits, faults: [...faults, ...backoffFaults('circuitBreaker', waits)] }
 }

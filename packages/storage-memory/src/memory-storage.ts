@@ -3,7 +3,7 @@ import { SuspectGate, type Axis, type DedupStore } from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
 import { createMemoryStore } from './memory-store.ts'
-import { resolveOptions, type MemoryStorageOptions } from './options.ts'
+import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
 import { MemoryWorkSignal } from './work-signal.ts'
 
@@ -31,7 +31,7 @@ export interface MemoryStorage extends AsyncDisposable {
  * @throws OptionsError that names every fault of the options.
  */
 export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage {
-  const resolved = resolveOptions(options)
+  const resolved = resolveMemoryOptions(options)
   const axes = {
     inbox: { state: new AxisState('inbox'), signal: new MemoryWorkSignal() },
     outbox: { state: new AxisState('outbox'), signal: new MemoryWorkSignal() },

@@ -1,5 +1,5 @@
-import { OptionsError, systemClock, type Clock } from '@litebus/core'
-import { checkOptions, portRules, readOptions, type OptionShape } from '@litebus/core/adapter'
+import { OptionsError, type Clock } from '@litebus/core'
+import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 
 /** Options of {@link memoryStorage}. */
 export interface MemoryStorageOptions {
@@ -15,29 +15,17 @@ export interface MemoryStorageOptions {
 }
 
 /** Options with their defaults. */
-export interface ResolvedOptions {
-  readonly clock: Clock
-  readonly maxPendingRows: number
-  readonly suspectPatienceMs: number
-}
+export type ResolvedOptions = Required<MemoryStorageOptions>
 
 const shape: OptionShape<MemoryStorageOptions> = {
-  clock: portRules.clock,
-  maxPendingRows: 'any?',
-  suspectPatienceMs: 'any?',
+  clock: optional.clock,
+  maxPendingRows: optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 }),
+  suspectPatienceMs: optional.duration(5000),
 }
 
 /** Fills in the defaults and reports every fault at once. */
-export function resolveOptions(given: MemoryStorageOptions): ResolvedOptions {
-  const options = readOptions('memoryStorage', given, { shape })
-  const resolved = {
-    clock: options.clock ?? systemClock,
-    maxPendingRows: options.maxPendingRows ?? Number.MAX_SAFE_INTEGER,
-    suspectPatienceMs: options.suspectPatienceMs ?? 5000,
-  }
-  const checks = checkOptions()
-  checks.integer('maxPendingRows', resolved.maxPendingRows, { min: 1 })
-  checks.duration('suspectPatienceMs', resolved.suspectPatienceMs)
+export function resolveMemoryOptions(given: MemoryStorageOptions): ResolvedOptions {
+  const { options, checks } = resolveOptions<MemoryStorageOptions, never>('memoryStorage', given, { shape })
   if (checks.faults.length > 0) throw new OptionsError('memoryStorage', checks.faults)
-  return resolved
+  return options
 }

@@ -1,21 +1,12 @@
-import {
-  noTelemetry,
-  OptionsError,
-  consoleLogger,
-  systemClock,
-  type BackoffOptions,
-  type Clock,
-  type Logger,
-  type Telemetry,
-} from '@litebus/core'
+import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
   backoffFaults,
-  checkOptions,
+  defaultsOf,
   definedOptions,
   isolateLogger,
   isolateTelemetry,
-  portRules,
-  readOptions,
+  optional,
+  resolveOptions,
   type OptionShape,
   type OutboundMessage,
 } from '@litebus/core/adapter'
@@ -92,78 +83,49 @@ export interface AmqpTransportOptions {
   readonly random?: () => number
 }
 
-type Defaulted =
-  | 'socketOptions'
-  | 'heartbeatSeconds'
-  | 'connectTimeoutMs'
-  | 'reconnect'
-  | 'topology'
-  | 'publishWindow'
-  | 'publishWindowBytes'
-  | 'publishTimeoutMs'
-  | 'maxMessageBytes'
-  | 'properties'
-  | 'missingSourceGraceMs'
-  | 'pausedHoldMs'
-  | 'closeTimeoutMs'
-  | 'logger'
-  | 'telemetry'
-  | 'clock'
-  | 'random'
+/** Options without a default. */
+type Optional = 'url' | 'connection' | 'connect'
 
 /** Options with their defaults filled in. */
-export type ResolvedAmqpOptions = Omit<AmqpTransportOptions, Defaulted> &
-  Required<Pick<AmqpTransportOptions, Defaulted>>
-
-/** Defaults of {@link AmqpTransportOptions}. */
-export const amqpTransportDefaults: Required<Pick<AmqpTransportOptions, Defaulted>> = Object.freeze({
-  socketOptions: Object.freeze({}),
-  heartbeatSeconds: 10,
-  connectTimeoutMs: 10_000,
-  reconnect: Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
-  topology: Object.freeze({}),
-  publishWindow: 1000,
-  publishWindowBytes: 32 * 1024 * 1024,
-  publishTimeoutMs: 30_000,
-  maxMessageBytes: 16 * 1024 * 1024,
-  properties: () => ({}),
-  missingSourceGraceMs: 30_000,
-  pausedHoldMs: 20 * 60_000,
-  closeTimeoutMs: 5000,
-  logger: consoleLogger,
-  telemetry: noTelemetry,
-  clock: systemClock,
-  random: () => Math.random(),
-})
+export type ResolvedAmqpOptions = Required<Omit<AmqpTransportOptions, Optional>> &
+  Pick<AmqpTransportOptions, Optional>
 
 const shape: OptionShape<AmqpTransportOptions> = {
   url: 'text?',
   connection: 'object?',
-  socketOptions: 'object?',
+  socketOptions: optional.kind('object?', Object.freeze({})),
   connect: 'function?',
-  heartbeatSeconds: 'any?',
-  connectTimeoutMs: 'any?',
-  reconnect: 'object?',
-  topology: 'object?',
-  publishWindow: 'any?',
-  publishWindowBytes: 'any?',
-  publishTimeoutMs: 'any?',
-  maxMessageBytes: 'any?',
-  properties: 'function?',
-  missingSourceGraceMs: 'any?',
-  pausedHoldMs: 'any?',
-  closeTimeoutMs: 'any?',
-  logger: portRules.logger,
-  telemetry: portRules.telemetry,
-  clock: portRules.clock,
-  random: portRules.random,
+  heartbeatSeconds: optional.integer(10, { min: 0, max: 65_535 }),
+  connectTimeoutMs: optional.duration(10_000, { min: 1 }),
+  reconnect: optional.kind(
+    'object?',
+    Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
+  ),
+  topology: optional.kind('object?', Object.freeze({})),
+  publishWindow: optional.integer(1000, { min: 1 }),
+  publishWindowBytes: optional.integer(32 * 1024 * 1024, { min: 1 }),
+  publishTimeoutMs: optional.duration(30_000, { min: 1 }),
+  maxMessageBytes: optional.integer(16 * 1024 * 1024, { min: 1 }),
+  properties: optional.kind('function?', () => ({})),
+  missingSourceGraceMs: optional.duration(30_000),
+  pausedHoldMs: optional.duration(20 * 60_000),
+  closeTimeoutMs: optional.duration(5000, { min: 1 }),
+  logger: optional.logger,
+  telemetry: optional.telemetry,
+  clock: optional.clock,
+  random: optional.random,
 }
+
+/** Defaults of {@link AmqpTransportOptions}. */
+export const amqpTransportDefaults = defaultsOf(shape) as Required<Omit<AmqpTransportOptions, Optional>>
 
 /** Fills in the defaults and reports every fault at once; no fault quotes a URL. */
 export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOptions {
-  const options = readOptions('amqpTransport', given, { shape })
-  const resolved: ResolvedAmqpOptions = { ...amqpTransportDefaults, ...options }
-  const checks = checkOptions()
+  const { options: resolved, checks } = resolveOptions<AmqpTransportOptions, Optional>(
+    'amqpTransport',
+    given,
+    { shape },
+  )
   const targets = [resolved.url, resolved.connection, resolved.connect].filter((way) => way !== undefined)
   checks.that(
     targets.length === 1,
@@ -173,15 +135,6 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     resolved.url === undefined || isAmqpUrl(resolved.url),
     'expected url to be an amqp:// or amqps:// URL',
   )
-  checks.integer('heartbeatSeconds', resolved.heartbeatSeconds, { min: 0, max: 65_535 })
-  checks.duration('connectTimeoutMs', resolved.connectTimeoutMs, { min: 1 })
-  checks.integer('publishWindow', resolved.publishWindow, { min: 1 })
-  checks.integer('publishWindowBytes', resolved.publishWindowBytes, { min: 1 })
-  checks.duration('publishTimeoutMs', resolved.publishTimeoutMs, { min: 1 })
-  checks.integer('maxMessageBytes', resolved.maxMessageBytes, { min: 1 })
-  checks.duration('missingSourceGraceMs', resolved.missingSourceGraceMs)
-  checks.duration('pausedHoldMs', resolved.pausedHoldMs)
-  checks.duration('closeTimeoutMs', resolved.closeTimeoutMs, { min: 1 })
   const faults = [
     ...checks.faults,
     ...backoffFaults('reconnect', resolved.reconnect),

@@ -1,20 +1,11 @@
-import {
-  noTelemetry,
-  OptionsError,
-  consoleLogger,
-  systemClock,
-  type BackoffOptions,
-  type Clock,
-  type Logger,
-  type Telemetry,
-} from '@litebus/core'
+import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
   backoffFaults,
-  checkOptions,
+  defaultsOf,
   isolateLogger,
   isolateTelemetry,
-  portRules,
-  readOptions,
+  optional,
+  resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { isConfluentClient, type ConfluentClient } from './confluent/confluent-client.ts'
@@ -98,70 +89,51 @@ export type ResolvedKafkaOptions = Required<Omit<KafkaTransportOptions, Optional
     readonly brokers: readonly string[]
   }
 
-/** Defaults of {@link KafkaTransportOptions}. */
-export const kafkaTransportDefaults: Required<Omit<KafkaTransportOptions, Optional>> = Object.freeze({
-  clientOptions: Object.freeze({}),
-  onOffsetOutOfRange: 'fail',
-  commitIntervalMs: 50,
-  commitCount: 500,
-  fetchMaxWaitMs: 250,
-  sessionTimeoutMs: 30_000,
-  heartbeatIntervalMs: 3000,
-  consumerOptions: Object.freeze({}),
-  producerOptions: Object.freeze({}),
-  maxMessageBytes: 1_000_000,
-  maxBatchMessages: 10_000,
-  publishTimeoutMs: 30_000,
-  metadataMaxAgeMs: 60_000,
-  connectTimeoutMs: 10_000,
-  joinTimeoutMs: 60_000,
-  reconnect: Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
-  missingSourceGraceMs: 30_000,
-  closeTimeoutMs: 5000,
-  logger: consoleLogger,
-  telemetry: noTelemetry,
-  clock: systemClock,
-  random: () => Math.random(),
-})
-
 const kafkaShape: OptionShape<KafkaTransportOptions> = {
   brokers: 'any?',
-  clientOptions: 'object?',
+  clientOptions: optional.kind('object?', Object.freeze({})),
   client: 'object?',
   groupId: 'any?',
-  onOffsetOutOfRange: 'any?',
-  commitIntervalMs: 'any?',
-  commitCount: 'any?',
-  fetchMaxWaitMs: 'any?',
-  sessionTimeoutMs: 'any?',
-  heartbeatIntervalMs: 'any?',
-  consumerOptions: 'object?',
-  producerOptions: 'object?',
+  onOffsetOutOfRange: optional.any('fail'),
+  commitIntervalMs: optional.duration(50),
+  commitCount: optional.integer(500, { min: 1 }),
+  fetchMaxWaitMs: optional.duration(250, { min: 1 }),
+  sessionTimeoutMs: optional.duration(30_000, { min: 1 }),
+  heartbeatIntervalMs: optional.duration(3000, { min: 1 }),
+  consumerOptions: optional.kind('object?', Object.freeze({})),
+  producerOptions: optional.kind('object?', Object.freeze({})),
   compression: 'any?',
-  maxMessageBytes: 'any?',
-  maxBatchMessages: 'any?',
-  publishTimeoutMs: 'any?',
-  metadataMaxAgeMs: 'any?',
-  connectTimeoutMs: 'any?',
-  joinTimeoutMs: 'any?',
-  reconnect: 'object?',
-  missingSourceGraceMs: 'any?',
-  closeTimeoutMs: 'any?',
-  logger: portRules.logger,
-  telemetry: portRules.telemetry,
-  clock: portRules.clock,
-  random: portRules.random,
+  maxMessageBytes: optional.integer(1_000_000, { min: 1 }),
+  maxBatchMessages: optional.integer(10_000, { min: 1 }),
+  publishTimeoutMs: optional.duration(30_000, { min: 1 }),
+  metadataMaxAgeMs: optional.duration(60_000),
+  connectTimeoutMs: optional.duration(10_000, { min: 1 }),
+  joinTimeoutMs: optional.duration(60_000, { min: 1 }),
+  reconnect: optional.kind(
+    'object?',
+    Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
+  ),
+  missingSourceGraceMs: optional.duration(30_000),
+  closeTimeoutMs: optional.duration(5000, { min: 1 }),
+  logger: optional.logger,
+  telemetry: optional.telemetry,
+  clock: optional.clock,
+  random: optional.random,
 }
+
+/** Defaults of {@link KafkaTransportOptions}. */
+export const kafkaTransportDefaults = defaultsOf(kafkaShape) as Required<
+  Omit<KafkaTransportOptions, Optional>
+>
 
 /** Fills in the defaults and reports every fault at once; no fault quotes client options. */
 export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKafkaOptions {
-  const given = readOptions('kafkaTransport', options, { shape: kafkaShape })
-  const resolved: ResolvedKafkaOptions = {
-    ...kafkaTransportDefaults,
-    ...given,
-    brokers: brokerList(given.brokers),
-  }
-  const checks = checkOptions()
+  const { options: given, checks } = resolveOptions<KafkaTransportOptions, Optional>(
+    'kafkaTransport',
+    options,
+    { shape: kafkaShape },
+  )
+  const resolved: ResolvedKafkaOptions = { ...given, brokers: brokerList(given.brokers) }
   const ways = [given.brokers, given.client].filter((way) => way !== undefined)
   checks.that(ways.length === 1, `expected exactly one of brokers and client, found ${String(ways.length)}`)
   checks.that(
@@ -178,23 +150,10 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     ['fail', 'earliest'].includes(resolved.onOffsetOutOfRange),
     `expected onOffsetOutOfRange to be 'fail' or 'earliest', found ${resolved.onOffsetOutOfRange}`,
   )
-  checks.duration('commitIntervalMs', resolved.commitIntervalMs)
-  checks.integer('commitCount', resolved.commitCount, { min: 1 })
-  checks.duration('fetchMaxWaitMs', resolved.fetchMaxWaitMs, { min: 1 })
-  checks.duration('sessionTimeoutMs', resolved.sessionTimeoutMs, { min: 1 })
-  checks.duration('heartbeatIntervalMs', resolved.heartbeatIntervalMs, { min: 1 })
   checks.that(
     resolved.heartbeatIntervalMs * 2 <= resolved.sessionTimeoutMs,
     'expected heartbeatIntervalMs to be at most half of sessionTimeoutMs',
   )
-  checks.integer('maxMessageBytes', resolved.maxMessageBytes, { min: 1 })
-  checks.integer('maxBatchMessages', resolved.maxBatchMessages, { min: 1 })
-  checks.duration('publishTimeoutMs', resolved.publishTimeoutMs, { min: 1 })
-  checks.duration('metadataMaxAgeMs', resolved.metadataMaxAgeMs)
-  checks.duration('connectTimeoutMs', resolved.connectTimeoutMs, { min: 1 })
-  checks.duration('joinTimeoutMs', resolved.joinTimeoutMs, { min: 1 })
-  checks.duration('missingSourceGraceMs', resolved.missingSourceGraceMs)
-  checks.duration('closeTimeoutMs', resolved.closeTimeoutMs, { min: 1 })
   const isKafkaJs = resolved.client === undefined || !isConfluentClient(resolved.client)
   const faults = [
     ...checks.faults,

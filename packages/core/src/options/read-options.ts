@@ -108,10 +108,10 @@ export function optionFaults<T extends object>(
 /** Bounds of a number; without `min` an integer or duration begins at 0. */
 type Range = Pick<DefaultedRule, 'min' | 'max'>
 
-/** Rules of options that may be left out, with what they are then. */
+/** Rules of options that may be left out, with their defaults; `undefined` for a number without one. */
 export const optional: {
-  readonly integer: (value: number, range?: Range) => DefaultedRule
-  readonly duration: (value: number, range?: Range) => DefaultedRule
+  readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
+  readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
   readonly any: (value: unknown) => DefaultedRule
   readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
   readonly logger: DefaultedRule
@@ -133,7 +133,11 @@ export const optional: {
 export function defaultsOf(shape: object): Readonly<Record<string, unknown>> {
   const rules = Object.entries(shape as Readonly<Record<string, OptionRule>>)
   return Object.freeze(
-    Object.fromEntries(rules.flatMap(([name, rule]) => (isDefaulted(rule) ? [[name, rule.default]] : []))),
+    Object.fromEntries(
+      rules.flatMap(([name, rule]) =>
+        isDefaulted(rule) && rule.default !== undefined ? [[name, rule.default]] : [],
+      ),
+    ),
   )
 }
 
@@ -154,14 +158,31 @@ export function resolveOptions<T extends object, Optional extends keyof T>(
   const read = readOptions(subject, given, { shape, open })
   const options = { ...defaultsOf(shape), ...read } as unknown as Required<Omit<T, Optional>> &
     Pick<T, Optional>
+  return { options, checks: checkRanges('', options, shape) }
+}
+
+/** Reads a nested group of options, `batch.` for example. Its faults are returned, to be thrown with those of the whole. */
+export function resolveGroup<T extends object>(
+  prefix: string,
+  given: T,
+  shape: OptionShape<NoInfer<T>>,
+): { readonly options: Required<T>; readonly faults: readonly string[] } {
+  const options = { ...defaultsOf(shape), ...definedOptions<object>(given) } as Required<T>
+  return {
+    options,
+    faults: [...optionFaults(prefix, given, { shape }), ...checkRanges(prefix, options, shape).faults],
+  }
+}
+
+function checkRanges(prefix: string, options: object, shape: object): OptionChecks {
   const checks = checkOptions()
   for (const [name, rule] of Object.entries(shape as Readonly<Record<string, OptionRule>>)) {
-    if (!isDefaulted(rule) || rule.number === undefined) continue
-    const { number, min = 0, max } = rule
     const value = (options as Readonly<Record<string, number>>)[name]
-    checks[number](name, value as number, max === undefined ? { min } : { min, max })
+    if (!isDefaulted(rule) || rule.number === undefined || value === undefined) continue
+    const { number, min = 0, max } = rule
+    checks[number](prefix + name, value, max === undefined ? { min } : { min, max })
   }
-  return { options, checks }
+  return checks
 }
 
 function isDefaulted(rule: OptionRule): rule is DefaultedRule {

@@ -50,20 +50,5 @@ export function withinOr<T, Otherwise>(
   work: Promise<T>,
   { clock, limitMs, otherwise }: Patience<Otherwise>,
 ): Promise<T | Otherwise> {
-  return new Promise((resolve) => {
-    const giveUp = (): void => {
-      resolve(otherwise)
-    }
-    const timer = clock.schedule(limitMs, giveUp)
-    Promise.resolve(work).then(
-      (value) => {
-        timer.cancel()
-        resolve(value)
-      },
-      () => {
-        timer.cancel()
-        giveUp()
-      },
-    )
-  })
+  return within(clock, limitMs, work).catch(() => otherwise)
 }
