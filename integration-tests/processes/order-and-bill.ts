@@ -13,11 +13,12 @@ export const orders = 50
 export async function orderAndBill(
   postgres: Pick<PostgresService, 'createDatabase'>,
   environment: Readonly<Record<string, string>>,
+  example?: string,
 ): Promise<number> {
   await using database = await postgres.createDatabase()
   const env = { ...environment, DATABASE_URL: database.url }
-  await using ordersService = await startService('orders', env)
-  await using billing = await startService('billing', env)
+  await using ordersService = await startService('orders', env, example)
+  await using billing = await startService('billing', env, example)
   for (const { url } of [ordersService, billing])
     expect((await fetch(`${url}/health/ready`)).status).toBe(200)
   await Promise.all(

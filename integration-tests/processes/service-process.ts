@@ -1,5 +1,6 @@
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import { once } from 'node:events'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
@@ -29,10 +30,9 @@ export interface ServiceProcess extends AsyncDisposable {
 export async function startService(
   service: 'orders' | 'billing',
   env: Readonly<Record<string, string>>,
+  example: string = fileURLToPath(new URL('../../examples/orders-and-billing', import.meta.url)),
 ): Promise<ServiceProcess> {
-  const main = fileURLToPath(
-    new URL(`../../examples/orders-and-billing/src/${service}/main.ts`, import.meta.url),
-  )
+  const main = join(example, 'src', service, 'main.ts')
   const child = spawn(process.execPath, ['--conditions=@litebus/source', main], {
     env: { PATH: process.env['PATH'] ?? '', PORT: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],

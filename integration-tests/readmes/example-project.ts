@@ -11,6 +11,8 @@ const require = createRequire(import.meta.url)
 
 /** A project of its own that sees the packages as users do, and their sources instead of a build. */
 export interface ExampleProject extends AsyncDisposable {
+  /** Holds `src` and `node_modules`. */
+  readonly folder: string
   /** Type-checks everything that was added, as strictly as the tests. */
   check(): Promise<void>
   /** Runs one program and returns what it printed. */
@@ -35,6 +37,7 @@ export async function createExampleProject(): Promise<ExampleProject> {
     }),
   )
   return {
+    folder,
     async add({ name, code }) {
       const file = join(folder, 'src', `${name}.ts`)
       await mkdir(dirname(file), { recursive: true })

@@ -32,7 +32,7 @@ function startQuickstart(...args: readonly string[]): Quickstart {
 async function workers(): Promise<readonly string[]> {
   const ids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name))
   const commands = await Promise.all(ids.map((id) => readFile(`/proc/${id}/cmdline`, 'utf8').catch(() => '')))
-  return commands.filter((command) => command.includes('quickstart/src/worker.ts'))
+  return commands.filter((command) => command.includes(main.replace(/main\.ts$/, 'worker.ts')))
 }
 
 await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], ({ rabbitmq }) => {
