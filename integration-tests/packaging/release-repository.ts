@@ -1,6 +1,7 @@
 import { appendFile, mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { pnpmCommand } from '../../scripts/release/pnpm.ts'
+import { findProgram } from '../services/find-program.ts'
 import { runCommand } from '../services/run-command.ts'
 import { userEnvironment } from './installed-project.ts'
 import { commitAll, snapshotRepository } from './snapshot-repository.ts'
@@ -22,10 +23,12 @@ export async function createReleaseRepository(
   await mkdir(folder, { recursive: true })
   await snapshotRepository(folder)
   await writeFile(join(folder, '.git/info/exclude'), '.npmrc\n')
+  // Changesets calls pnpm by name.
+  const PATH = [userEnvironment['PATH'], dirname(findProgram('pnpm') ?? '')].join(delimiter)
   const pnpm = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> =>
     runCommand(...pnpmCommand(args), {
       cwd: folder,
-      env: { ...userEnvironment, ...env },
+      env: { ...userEnvironment, PATH, ...env },
       timeoutMs: 200_000,
     })
   await pnpm(['install', '--frozen-lockfile', '--prefer-offline'])
