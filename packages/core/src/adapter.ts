@@ -16,6 +16,7 @@ export {
   type DeliveryLedgerOptions,
   type DeliveryLedger,
 } from './deliveries/delivery-ledger.ts'
+export { shortLived } from './deliveries/short-lived.ts'
 export { createLinkedList, type LinkedList, type ListEntry } from './deliveries/linked-list.ts'
 export { createTransport, type SimpleBroker } from './publishing/create-transport.ts'
 export {

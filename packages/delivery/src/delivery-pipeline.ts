@@ -108,10 +108,14 @@ const shape: OptionShape<DeliveryPipelineOptions> = {
   clock: { ...portRules.clock, optional: false },
 }
 
-interface OpenDelivery {
+class OpenDelivery {
   readonly delivery: Delivery
   /** The end of its handling. */
   handled: Promise<void> | undefined
+
+  constructor(delivery: Delivery) {
+    this.delivery = delivery
+  }
 }
 
 const scope = 'LiteBus.Transport'
@@ -207,7 +211,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const take = (delivery: Delivery, isStray: boolean): void => {
     const close = ledger.open()
     const recorded = record?.(delivery)
-    const taken: OpenDelivery = { delivery, handled: undefined }
+    const taken = new OpenDelivery(delivery)
     const listed = open.add(taken)
     taken.handled = guarded(
       delivery,

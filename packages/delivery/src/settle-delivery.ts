@@ -75,7 +75,8 @@ export function acceptDeliveries<Entry extends { readonly delivery: Delivery }>(
       together.waiting.push(entry)
       continue
     }
-    const waiting = [entry]
+    // No literal, which V8 may allocate in the old generation.
+    const waiting = Array.of(entry)
     together = { answer, waiting }
     tellAnswer(budget, answer, (result) => {
       const state = nextSettlement(settlementStarts.accept, result)

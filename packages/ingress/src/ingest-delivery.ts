@@ -90,15 +90,37 @@ interface Arrival {
 
 function acceptFirst(arrival: Arrival, item: WriteItem, context: IngestContext): Promise<SettlementTerminal> {
   return new Promise((resolve) => {
-    context.acceptor.accept({
-      delivery: arrival.delivery,
-      item,
-      ended: resolve,
-      failed: (error) => {
-        resolve(holdDelivery({ ...arrival, item, error }, context))
-      },
-    })
+    context.acceptor.accept(new FirstAttempt(arrival, item, resolve, context))
   })
+}
+
+/** A class, like all that is kept for each delivery: V8 may allocate a literal in the old generation. */
+class FirstAttempt implements Ingesting {
+  readonly delivery: Delivery
+  readonly item: WriteItem
+  readonly ended: Ingesting['ended']
+  readonly #takenAtMs: number
+  readonly #givenUp: AbortSignal
+  readonly #context: IngestContext
+
+  constructor(arrival: Arrival, item: WriteItem, ended: Ingesting['ended'], context: IngestContext) {
+    this.delivery = arrival.delivery
+    this.item = item
+    this.ended = ended
+    this.#takenAtMs = arrival.takenAtMs
+    this.#givenUp = arrival.givenUp
+    this.#context = context
+  }
+
+  failed(error: unknown): void {
+    const { delivery, item } = this
+    this.ended(
+      holdDelivery(
+        { delivery, item, error, takenAtMs: this.#takenAtMs, givenUp: this.#givenUp },
+        this.#context,
+      ),
+    )
+  }
 }
 
 /** A delivery whose first attempt has failed. */

@@ -13,6 +13,7 @@ import {
   IngressAckPolicy,
   isStorableText,
   recognize,
+  shortLived,
   storableId,
   storeLimits,
   readHeaders,
@@ -83,14 +84,14 @@ function itemOf(
 ): WriteItem {
   const { contractName: name, contractVersion: version } = metadata
   const key = metadata.idempotencyKey ?? (sourceId === undefined ? undefined : keyOf(storedAs ?? sourceId))
-  const options: Mutable<WriteOptions> = { body, bodyIsValidated: true }
+  const options: Mutable<WriteOptions> = shortLived({ body, bodyIsValidated: true })
   if (sourceId !== undefined) {
     options.messageId = idOf(sourceId)
     options.sourceId = calledBySource ?? sourceId
   }
   if (key !== undefined) options.idempotency = { key }
   carry(metadata, options)
-  return { contract: { name, version }, message: payload, options }
+  return shortLived({ contract: { name, version }, message: payload, options })
 }
 
 /** What is there and not empty; most deliveries carry nothing of it. */

@@ -1,17 +1,17 @@
 import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 import type { InboundMessage } from '@litebus/core'
-import type { DeliveryFacts, Mutable } from '@litebus/core/adapter'
+import { shortLived, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import { readBody } from './body.ts'
 import { ownIdProperty, readCarriedProperties, readHeaders } from './headers.ts'
 import { isSpreadSession } from './session-ids.ts'
 
 /** Reads a delivery; total, whatever its publisher sent. */
 export function readDelivery(received: ServiceBusReceivedMessage, source: string): DeliveryFacts {
-  const message: Mutable<InboundMessage> = {
+  const message: Mutable<InboundMessage> = shortLived({
     destination: source,
     body: readBody(received),
     headers: readHeaders(received),
-  }
+  })
   const messageId = textOf(received.applicationProperties?.[ownIdProperty]) ?? textOf(received.messageId)
   const { contentType, sessionId, enqueuedTimeUtc } = received
   const brokerProperties = readCarriedProperties(received)

@@ -24,13 +24,19 @@ export interface LockKeeper {
   close(): void
 }
 
-interface Held {
+class Held {
   readonly lock: HeldLock
   listed: ListEntry | undefined
   readonly durationMs: number
   /** When the last request left that was granted. */
   renewedAt: number
-  renewing: boolean
+  renewing = false
+
+  constructor(lock: HeldLock, durationMs: number, renewedAt: number) {
+    this.lock = lock
+    this.durationMs = durationMs
+    this.renewedAt = renewedAt
+  }
 }
 
 /** Of its duration, how much may pass before a lock is renewed, and between two looks. */
@@ -80,13 +86,7 @@ export function createLockKeeper(clock: Clock): LockKeeper {
     hold(lock, declaredMs, until) {
       const saidMs = until === undefined ? declaredMs : until.getTime() - clock.now()
       const durationMs = Math.min(declaredMs, Math.max(shortestLockMs, saidMs))
-      const state: Held = {
-        lock,
-        listed: undefined,
-        durationMs,
-        renewedAt: clock.monotonic(),
-        renewing: false,
-      }
+      const state = new Held(lock, durationMs, clock.monotonic())
       state.listed = held.add(state)
       lookAfter(durationMs)
       return state.listed

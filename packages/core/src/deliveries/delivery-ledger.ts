@@ -89,13 +89,18 @@ export interface DeliveryLedger<Ref> {
   settled(signal: AbortSignal): Promise<void>
 }
 
-interface Entry<Ref> {
+/** A class, like all that is kept for each delivery: V8 may allocate a literal in the old generation. */
+class Entry<Ref> {
   readonly ref: Ref
-  readonly authority: SettlementAuthority
+  readonly authority = createSettlementAuthority()
   /** Its position among the deliveries in flight, or among the settlements on their way. */
   listed: ListEntry | undefined
   /** Ends the wait of a return; only there while one is being held, as most deliveries never are. */
-  hold?: AbortController
+  hold: AbortController | undefined
+
+  constructor(ref: Ref) {
+    this.ref = ref
+  }
 }
 
 /** Settlements with one answer. */
@@ -141,7 +146,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   }
 
   const handOut = (ref: Ref, facts: DeliveryFacts): void => {
-    const entry: Entry<Ref> = { ref, authority: createSettlementAuthority(), listed: undefined }
+    const entry = new Entry(ref)
     entry.listed = inFlight.add(entry)
     const delivery = deliveryOf(entry, facts)
     try {

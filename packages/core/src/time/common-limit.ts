@@ -41,7 +41,7 @@ export function createCommonLimit<Otherwise>(
     return isInTime
   }
   const tell: CommonLimit<Otherwise>['tell'] = (work, resolve) => {
-    const wait: Wait<Otherwise> = { endsAtMs: clock.monotonic() + limitMs, resolve, listed: undefined }
+    const wait = new Wait<Otherwise>(clock.monotonic() + limitMs, resolve)
     wait.listed = waits.add(wait)
     timer ??= clock.schedule(limitMs, look)
     work.then(
@@ -62,8 +62,13 @@ export function createCommonLimit<Otherwise>(
   }
 }
 
-interface Wait<Otherwise> {
+class Wait<Otherwise> {
   listed: ListEntry | undefined
   readonly endsAtMs: number
   readonly resolve: (otherwise: Otherwise) => void
+
+  constructor(endsAtMs: number, resolve: (otherwise: Otherwise) => void) {
+    this.endsAtMs = endsAtMs
+    this.resolve = resolve
+  }
 }

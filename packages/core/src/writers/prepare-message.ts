@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import type { ContractRegistry } from '../contracts/contract-registry.ts'
 import { encodeNow } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
+import { shortLived } from '../deliveries/short-lived.ts'
 import { ArgumentError, MessageContractNotRegisteredError } from '../errors/errors.ts'
 import { idOfSend } from '../ids/deterministic-ids.ts'
 import { normalizeUuid, uuidV7 } from '../ids/uuid.ts'
@@ -101,12 +102,12 @@ function newMessage(
   const causationId = options.causationId ?? from?.messageId
   const trace = options.trace ?? settings.currentTrace?.() ?? from?.trace
   const given = givenId(name, options, body)
-  const message: Mutable<NewMessage> = {
+  const message: Mutable<NewMessage> = shortLived({
     id: given ?? uuidV7(),
     contractName: name,
     contractVersion: version,
     body,
-  }
+  })
   if (given === undefined) message.idIsNew = true
   else if (options.messageId === undefined && isFirstOfItsKey(name, options, body)) message.idNamesSend = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
