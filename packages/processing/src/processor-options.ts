@@ -21,6 +21,7 @@ import {
   resolveTimeoutBudget,
   optional,
   resolveOptions,
+  storeLimits,
   type LeaseRequest,
   type OptionShape,
   type PortRule,
@@ -199,8 +200,9 @@ function retentionFaults(retention: unknown): readonly string[] {
     return [`expected retention to be true, false or an object, found ${typeof retention}`]
   }
   const checks = checkOptions()
-  for (const [name, value] of Object.entries(retention as Record<string, number>))
-    checks.duration(`retention.${name}`, value)
+  for (const [name, value] of Object.entries(retention as Record<string, number | undefined>)) {
+    if (value !== undefined) checks.duration(`retention.${name}`, value, { max: storeLimits.delayMs })
+  }
   return [...optionFaults('retention.', retention, { shape: retentionShape }), ...checks.faults]
 }
 

@@ -3,6 +3,7 @@ import { manualClock } from '@litebus/conformance'
 import { silentLogger, uuidV7, type MessageStore } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createProcessor, type ProcessorTuning } from '../src/index.ts'
+import { benchOn, succeed } from './arrange.ts'
 
 const day = 86_400_000
 
@@ -67,4 +68,18 @@ describe('retention beside a processor', () => {
   it.each([7, 'week', { days: 7 }, { retentionMs: -1 }])('refuses %j', (retention) => {
     expect(() => bench(false).start(retention as never)).toThrow(/expected .*retention/)
   })
+})
+
+it('takes ages of months, and works off more than one batch without a pause', async () => {
+  const dayMs = 86_400_000
+  const { add, clock, processor, storage } = benchOn(manualClock())
+  await add(...Array.from({ length: 1100 }, () => undefined))
+  const retention = { retentionMs: 30 * dayMs, dedupRetentionMs: 90 * dayMs }
+  const subject = processor(succeed, { retention, batchSize: 1100 })
+  await subject.processPending()
+  await clock.advance(90 * dayMs)
+  subject.start()
+  await clock.advance(31_000)
+  expect((await storage.inbox.query({ limit: 1 })).records).toEqual([])
+  await subject.stop()
 })

@@ -97,13 +97,13 @@ export function runRetention(
   let payloads = 0
   let identities = 0
   for (const row of state.byId.values()) {
-    if (row.place !== 'done' || payloads + identities >= limit) continue
+    if (row.place !== 'done') continue
     const age = now - (row.endedAt ?? row.createdAt)
-    if (age >= retentionMs && row.payload === 'stored') {
+    if (age >= retentionMs && row.payload === 'stored' && payloads < limit) {
       payloads += 1
       stripPayload(row)
     }
-    if (age >= dedupRetentionMs) {
+    if (age >= dedupRetentionMs && row.payload === 'deleted' && identities < limit) {
       identities += 1
       state.forget(row)
     }

@@ -44,3 +44,23 @@ it('runs in one place at a time, and nobody waits for it', async () => {
   expect(await first).toMatchObject({ payloads: 1 })
   expect(await inbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
 })
+
+it('does not read what is too young', async () => {
+  await using scope = new AsyncDisposableStack()
+  const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (own) => own.end())
+  const { outbox, dedup } = scope.use(postgresStorage({ pool, schema, listen: false }))
+  await pool.query(
+    `insert into "${schema}".outbox_done select n, now(), n % 2 = 0 from generate_series(1, 10000) n;
+     insert into "${schema}".dedup (generation, ended_at, key) select 0, now(), n from generate_series(1, 10000) n;
+     analyze "${schema}".outbox_done, "${schema}".dedup`,
+  )
+  expect(await outbox.runRetention()).toEqual({ payloads: 0, identities: 0 })
+  expect(await dedup.runRetention()).toBe(0)
+  await pool.query('select pg_stat_force_next_flush()')
+  const { rows } = await pool.query<{ read: number }>(
+    `select sum(idx_tup_fetch + seq_tup_read)::int as read from pg_stat_user_tables
+     where schemaname = $1 and relname in ('outbox_done', 'dedup')`,
+    [schema],
+  )
+  expect(rows[0]?.read).toBeLessThan(100)
+})

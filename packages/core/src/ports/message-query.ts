@@ -88,7 +88,7 @@ export interface RetentionRequest {
   readonly retentionMs?: number
   /** Their identity and key are forgotten after this, in milliseconds. @defaultValue 30 days */
   readonly dedupRetentionMs?: number
-  /** Most messages a run. @defaultValue 10 000 */
+  /** Most payloads a run, and most identities. @defaultValue 10 000 */
   readonly limit?: number
 }
 

@@ -1,5 +1,6 @@
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
 import type { Database } from '../database/database.ts'
+import { olderThan } from '../database/older-than.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 /**
@@ -20,7 +21,7 @@ export async function runRetention(
       `with d as (
         update ${axis.done} d set payload_deleted = true where d.seq = any (array(
           select d.seq from ${axis.done} d
-          where not d.payload_deleted and d.ended_at <= clock_timestamp() - $1::float8 * interval '1 millisecond'
+          where not d.payload_deleted and ${olderThan('d.ended_at', '$1')}
           order by d.ended_at limit $2::bigint for update skip locked))
         returning d.seq
       ), m as (
@@ -35,7 +36,7 @@ export async function runRetention(
       `with d as (
         delete from ${axis.done} d where d.seq = any (array(
           select d.seq from ${axis.done} d
-          where d.payload_deleted and d.ended_at <= clock_timestamp() - $1::float8 * interval '1 millisecond'
+          where d.payload_deleted and ${olderThan('d.ended_at', '$1')}
           order by d.ended_at limit $2::bigint for update skip locked))
         returning d.seq
       ), m as (

@@ -1,3 +1,4 @@
+import { olderThan } from '../database/older-than.ts'
 import type { Names } from '../schema/names.ts'
 
 /**
@@ -52,7 +53,7 @@ export function retentionSql(names: Names): string {
   return `with f as (
   delete from ${names.dedup} d where d.key = any (array(
     select o.key from ${names.dedup} o
-    where coalesce(o.ended_at, o.expires_at) <= clock_timestamp() - $1::float8 * interval '1 millisecond'
+    where ${olderThan('coalesce(o.ended_at, o.expires_at)', '$1')}
     order by coalesce(o.ended_at, o.expires_at) limit $2::bigint for update skip locked))
   returning 1
 ) select count(*)::text from f`
