@@ -1,11 +1,10 @@
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
-import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { leaseArrays } from './lease-arrays.ts'
 
 /** What a completion in a transaction of the application works with. */
 export interface CompletionParts {
@@ -28,17 +27,10 @@ export async function completeIn(
   transaction: PostgresTransaction,
 ): Promise<OpenCompletion | undefined> {
   const held = holdTransaction(transaction, { doing, atOnce: isReady() })
-  const { sequences, generations, owner } = leaseArrays([lease])
   try {
     if (!isReady()) await ready(held.run)
-    const settled = `${axis.fn('settle_succeeded')}($1, $2, $3)`
-    const answer = await held.write(evaluate(`coalesce(${settled}, '') || pg_current_xact_id()::text`), [
-      sequences,
-      generations,
-      owner,
-    ])
-    if (!answer.startsWith('*')) return undefined
-    const transactionId = answer.slice(1)
+    const transactionId = await held.write(completion(axis), [lease.sequence, lease.generation, lease.owner])
+    if (transactionId === '') return undefined
     return {
       async outcome() {
         const named = { transactionId, isEnding: true, doing }
@@ -58,4 +50,17 @@ export async function completeIn(
   } finally {
     held.release()
   }
+}
+
+/**
+ * Answers the id of the transaction, or empty text where the lease is lost. The function `settle_succeeded` is not used: it
+ * requires READ COMMITTED, and here the application chooses the isolation level.
+ */
+function completion({ queue, done }: AxisNames): GuardedText {
+  return (condition, furtherColumns) => `with q as (
+      delete from ${queue} q
+      where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq
+    ), d as (
+      insert into ${done} (seq, ended_at) select q.seq, clock_timestamp() from q
+    ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }
