@@ -4,6 +4,7 @@ import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { Settler } from './settler.ts'
+import type { TroubleLog } from './trouble-log.ts'
 
 /** What a stop left behind. */
 export interface ProcessorStopReport {
@@ -37,6 +38,8 @@ export interface EndWorkOptions {
   readonly heartbeat: Heartbeat
   /** Ends what does not end by itself. */
   readonly watch: ExecutionWatch
+  /** Where it is logged what was left behind. */
+  readonly trouble: TroubleLog
   /** Time. */
   readonly clock: Clock
 }
@@ -49,7 +52,7 @@ const giveBackMs = 3000
 
 /** Waits for what is held; then tells it to end, and at last gives it up. Nothing is held afterwards. */
 export async function endWork(
-  { held, untold, finished, settler, heartbeat, watch, clock }: EndWorkOptions,
+  { held, untold, finished, settler, heartbeat, watch, trouble, clock }: EndWorkOptions,
   { graceMs, abortWaitMs }: StopPatience,
 ): Promise<ProcessorStopReport> {
   const startedAt = clock.monotonic()
@@ -80,7 +83,9 @@ export async function endWork(
     const isRunning = work.stage === 'running'
     work.stage = 'done'
     held.remove(work)
-    work.pass.done(isRunning ? 'unfinished' : 'persistFailed')
+    const cause = isRunning ? 'unfinished' : 'persistFailed'
+    work.pass.done(cause)
+    trouble.unsettled(work.envelope.message, cause)
     work.giveUp()
   }
   const unresolved = [...untold, ...left]

@@ -35,6 +35,8 @@ export class HeldWork {
   isCompleting = false
   /** True once the store has given the row to this process again, while it was still here. */
   leasedAgain = false
+  /** True once it is on its way back to the queue, released or for a retry: its next lease is new work. */
+  isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0
   /** Monotonic time at which a running dispatch is told to end, and once it was told, at which it is given up. */

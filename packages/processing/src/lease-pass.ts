@@ -101,7 +101,8 @@ function withoutOwn(
 ): readonly LeasedEnvelope[] {
   // Whatever was leased before has an attempt behind it.
   if (held.size === 0 || envelopes.every(({ attempt }) => attempt === 1)) return envelopes
-  const own = new Map(held.all().map((work) => [work.envelope.lease.sequence, work]))
+  const staying = held.all().filter(({ isReturning }) => !isReturning)
+  const own = new Map(staying.map((work) => [work.envelope.lease.sequence, work]))
   return envelopes.filter(({ lease }) => {
     const work = own.get(lease.sequence)
     if (work === undefined || Object.isFrozen(work.envelope.lease)) return true

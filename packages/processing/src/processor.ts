@@ -183,7 +183,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     stopping.abort()
     runner.releaseQueued()
     const finished = Promise.all([loop, idle.wait(isIdle)])
-    const report = await endWork({ held, untold, finished, settler, heartbeat, watch, clock }, patience)
+    const report = await endWork(
+      { held, untold, finished, settler, heartbeat, watch, trouble, clock },
+      patience,
+    )
     hasEnded = true
     idle.release()
     metrics.dispose()

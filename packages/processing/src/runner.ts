@@ -72,6 +72,8 @@ export function createRunner(options: RunnerOptions): Runner {
   const done = (work: HeldWork, result: Parameters<Pass['done']>[0]): void => {
     if (work.stage === 'done') return
     if (result === 'persistFailed') options.onUntold(work)
+    if (result === 'persistFailed' || result === 'leaseLost')
+      options.trouble.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
     if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
     work.stage = 'done'
@@ -84,6 +86,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const giveBack = (work: HeldWork, delayMs: number): void => {
     work.stage = 'settling'
+    work.isReturning = true
     settler.release(work, delayMs, givenBack)
   }
   const giveBackRestOfKey = (work: HeldWork, delayMs: number): void => {
@@ -176,6 +179,7 @@ export function createRunner(options: RunnerOptions): Runner {
       tellError(work, outcome, settled.kind === 'retry' ? 'retry' : 'deadLetter')
     }
     work.stage = 'settling'
+    work.isReturning = settled.kind === 'retry'
     settler.settle(work, settled, told)
     if (settled.kind === 'succeeded') queue.goOn(work)
     else giveBackRestOfKey(work, 0)

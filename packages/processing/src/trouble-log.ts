@@ -1,4 +1,4 @@
-import type { Clock, Failure, Logger } from '@litebus/core'
+import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
 
 /** What a processor asks of its store. */
@@ -19,6 +19,8 @@ export interface TroubleLog {
   keptAlive(code: string): void
   /** A message has failed and is tried again. The kind of failure is logged; the text of the error is for `onError` and the store. */
   triedAgain(message: RetriedMessage): void
+  /** A message leaves this processor without a stored outcome. */
+  unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
   /** Something else went wrong: it is logged, and the processor is as healthy as before. */
   report(what: string, error: unknown): void
   /** Operations that fail now. */
@@ -31,6 +33,15 @@ export interface RetriedMessage {
   readonly contract: string
   readonly attempt: number
   readonly failure: Failure
+}
+
+/** Why no outcome of a message was stored. */
+type UnsettledCause = 'leaseLost' | 'persistFailed' | 'unfinished'
+
+const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
+  leaseLost: 'LEASE_LOST',
+  persistFailed: 'PERSIST_FAILED',
+  unfinished: 'UNFINISHED_AT_STOP',
 }
 
 const repeatMs = 10_000
@@ -79,6 +90,11 @@ export function createTroubleLog(logger: Logger, clock: Clock, processor: string
     triedAgain({ failure, ...message }) {
       if (isDue(`${message.contract} ${failure.code}`))
         logger.warn('a message failed and is tried again', { processor, ...message, ...failure })
+    },
+    unsettled({ id: messageId, contractName: contract }, cause) {
+      const code = unsettledCodes[cause]
+      if (isDue(code))
+        logger.warn('a message was not settled and may run again', { processor, messageId, contract, code })
     },
     report(what, error) {
       log(what, error)
