@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { defineHandler } from '@litebus/core'
+import { defineHandler, silentLogger } from '@litebus/core'
 import { createInboxProcessor } from '@litebus/inbox'
 import { openTelemetry } from '@litebus/opentelemetry'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
@@ -9,6 +9,9 @@ import { eventually } from '../services/index.ts'
 import { sdkRecorder } from '../telemetry/sdk-recorder.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 import { orderPlaced } from '../transports/message-path.ts'
+
+/** Is tried twice, and becomes a dead letter. */
+const failing = 'secret of the payload'
 
 await describeTransports('a trace', ({ withPath }) => {
   it('leads from the request through outbox, broker and inbox to the handler, in batches as well', () =>
@@ -38,10 +41,22 @@ await describeTransports('a trace', ({ withPath }) => {
         await relay.stop()
       })
       const handled: string[] = []
-      const handler = defineHandler({ contract: orderPlaced, handle: ({ id }) => void handled.push(id) })
+      const onward = createOutbox({ store: billing.outbox, contracts: [orderPlaced], telemetry })
+      const sentOn: (string | undefined)[] = []
+      const handler = defineHandler({
+        contract: orderPlaced,
+        async handle({ id }) {
+          if (id === failing) throw new Error('secret of the error')
+          sentOn.push((await onward.enqueue(orderPlaced, { id })).trace?.traceparent.split('-')[2])
+          handled.push(id)
+        },
+      })
       const worker = createInboxProcessor({
         store: billing.inbox,
         handlers: [handler],
+        maxAttempts: 2,
+        backoff: { initialDelayMs: 10 },
+        logger: silentLogger,
         telemetry,
         pollMs: 50,
       })
@@ -50,22 +65,32 @@ await describeTransports('a trace', ({ withPath }) => {
       })
       const outbox = createOutbox({ store: storage.outbox, contracts: [orderPlaced], telemetry })
       const ids = Array.from({ length: 12 }, (_, index) => `order-${String(index)}`)
-      for (const id of ids) await sdk.request(() => outbox.enqueue(orderPlaced, { id }))
+      const all = [...ids, failing]
+      const headers = { note: 'secret of a header' }
+      for (const id of all) await sdk.request(() => outbox.enqueue(orderPlaced, { id }, { headers }))
       await subject.ingress.start()
       relay.start()
       worker.start()
-      const expected = ids.flatMap(() => [
+      const expected = all.flatMap(() => [
         ['POST /orders', `send ${destination}`],
         [`send ${destination}`, `process ${source}`],
         [`send ${destination}`, 'process order-placed'],
       ])
+      expected.push([`send ${destination}`, 'process order-placed'])
       await eventually(
-        () => {
+        async () => {
+          expect(await billing.inbox.statusCounts()).toMatchObject({ parked: 1 })
           expect(handled.toSorted()).toEqual(ids.toSorted())
           expect(sdk.ways().toSorted()).toEqual(expected.map((way) => way.join(' > ')).toSorted())
         },
         { expectation: 'three spans a request' },
       )
-      expect(new Set(sdk.spans().map((span) => span.spanContext().traceId)).size).toBe(ids.length)
+      expect(new Set(sdk.spans().map((span) => span.spanContext().traceId)).size).toBe(all.length)
+      const senders = sdk.spans().filter((span) => sentOn.includes(span.spanContext().spanId))
+      expect(senders.map(({ name }) => name)).toEqual(ids.map(() => 'process order-placed'))
+      const recorded = sdk
+        .spans()
+        .map(({ name, attributes, events, status }) => [name, attributes, events, status])
+      expect(JSON.stringify(recorded)).not.toContain('secret')
     }))
 })

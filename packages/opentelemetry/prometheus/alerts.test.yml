@@ -145,3 +145,23 @@ tests:
             exp_annotations:
               summary: 'The database does not answer billing'
               runbook: '@litebus/opentelemetry/RUNBOOK.md#the-store-does-not-answer'
+  - name: messages are skipped for longer than a deployment takes
+    interval: 1m
+    input_series:
+      - {
+          series: 'litebus_messages_given_up_total{job="billing",litebus_given_up_as="skipped",litebus_given_up_place="inbox"}',
+          values: '1+1x40',
+        }
+      - {
+          series: 'litebus_messages_given_up_total{job="deployed",litebus_given_up_as="skipped",litebus_given_up_place="inbox"}',
+          values: '1+1x10 11x30',
+        }
+    alert_rule_test:
+      - { alertname: LiteBusMessagesSkipped, eval_time: 10m }
+      - alertname: LiteBusMessagesSkipped
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: billing, litebus_given_up_place: inbox }
+            exp_annotations:
+              summary: 'Messages of inbox have no handler or route in billing'
+              runbook: '@litebus/opentelemetry/RUNBOOK.md#skipped-messages'

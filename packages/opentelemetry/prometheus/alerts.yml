@@ -37,6 +37,14 @@ groups:
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} were discarded by {{ $labels.job }}'
           runbook: '@litebus/opentelemetry/RUNBOOK.md#discarded-messages'
+      - alert: LiteBusMessagesSkipped
+        # They are put off again and again, so the age of the oldest due message does not show them.
+        expr: sum by (job, litebus_given_up_place) (rate(litebus_messages_given_up_total{litebus_given_up_as="skipped"}[5m])) > 0
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Messages of {{ $labels.litebus_given_up_place }} have no handler or route in {{ $labels.job }}'
+          runbook: '@litebus/opentelemetry/RUNBOOK.md#skipped-messages'
       - alert: LiteBusIntakePaused
         expr: max by (job, messaging_destination_name, reason) (litebus_consumer_intake_paused) == 1
         for: 5m

@@ -101,6 +101,15 @@ describe('the counters of a processor', () => {
 })
 
 describe('the gauges of a queue', () => {
+  it('have values where collections are more than a minute apart', async () => {
+    const { clock, inbox, worker } = inboxWith()
+    await inbox.accept(orderPlaced, { id: 1 }, { visibility: { afterMs: 3_600_000 } })
+    worker.start()
+    await clock.advance(60_100)
+    expect(await sdk.valueOf('litebus.inbox.queue.depth', { 'litebus.inbox.status': 'Pending' })).toBe(1)
+    await worker.stop()
+  })
+
   it('outlive an outage of the store, which is counted, and are up to date again after it', async () => {
     let isGone = false
     const { clock, inbox, worker } = inboxWith((store) => ({

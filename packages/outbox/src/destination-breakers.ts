@@ -1,5 +1,5 @@
 import type { Telemetry } from '@litebus/core'
-import { transportInstruments, type InstrumentId } from '@litebus/core/adapter'
+import { transportInstruments } from '@litebus/core/adapter'
 import {
   createDestinationBreaker,
   type DestinationBreaker,
@@ -22,6 +22,8 @@ export interface DestinationBreakersOptions extends Omit<DestinationBreakerOptio
   readonly probe: (destination: string) => Promise<void>
   /** Called when the breaker of a destination breaks and when it closes. */
   readonly onChange: (destination: string, open: boolean) => void
+  /** Destinations that answer and refuse, such as full queues: the gauge counts them as open. */
+  readonly refusing: () => readonly string[]
   /** Where the gauges go. */
   readonly telemetry: Telemetry
 }
@@ -40,15 +42,15 @@ export function createDestinationBreakers(options: DestinationBreakersOptions): 
   const { system, telemetry } = options
   const breakers = new Map<string, DestinationBreaker>()
   const attributes = { 'litebus.transport.broker': brokerNames[system] ?? system }
-  const gauge = (instrument: InstrumentId, valueOf: (breaker: DestinationBreaker) => number): (() => void) =>
-    telemetry.observe(
-      instrument,
-      () => [...breakers.values()].reduce((sum, breaker) => sum + valueOf(breaker), 0),
-      attributes,
-    )
+  const countOpen = (): number => {
+    const broken = [...breakers].filter(([, { open }]) => open).map(([destination]) => destination)
+    return new Set([...broken, ...options.refusing()]).size
+  }
+  const countFailures = (): number =>
+    [...breakers.values()].reduce((sum, { failureCount }) => sum + failureCount, 0)
   const gauges = [
-    gauge(transportInstruments.breakerOpen, ({ open }) => Number(open)),
-    gauge(transportInstruments.breakerFailures, ({ failureCount }) => failureCount),
+    telemetry.observe(transportInstruments.breakerOpen, countOpen, attributes),
+    telemetry.observe(transportInstruments.breakerFailures, countFailures, attributes),
   ]
   /** A service may answer to a queue of each of its callers: what works has nothing to remember. */
   const forgetSound = (): void => {

@@ -18,6 +18,8 @@ export interface RefusingPlaces {
   silent(message: OutboundMessage, failure: Failure): void
   /** The message was taken. */
   taken(message: OutboundMessage): void
+  /** Destinations that refuse messages now. */
+  destinations(): readonly string[]
 }
 
 /** What the gate works with. */
@@ -41,10 +43,12 @@ const categoriesOfPlaces: ReadonlySet<FailureCategory> = new Set([
 ])
 
 const repeatLogMs = 60_000
+const overdueMs = 30_000
 const maxPlaces = 1000
 const maxRefusedMessages = 10_000
 
 interface Place {
+  readonly destination: string
   isRefusing: boolean
   /** Trials in a row that were refused. */
   refusals: number
@@ -68,13 +72,15 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
   const refusalsOf = new Map<string, number>()
   let refusing = 0
 
-  const placeOf = (name: string): Place => {
+  const placeOf = (message: OutboundMessage): Place => {
+    const name = nameOf(message)
     const known = places.get(name)
     if (known !== undefined) return known
     if (places.size >= maxPlaces) {
       for (const [other, { isRefusing }] of places) if (!isRefusing) places.delete(other)
     }
     const place: Place = {
+      destination: message.destination,
       isRefusing: false,
       refusals: 0,
       trialAt: 0,
@@ -99,8 +105,15 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
     logger.warn('destination refuses messages: they wait, and no attempt is spent', { destination, code })
   }
   return {
+    destinations() {
+      // Where a trial is long overdue, no message waits any more: another instance may have sent them all.
+      const since = clock.monotonic() - (waits.maxDelayMs ?? 0) - overdueMs
+      return [...places.values()]
+        .filter(({ isRefusing, trialAt }) => isRefusing && trialAt > since)
+        .map(({ destination }) => destination)
+    },
     silent(message, { code }) {
-      refuse(message, placeOf(nameOf(message)), code)
+      refuse(message, placeOf(message), code)
     },
     waitMs(message) {
       if (refusing === 0) return 0
@@ -116,7 +129,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
     refused(message, failure) {
       if (!categoriesOfPlaces.has(failure.category)) return undefined
       const { messageId } = message
-      const place = placeOf(nameOf(message))
+      const place = placeOf(message)
       refuse(message, place, failure.code)
       const refusals = (refusalsOf.get(messageId) ?? 0) + 1
       if (refusalsOf.size >= maxRefusedMessages) refusalsOf.clear()

@@ -51,6 +51,7 @@ export interface TransportDispatcherOptions extends RoutingOptions {
 /** Dispatches leased messages to a broker and waits for its confirmation of each. */
 export function createTransportDispatcher(options: TransportDispatcherOptions): Dispatcher {
   const { transport, clock, random, logger, publishTimeoutMs } = options
+  const places = createRefusingPlaces({ waits: options.breaker.waits, clock, random, logger })
   const breakers = createDestinationBreakers({
     ...options.breaker,
     system: transport.system,
@@ -58,12 +59,12 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     clock,
     random,
     telemetry: options.telemetry,
+    refusing: () => places.destinations(),
     onChange: (destination, open) => {
       if (open) logger.warn('destination is unavailable: its messages wait', { destination })
       else logger.info('destination is available again', { destination })
     },
   })
-  const places = createRefusingPlaces({ waits: options.breaker.waits, clock, random, logger })
   const givenUp = createGivenUpLog({ ...options, scope: 'LiteBus.Outbox' })
   const inTurn = createTurns()
   const batcher = createPublishBatcher<Waiting>({

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { noTelemetry } from '@litebus/core'
 import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
 import { answering, bench, id, orderPlaced, type Bench } from './arrange.ts'
 
@@ -55,6 +56,33 @@ describe('a destination that refuses whatever comes', () => {
       parked: 0,
     })
     expect(logged.at(-1)?.message).toBe('destination takes messages again')
+  })
+
+  it('shows in the gauge of open breakers for as long as messages wait for it', async () => {
+    const subject = bench()
+    const { clock, relay, storage, transport } = subject
+    await enqueue(subject, 1)
+    const gauges = new Map<string, () => number | undefined>()
+    const relaying = relay({
+      transport: answering(transport, () => full),
+      telemetry: {
+        ...noTelemetry,
+        observe({ name }, read) {
+          gauges.set(name, read)
+          return () => gauges.delete(name)
+        },
+      },
+    })
+    const open = gauges.get('litebus.transport.circuit_breaker.open')
+    relaying.start()
+    for (let look = 0; look < 20; look++) {
+      await clock.advance(7000)
+      expect(open?.()).toBe(1)
+    }
+    await storage.outbox.purge({ ids: [id(1)] })
+    await clock.advance(60_000)
+    expect(open?.()).toBe(0)
+    await relaying.stop()
   })
 
   it('stops no other destination, and no other routing key', async () => {

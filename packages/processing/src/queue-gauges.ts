@@ -38,6 +38,7 @@ export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOption
   const instruments = axisInstruments[axis]
   let known: { readonly counts: StatusCounts; readonly atMs: number } | undefined
   let askedMs = Number.NEGATIVE_INFINITY
+  let isFailing = false
   let closed = false
 
   const ask = async (): Promise<void> => {
@@ -46,14 +47,19 @@ export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOption
       const answer = store.queueStatistics?.() ?? store.statusCounts()
       const counts = await within(clock, answerMs, answer)
       if (counts !== undefined) known = { counts, atMs: clock.monotonic() }
+      isFailing = false
     } catch {
+      isFailing = true
       telemetry.count(instruments.diagnosticsUnavailable, 1)
     }
   }
   const read = (value: (counts: StatusCounts) => number) => (): number | undefined => {
     const nowMs = clock.monotonic()
     if (!closed && nowMs - askedMs >= freshMs) void ask()
-    return known === undefined || nowMs - known.atMs > knownMs ? undefined : value(known.counts)
+    // Age alone says nothing: the last answer is as old as the interval between two collections.
+    return known === undefined || (isFailing && nowMs - known.atMs > knownMs)
+      ? undefined
+      : value(known.counts)
   }
   const unregister = [
     ...shown.map((state) =>

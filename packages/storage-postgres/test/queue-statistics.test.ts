@@ -63,6 +63,17 @@ describe('the statistics of a queue', () => {
     expect(await storage.outbox.queueStatistics?.()).toMatchObject({ awaiting: 0 })
   })
 
+  it('tell the age of what waits behind more than 10 000 delayed messages', async () => {
+    await pool.query(
+      `insert into "${schema}".inbox_queue (seq, due_at)
+       select nextval('"${schema}".inbox_sequence'), now() + interval '1 day' from generate_series(1, 10100)`,
+    )
+    await storage.inbox.append(Array.from({ length: 200 }, () => message()))
+    await pool.query(`update "${schema}".inbox_message set created_at = now() - interval '1 hour'`)
+    await storage.inbox.append(Array.from({ length: 300 }, () => message()))
+    expect((await storage.inbox.queueStatistics?.())?.oldestDueAgeMs).toBeGreaterThanOrEqual(3_600_000)
+  })
+
   it('are estimated beyond 10 000 messages, from what is counted at the head and the size of the table', async () => {
     await storage.inbox.append([message()])
     await pool.query(

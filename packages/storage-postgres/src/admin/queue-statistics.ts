@@ -64,7 +64,7 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
       c.leased::text, c.retried::text,
       (case when p.n > ${String(exact)} then greatest(p.n, ${sizeOf(dead)}) else p.n end)::bigint::text, p.keys::text,
       (date_part('epoch', clock_timestamp() - least(c.expired, ${firstDue('q.lane is null')}, ${firstDue(hasLane.replace('lane', 'q.lane'))},
-        (select m.created_at from ${message} m where m.seq = c.first))) * 1000)::text
+        (select m.created_at from ${message} m where m.seq = coalesce(c.first, case when c.n > ${String(exact)} then ${sampledFirst(queue)} end)))) * 1000)::text
     from counted c, parked p`,
     [],
   )
@@ -80,4 +80,15 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
     keysBlocked: keysBlocked ?? 0,
     ...(isDue ? { oldestDueAgeMs: age ?? 0 } : undefined),
   }
+}
+
+/**
+ * Estimates the oldest ready row where the head of the queue has none, as behind many delayed messages. No index has only
+ * ready rows, so short ranges are sampled, each a quarter further from the end of the queue than the one before.
+ */
+function sampledFirst(queue: string): string {
+  return `(select min(r.seq)
+    from (select (select max(q.seq) from ${queue} q) + 1 - (1.25::float8 ^ n)::bigint as seq from generate_series(0, 100) n) p
+    cross join lateral (select q.seq from ${queue} q where q.seq between p.seq - 20 and p.seq
+      and q.due_at is null and q.lease_expires_at is null order by q.seq limit 1) r)`
 }
