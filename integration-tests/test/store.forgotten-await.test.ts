@@ -1,6 +1,14 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
-import { defineContract, silentLogger, uuidV7, type MessageContract, type WriteOptions } from '@litebus/core'
-import { createInbox } from '@litebus/inbox'
+import {
+  defineContract,
+  defineHandler,
+  noTelemetry,
+  silentLogger,
+  uuidV7,
+  type MessageContract,
+  type WriteOptions,
+} from '@litebus/core'
+import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -194,6 +202,20 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
       ])
     }))
 
+  it('is counted by the telemetry of a processor where it is dropped', () =>
+    within(true, async ({ client, storage }) => {
+      const counted: string[] = []
+      const worker = createInboxProcessor({
+        store: storage.inbox,
+        handlers: [defineHandler({ contract: plain, handle: () => undefined })],
+        telemetry: { ...noTelemetry, count: ({ name }) => void counted.push(name) },
+      })
+      await client.query('begin')
+      await Promise.allSettled([enqueue(slow)(storage, client), client.query('rollback')])
+      await worker.stop()
+      expect(counted).toEqual(['litebus.messages.given_up'])
+    }))
+
   it('is written in its transaction however many of them there are', () =>
     within(true, async ({ client, storage, stored }) => {
       const write = enqueue(slow)
@@ -265,16 +287,19 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
 
 it('a write that was rolled back before anybody awaited it does not end the process, other faults do', async () => {
   const program = (contracts: string): string => `
+    import { createBus } from '@litebus/bus'
     import { createOutbox } from '@litebus/outbox'
     import { memoryStorage } from '@litebus/storage-memory'
-    const validate = async (value) => ({ value })
+    const validate = async (value) => (value.isInvalid ? { issues: [{ message: 'invalid' }] } : { value })
     const contract = { name: 'a', version: 1, schema: { '~standard': { version: 1, vendor: 'test', validate } } }
     const storage = memoryStorage()
     const outbox = createOutbox({ store: storage.outbox, contracts: ${contracts} })
     const transaction = storage.begin()
     outbox.enqueue(contract, {}, { transaction })
     outbox.enqueueBatch([{ contract, message: {} }], { transaction })
+    createBus({ storage, handlers: [{ name: 'a', contract, handle() {} }] }).send(contract, {}, { transaction })
     transaction.rollback()
+    await outbox.enqueue(contract, { isInvalid: true }, { transaction }).catch(() => undefined)
     setTimeout(() => console.log('still there'), 50)`
   const run = (text: string): Promise<string> =>
     runCommand(process.execPath, ['--conditions=@litebus/source', '--input-type=module', '--eval', text], {

@@ -4,12 +4,12 @@ import {
   type MessageContract,
   type TransactionalWriteOptions,
 } from '@litebus/core'
-import { definedOptions, isolateLogger } from '@litebus/core/adapter'
+import { definedOptions, isolateLogger, toCaller } from '@litebus/core/adapter'
 import { createHost, type Host, type HostedPart, type StopBudget } from '@litebus/host'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
-import { readBusOptions, type BusOptions } from './bus-options.ts'
+import { readBusOptions, type BusOptions, type BusStorage } from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
 
 /** Says that a message is stored; nothing about its handling. */
@@ -40,7 +40,8 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TT
   const options = readBusOptions(given)
   const { clock = systemClock, logger = consoleLogger } = options
   const host = createHost({ parts: partsOf(options), clock, logger })
-  return { ...host, send: createSend(options) }
+  const send = createSend(options)
+  return { ...host, send: (contract, message, write) => toCaller(send(contract, message, write)) }
 }
 
 /** What every part is given. */
@@ -75,7 +76,7 @@ function partsOf<TTransaction>(options: BusOptions<TTransaction>): readonly Host
   const { storage, transport, migrate = true } = options
   const { clock = systemClock, logger = consoleLogger } = options
   const parts: HostedPart[] = [
-    { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.(), probe: () => storage.inbox.probe() },
+    { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.(), probe: () => probeStorage(storage) },
   ]
   if (migrate && storage.schema !== undefined) {
     parts.push({
@@ -86,6 +87,14 @@ function partsOf<TTransaction>(options: BusOptions<TTransaction>): readonly Host
   if (transport !== undefined)
     parts.push({ name: 'transport', stop: () => transport.close(), probe: () => transport.probe() })
   return [...parts, ...relayOf(options), ...workerOf(options)]
+}
+
+/** Without notifications work is still found, by polling. */
+async function probeStorage<TTransaction>({
+  inbox,
+}: BusStorage<TTransaction>): Promise<'degraded' | undefined> {
+  await inbox.probe()
+  return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
 }
 
 /** Starts, stops and asks a processor or an ingress. */

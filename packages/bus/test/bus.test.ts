@@ -63,6 +63,15 @@ describe('a bus', () => {
     expect(reports.map(({ outcome }) => outcome)).toEqual(['graceful', 'graceful'])
   })
 
+  it('is up, and says that its storage is degraded, while notifications do not arrive', async () => {
+    const { inbox, outbox } = memoryStorage()
+    const storage = { outbox, inbox: { ...inbox, isWorkSignalDegraded: () => true } }
+    await using bus = createBus({ storage, handlers: [firstOrder().handler], logger })
+    await bus.start()
+    const { status, parts } = await bus.health()
+    expect([status, parts[0]]).toEqual(['up', { name: 'storage', status: 'up', degraded: true }])
+  })
+
   it('tells an error listener of what a handler throws', async () => {
     const { promise, resolve } = Promise.withResolvers<unknown>()
     const handle = (): never => {

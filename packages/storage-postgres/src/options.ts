@@ -58,7 +58,7 @@ export interface PostgresStorageOptions {
   readonly maintenanceTimeoutMs?: number
   /** Where state changes of the work signal are logged, and what is dropped. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where it is counted what is dropped. @defaultValue warnings and errors go to the console */
+  /** Where it is counted what is dropped. @defaultValue that of the first processor that has one */
   readonly telemetry?: Telemetry
   /** Clock for waits and local deadlines; leases are decided by the clock of the database. @defaultValue the machine's */
   readonly clock?: Clock

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import pg from 'pg'
-import { StoreUnavailableError, type Clock, type MessageStore } from '@litebus/core'
+import { StoreUnavailableError, type Clock, type MessageStore, type Telemetry } from '@litebus/core'
 import {
   createGivenUpLog,
   inTime,
@@ -42,7 +42,7 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly redriveAudit: RedriveAudit
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
-  /** Ends the listener and, where the storage made it, the pool. */
+  /** Ends the listener and, where the storage made it, the pool. Idempotent. */
   close(): Promise<void>
 }
 
@@ -131,9 +131,15 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     if (!checked) await check(run)
   }
   const isReady = (): boolean => checked
+  const telemetry: Telemetry = {
+    ...resolved.telemetry,
+    count: (...counted) => {
+      housekeeping.telemetry.count(...counted)
+    },
+  }
   const givenUp = {
-    inbox: createGivenUpLog({ ...resolved, scope: 'LiteBus.Inbox' }),
-    outbox: createGivenUpLog({ ...resolved, scope: 'LiteBus.Outbox' }),
+    inbox: createGivenUpLog({ ...resolved, telemetry, scope: 'LiteBus.Inbox' }),
+    outbox: createGivenUpLog({ ...resolved, telemetry, scope: 'LiteBus.Outbox' }),
   }
   const lateCalls = {
     inbox: createLateCalls({ database, clock, logger, givenUp: givenUp.inbox }),
@@ -159,7 +165,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
       isReady,
       check,
     })
-  const close = async (): Promise<void> => {
+  const end = async (): Promise<void> => {
     givenUp.inbox.close()
     givenUp.outbox.close()
     const tidying = Promise.all([
@@ -184,6 +190,8 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
         ),
     })
   }
+  let closing: Promise<void> | undefined
+  const close = (): Promise<void> => (closing ??= end())
   return {
     inbox: storeOf('inbox'),
     outbox: storeOf('outbox'),

@@ -117,6 +117,8 @@ export function createMessageWriter<TTransaction>(
     const messages = prepareAll(items, settings)
     const options = transaction === undefined ? { ordering } : { ordering, transaction }
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
+    // A store that refuses the transaction never awaits the messages, which may be refused too.
+    messages.catch(() => undefined)
     return transaction === undefined || store.appendWhenReady === undefined
       ? store.append(await messages, options)
       : store.appendWhenReady(messages, options)

@@ -30,14 +30,16 @@ export interface TransactionLibrary<TTransaction> {
   ) => Promise<void>
 }
 
-/** A storage whose stores take the transactions of a library. */
-export interface LibraryStorage<TTransaction> {
+/** A storage whose stores take the transactions of a library. Disposing of it closes the underlying storage. */
+export interface LibraryStorage<TTransaction> extends AsyncDisposable {
   /** Store of the inbox. */
   readonly inbox: MessageStore<TTransaction>
   /** Store of the outbox. */
   readonly outbox: MessageStore<TTransaction>
   /** Deduplication for consumers without an inbox. */
   readonly dedup: DedupStore<TTransaction>
+  /** Schema of the underlying storage. */
+  readonly schema: PostgresStorage['schema']
 }
 
 /** Puts a library in front of a storage. Both can be used side by side; the storage is closed as before. */
@@ -68,7 +70,7 @@ export function storageFor<TTransaction extends object>(
     (client: PostgresTransaction): Promise<void> => {
       if (library.lend !== undefined) return library.lend(client, work)
       throw new InvalidOperationError(
-        'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: this library takes no connection of others',
+        'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: those need drizzleStorage, kyselyStorage or knexStorage with their second argument',
       )
     }
   const optionsOf = (given: AppendOptions<TTransaction> = {}): AppendOptions<PostgresTransaction> => {
@@ -95,6 +97,8 @@ export function storageFor<TTransaction extends object>(
   }
   const { dedup } = storage
   return {
+    schema: storage.schema,
+    [Symbol.asyncDispose]: () => storage.close(),
     inbox: storeOf(storage.inbox),
     outbox: storeOf(storage.outbox),
     dedup: {
