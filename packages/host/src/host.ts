@@ -142,11 +142,12 @@ export function createHost(given: HostOptions): Host {
     for (const [place, part] of stopping.entries()) {
       const report = await stopPart(part, { deadline, after: stopping.slice(place + 1) })
       reports.push(report)
-      if (report.status === 'stopped') logger.info('part stopped', { part: part.name })
+      const status = report.status === 'stopped' ? whatPartSays(report.report) : report.status
+      if (status === 'graceful' || status === 'forced') logger.info('part stopped', { part: part.name })
       else
         logger.error('part did not stop cleanly', {
           part: part.name,
-          status: report.status,
+          status,
           error: report.error,
         })
     }
@@ -239,5 +240,5 @@ function whatPartSays(report: unknown): ShutdownReport['outcome'] {
   if (outcome === 'failed') return 'failed'
   const leftOver = (Array.isArray(unresolved) && unresolved.length > 0) || Number(unsettled ?? 0) > 0
   if (outcome === 'incomplete' || leftOver) return 'incomplete'
-  return graceful === false ? 'forced' : 'graceful'
+  return graceful === false || outcome === 'forced' ? 'forced' : 'graceful'
 }

@@ -1,12 +1,17 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { describe, expect, it } from '@jest/globals'
+import { afterEach, describe, expect, it } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
 import { bench, forever } from './arrange.ts'
 
 /** A signal that nothing else in a test run listens to. */
 const signal = 'SIGUSR2'
+
+// A run that fails sets it, here for the process of the tests.
+afterEach(() => {
+  process.exitCode = undefined
+})
 
 describe('run', () => {
   it('starts, waits for a signal, stops, and leaves no listener behind', async () => {

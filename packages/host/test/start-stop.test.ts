@@ -216,16 +216,22 @@ describe('stopping', () => {
     [{ graceful: true }, 'graceful'],
     [undefined, 'graceful'],
     [{ graceful: false, unresolved: [] }, 'forced'],
+    [{ outcome: 'forced' }, 'forced'],
     [{ outcome: 'forced', graceful: false }, 'forced'],
     [{ graceful: false, unresolved: [{ messageId: 'a' }] }, 'incomplete'],
     [{ graceful: false, unsettled: 2 }, 'incomplete'],
     [{ outcome: 'incomplete', graceful: false }, 'incomplete'],
     [{ outcome: 'failed', graceful: false }, 'failed'],
   ])('with a part that reports %j is %s', async (report, outcome) => {
-    const { host, part } = bench()
+    const { host, logged, part } = bench()
     const subject = host([part('a', { stop: () => report })])
     await subject.start()
     expect((await subject.stop()).outcome).toBe(outcome)
+    expect(logged.at(-1)).toEqual(
+      ['graceful', 'forced'].includes(outcome)
+        ? { message: 'part stopped', fields: { part: 'a' } }
+        : { message: 'part did not stop cleanly', fields: { part: 'a', status: outcome } },
+    )
   })
 
   it('gives every caller the one report, also by dispose', async () => {
