@@ -60,7 +60,8 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
     for (const pair of pairs) pair.forEach(act)
   }
   const cut = (): void => {
-    eachSocket((socket) => socket.resetAndDestroy())
+    // Node cannot reset a socket that is shutting down: its handle stays open, and the process never exits.
+    eachSocket((socket) => (socket.writableEnded ? socket.destroy() : socket.resetAndDestroy()))
   }
   return {
     port: ownPort,

@@ -7,6 +7,7 @@ import pg from 'pg'
 import { startWorker } from '../processes/worker-process.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { eventually, type PostgresService } from '../services/index.ts'
+import { startTcpProxy } from '../services/tcp-proxy.ts'
 import { environmentOf, job, type Job, type WorkerSettings } from '../workers/job.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
@@ -36,6 +37,7 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
   const runs = async (): Promise<readonly Run[]> =>
     (await pool.query<Run>('select message_id as id, worker, attempt, ended from runs order by at')).rows
   return {
+    url: database.url,
     pool,
     runs,
     store: (axis: 'inbox' | 'outbox', does: Job['does'], copies: number) => {
@@ -130,22 +132,30 @@ await describeWithServices('of two workers with default settings', ['postgres'],
     expect(await second.ended).toBe(0)
   }, 60_000)
 
-  it('one that is frozen for a while keeps its message', async () => {
-    await using scope = new AsyncDisposableStack()
-    const { store, begun, runs, start } = await bench(postgres, scope)
-    await store('inbox', 'finish', 1)
-    const first = await start('first', { waits: true })
-    await begun()
-    await start('second')
-    first.freeze()
-    await delay(isLong ? 30_000 : 9000)
-    first.thaw()
-    first.goOn()
-    await eventually(
-      async () => {
-        expect(await runs()).toMatchObject([{ worker: 'first', attempt: 1, ended: true }])
-      },
-      { expectation: 'the handler to end' },
-    )
-  }, 60_000)
+  it.each(isLong ? ['frozen', 'cut off'] : ['frozen'])(
+    'one that is %s for a while keeps its message',
+    async (how) => {
+      await using scope = new AsyncDisposableStack()
+      const { store, begun, runs, start, url } = await bench(postgres, scope)
+      const { hostname, port } = new URL(url)
+      const network = scope.use(await startTcpProxy({ host: hostname, port: Number(port || 5432) }))
+      await store('inbox', 'finish', 1)
+      const first = await start('first', { waits: true, url: network.through(url) })
+      await begun()
+      await start('second')
+      if (how === 'frozen') first.freeze()
+      else network.stall()
+      await delay(isLong ? 30_000 : 9000)
+      if (how === 'frozen') first.thaw()
+      else network.resume()
+      first.goOn()
+      await eventually(
+        async () => {
+          expect(await runs()).toMatchObject([{ worker: 'first', attempt: 1, ended: true }])
+        },
+        { expectation: 'the handler to end' },
+      )
+    },
+    60_000,
+  )
 })
