@@ -28,7 +28,7 @@ export interface TroubleLog {
 }
 
 /** A message whose attempt has failed. */
-export interface RetriedMessage {
+interface RetriedMessage {
   readonly messageId: string
   readonly contract: string
   readonly attempt: number
