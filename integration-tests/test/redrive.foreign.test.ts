@@ -62,6 +62,21 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     await connection.close()
   })
 
+  it('that have headers other than text are counted in a note of the plan', async () => {
+    await using vhost = await rabbitmq.createVhost()
+    const connection = await connectAmqp(vhost.url)
+    const channel = await connection.createConfirmChannel()
+    const { queue: source } = await channel.assertQueue('orders_error')
+    const fault = { 'MT-Fault-InputAddress': 'rabbitmq://localhost/orders', 'MT-Fault-RetryCount': 3 }
+    for (const value of ['text', 7, body]) channel.sendToQueue(source, body, { headers: { ...fault, value } })
+    await channel.waitForConfirms()
+    await connection.close()
+    await using transport = connectTo({ system: 'rabbitmq', url: vhost.url }, [source])
+    const places = [brokerPlace({ transport, source, keepsReturned: true })]
+    const { notes } = await createRedrive({ places, audit: memoryAudit() }).plan({ limit: 3 })
+    expect(notes).toContainEqual(expect.stringContaining('2 letters have headers that are numbers'))
+  })
+
   it('that Service Bus parked for a plain client go back to their queue', async () => {
     await using server = await startServiceBus({})
     server.createQueue('orders')

@@ -32,11 +32,8 @@ export async function moveBatch(
   parts: BatchParts,
 ): Promise<readonly MovedLetter[]> {
   const { open, history, redriveId, target } = parts
-  const write = (
-    step: RedriveStep,
-    lines: readonly { readonly letter: DeadLetter; readonly outcome?: string }[],
-  ): Promise<void> => writeDown(step, lines, parts)
-  const fresh = letters.filter((letter) => !history.isPublished(letter))
+  const write = auditWriter(parts, (letter) => open.targetOf(letter, target))
+  const fresh = letters.filter((letter) => open.settlesOnPublish === true || !history.isPublished(letter))
   const results = new Map<DeadLetter, MoveResult>(letters.map((letter) => [letter, { kind: 'done' }]))
   if (fresh.length > 0) {
     await write(
@@ -63,14 +60,13 @@ export async function purgeBatch(
   letters: readonly DeadLetter[],
   parts: BatchParts,
 ): Promise<readonly MovedLetter[]> {
-  await writeDown(
+  const write = auditWriter(parts, () => undefined)
+  await write(
     'intended',
     letters.map((letter) => ({ letter })),
-    parts,
   )
   const answers = await parts.open.purge(letters)
   const results = new Map(letters.map((letter, slot) => [letter, answers[slot] ?? unanswered]))
-  const write: WriteStep = (step, lines) => writeDown(step, lines, parts)
   await writeResults({ went: 'settled', stayed: 'kept' }, letters, { results, write })
   return letters.map((letter, slot) => ({ letter, result: answers[slot] ?? unanswered }))
 }
@@ -100,29 +96,30 @@ async function writeResults(
   if (stayed.length > 0) await write(steps.stayed, stayed)
 }
 
-async function writeDown(
-  step: RedriveStep,
-  lines: Parameters<WriteStep>[1],
-  { open, audit, approval, redriveId, target, clock }: BatchParts,
-): Promise<void> {
-  const at = new Date(clock.now())
-  const { approver, reason } = approval
-  const records = lines.map(({ letter, outcome }): RedriveRecord => {
-    const destination = open.targetOf(letter, target)
-    const { letterId, messageId, place } = letter
-    return {
-      redriveId,
-      at,
-      approver,
-      reason,
-      place,
-      letterId,
-      messageId,
-      groupId: groupIdOf(letter),
-      step,
-      ...(destination === undefined ? {} : { target: destination }),
-      ...(outcome === undefined ? {} : { outcome }),
-    }
-  })
-  if (records.length > 0) await audit.append(records)
+function auditWriter(
+  { audit, approval, redriveId, clock }: BatchParts,
+  targetOf: (letter: DeadLetter) => string | undefined,
+): WriteStep {
+  return async (step, lines) => {
+    const at = new Date(clock.now())
+    const { approver, reason } = approval
+    const records = lines.map(({ letter, outcome }): RedriveRecord => {
+      const destination = targetOf(letter)
+      const { letterId, messageId, place } = letter
+      return {
+        redriveId,
+        at,
+        approver,
+        reason,
+        place,
+        letterId,
+        messageId,
+        groupId: groupIdOf(letter),
+        step,
+        ...(destination === undefined ? {} : { target: destination }),
+        ...(outcome === undefined ? {} : { outcome }),
+      }
+    })
+    if (records.length > 0) await audit.append(records)
+  }
 }

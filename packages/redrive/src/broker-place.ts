@@ -9,7 +9,10 @@ import {
   type Transport,
 } from '@litebus/core'
 import {
+  portRules,
+  readOptions,
   sleep,
+  type OptionShape,
   type PublishOutcome,
   type SettlementResult,
   type TransportBrowser,
@@ -55,6 +58,18 @@ export interface BrokerPlaceOptions {
   readonly clock?: Clock
 }
 
+const shape: OptionShape<BrokerPlaceOptions> = {
+  transport: portRules.transport,
+  source: 'text',
+  name: 'text?',
+  principal: 'text?',
+  inbox: { members: ['query'], optional: true },
+  keepsReturned: 'boolean?',
+  maxHeldBytes: 'any?',
+  quietMs: 'any?',
+  clock: portRules.clock,
+}
+
 /** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
 const roomForReturns = { least: 100, most: 1000 }
 const defaultMaxHeldBytes = 512 * 1024 * 1024
@@ -66,7 +81,7 @@ function roomFor(limit: number): number {
 
 /** Dead letters of a broker. What is looked at is held by one subscription, and goes back when the place is closed. */
 export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
-  const { transport, source, name = source, principal } = options
+  const { transport, source, name = source, principal } = readOptions('broker place', options, { shape })
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {
     name,
@@ -197,6 +212,14 @@ async function openBroker(
     .all()
     .slice(0, limit)
     .map(({ letter }) => letter)
+  /** Ids for the copies of letters that have none: under them they come back, or arrive in an inbox. */
+  const givenIds = new Map(
+    letters.filter(({ isUnnamed }) => isUnnamed === true).map(({ letterId }) => [letterId, uuidV7()]),
+  )
+  const idOfCopy = ({ letterId, messageId }: DeadLetter): string => givenIds.get(letterId) ?? messageId
+  /** An ingress names rows by where it received and what. */
+  const idInInbox = (letter: DeadLetter, target?: string): string =>
+    idOfDelivery(targetOf(letter, target) ?? '', idOfCopy(letter))
   const settle: OpenPlace['settle'] = (chosen) =>
     Promise.all(
       chosen.map(async ({ letterId }) => {
@@ -215,13 +238,12 @@ async function openBroker(
     targetOf,
     isItself: isItselfFor(transport, source),
     async publish(chosen, { redriveId, target }) {
-      const idOf = (letter: DeadLetter): string => idInInbox(letter, targetOf(letter, target))
+      const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
       const handled = await handledBefore(inbox, chosen.map(idOf))
       const copies = chosen.flatMap((letter) => {
         const [found, destination] = [held.get(letter.letterId), targetOf(letter, target)]
         if (found === undefined || destination === undefined) return []
-        const messageId = letter.isUnnamed === true ? uuidV7() : letter.messageId
-        return redriveCopy(found.delivery.message, messageId, { destination, redriveId })
+        return redriveCopy(found.delivery.message, idOfCopy(letter), { destination, redriveId })
       })
       // A letter without a target is none that a plan lets through.
       if (copies.length < chosen.length)
@@ -237,21 +259,16 @@ async function openBroker(
         if (letter.redriveId !== redriveId) continue
         cameBack.set(letter.messageId, (cameBack.get(letter.messageId) ?? 0) + 1)
       }
-      const idOf = (letter: DeadLetter): string => idInInbox(letter, targetOf(letter, target))
+      const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
       const states = await statesOf(inbox, chosen.map(idOf), since)
       return chosen.map((letter) => {
-        const left = cameBack.get(letter.messageId) ?? 0
-        cameBack.set(letter.messageId, left - 1)
+        const left = cameBack.get(idOfCopy(letter)) ?? 0
+        cameBack.set(idOfCopy(letter), left - 1)
         return left > 0 ? 'failedAgain' : (states.get(idOf(letter)) ?? 'untold')
       })
     },
     close,
   }
-}
-
-/** An ingress names rows by where it received and what. */
-function idInInbox({ messageId }: DeadLetter, target = ''): string {
-  return idOfDelivery(target, messageId)
 }
 
 async function statesOf(

@@ -30,6 +30,8 @@ export interface DeadLetter {
   readonly staysReadable?: boolean
   /** Whether it has no id: each copy of it gets a new one. */
   readonly isUnnamed?: boolean
+  /** Whether it has headers that are not text, such as numbers or bytes: its copy carries them as text. */
+  readonly hasTypedHeaders?: boolean
   /** Bytes of its body. */
   readonly bytes: number
 }

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import { InvalidOperationError, type Clock } from '@litebus/core'
 
 /** Somebody's word for one redrive or purge. */
@@ -70,6 +71,13 @@ export function assertAllowed(
     if (typeof approval[field] !== 'string' || approval[field].trim() === '') {
       throw refusal(`an approval with ${field}`, 'none', 'say it')
     }
+  }
+  if (!types.isDate(approval.expiresAt)) {
+    throw refusal('an approval whose expiresAt is a Date', typeof approval.expiresAt, 'convert it')
+  }
+  // A text would include every name that is a part of it.
+  if (!Array.isArray(approval.scope)) {
+    throw refusal('an approval whose scope is a list', typeof approval.scope, 'list the names of its places')
   }
   // An invalid date is never later.
   if (!(approval.expiresAt.getTime() > clock.now())) {

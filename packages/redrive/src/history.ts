@@ -53,7 +53,9 @@ export async function readHistory(
       return (redrives?.size ?? 0) - (redrives?.has(except) === true ? 1 : 0)
     },
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
-    isPublished({ letterId, redriveId }) {
+    isPublished({ letterId, redriveId, isUnnamed }) {
+      // Without an id it may be the twin of the one that was published: a duplicate is better than a loss.
+      if (isUnnamed === true) return false
       const known = last.get(letterId)
       // One that came back from that redrive is another letter, however much it looks like the first.
       return known?.step === 'published' && known.redriveId !== redriveId

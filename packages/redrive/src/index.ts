@@ -10,6 +10,7 @@ export {
   createRedrive,
   type DeadLetterOverview,
   type ExecuteOptions,
+  type PurgeOptions,
   type Redrive,
   type RedriveOptions,
   type RedriveReport,

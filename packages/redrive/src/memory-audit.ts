@@ -23,7 +23,7 @@ export function memoryAudit(): RedriveAudit & { readonly records: readonly Redri
     countRedrives(place, groupIds) {
       const redrives = new Map(groupIds.map((groupId) => [groupId, new Set<string>()]))
       for (const record of records) {
-        if (record.place === place && record.step === 'settled')
+        if (record.place === place && record.step === 'settled' && record.target !== undefined)
           redrives.get(record.groupId)?.add(record.redriveId)
       }
       return Promise.resolve(new Map([...redrives].map(([groupId, ids]) => [groupId, ids.size])))

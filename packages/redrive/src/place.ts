@@ -1,5 +1,5 @@
 import type { Failure } from '@litebus/core'
-import type { DeadLetter } from './dead-letter.ts'
+import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 
 /** What became of one step of a letter. */
 export type MoveResult =
@@ -36,6 +36,8 @@ export interface OpenPlace {
   settle(letters: readonly DeadLetter[]): Promise<readonly MoveResult[]>
   /** Deletes letters; answers slot by slot. */
   purge(letters: readonly DeadLetter[]): Promise<readonly MoveResult[]>
+  /** Whether `publish` takes letters off their place as well, so that one that lies there has not been published. */
+  readonly settlesOnPublish?: boolean
   /** Whether letters that come back are seen. */
   readonly seesReturns: boolean
   /**
@@ -59,9 +61,13 @@ export interface DeadLetterPlace {
   readonly cost?: string
   /**
    * Opens it with at most so many letters. `onlyLooks` promises that nothing is moved or deleted, so that nothing has to be
-   * held where the place can show its letters without that.
+   * held where the place can show its letters without that. A place that can search counts only the letters that
+   * `filter` means.
    *
    * @throws InvalidOperationError where looking could lose a letter.
    */
-  open(limit: number, options?: { readonly onlyLooks?: boolean }): Promise<OpenPlace>
+  open(
+    limit: number,
+    options?: { readonly onlyLooks?: boolean; readonly filter?: DeadLetterFilter },
+  ): Promise<OpenPlace>
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
 import { wireHeaders, type Headers, type HeaderValue, type InboundMessage } from '@litebus/core'
 import {
@@ -9,7 +10,7 @@ import {
   headerText,
   type Delivery,
 } from '@litebus/core/adapter'
-import { messageIdOf } from '@litebus/delivery'
+import { messageIdOf, redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 
 /** Headers under which other programs say where a dead letter is from, the best first. */
@@ -61,7 +62,7 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const ownId = messageIdOf(delivery)
   // Without any id it is a new one each time; then the letter is known by all that it has.
   const isNamed = ownId === messageIdOf(delivery)
-  const messageId = isNamed ? ownId : `unnamed-${digestOf(message)}`
+  const messageId = isNamed ? ownId : `unnamed-${fingerprintOf(message)}`
   const lastFailureAt = readDate(headers, hopHeaders.lastFailureAt)
   const deadSince =
     firstOf(times, (name) => readDate(headers, name)) ?? deathOf(headers)?.time ?? message.timestamp
@@ -71,12 +72,14 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const origin =
     firstOf(origins, (name) => readLenientText(headers, name)) ??
     deathOf(headers)?.queue ??
+    republishedFrom(headers) ??
     parentOf(message.destination)
   // A log gives every record a place of its own, and a log that is made again gives the old ones again.
   const { deliveryId = '', staysReadable = false } = delivery
-  const position = staysReadable ? [deliveryId] : []
+  // In a queue an id is not enough: one message can fail in two queues, and other programs may use an id twice.
+  const distinction = staysReadable ? deliveryId : digestOf(message.body, origin)
   return {
-    letterId: JSON.stringify([messageId, lastFailureAt?.getTime() ?? 0, ...position]),
+    letterId: JSON.stringify([messageId, lastFailureAt?.getTime() ?? 0, distinction]),
     place,
     messageId,
     origin: lastSegment(origin ?? ''),
@@ -89,6 +92,7 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     bytes: message.body.byteLength,
     ...(staysReadable ? { staysReadable } : {}),
     ...(isNamed ? {} : { isUnnamed: true }),
+    ...(hasTypedHeaders(message) ? { hasTypedHeaders: true } : {}),
     ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
     ...(deadSince === undefined ? {} : { deadSince }),
     ...(tenantId === undefined ? {} : { tenantId }),
@@ -96,12 +100,33 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   }
 }
 
-function digestOf({ body, headers, timestamp }: InboundMessage): string {
-  const about = JSON.stringify([
-    Object.entries(headers).map(([name, value]) => [name, value === undefined ? '' : headerText(value)]),
-    timestamp,
-  ])
+/** Only those count that a copy keeps. */
+function hasTypedHeaders(message: InboundMessage): boolean {
+  const copy = redriveCopy(message, '', { destination: '', redriveId: '' })
+  return Object.keys(copy.headers).some((name) => {
+    const value = message.headers[name] ?? ''
+    return typeof value !== 'string' && !(value instanceof Uint8Array && isUtf8(value))
+  })
+}
+
+/** Quorum queues of RabbitMQ raise these with each look. */
+const deliveryCounters: ReadonlySet<string> = new Set(['x-delivery-count', 'x-acquired-count'])
+
+function fingerprintOf({ body, headers, timestamp }: InboundMessage): string {
+  const lasting = Object.entries(headers).filter(([name]) => !deliveryCounters.has(name))
+  const texts = lasting.map(([name, value]) => [name, value === undefined ? '' : headerText(value)])
+  return digestOf(body, JSON.stringify([texts, timestamp]))
+}
+
+function digestOf(body: Uint8Array, about = ''): string {
   return createHash('sha256').update(body).update(about).digest('hex').slice(0, 16)
+}
+
+/** Spring AMQP names exchange and routing key; only on the default exchange is that key the name of the queue. */
+function republishedFrom(headers: Headers): string | undefined {
+  return findHeader(headers, 'x-original-exchange') === ''
+    ? readLenientText(headers, 'x-original-routingKey')
+    : undefined
 }
 
 function failureOf(headers: Headers): DeadLetter['failure'] {

@@ -1,5 +1,12 @@
 import { ArgumentError, consoleLogger, systemClock, type Clock, type Logger } from '@litebus/core'
-import { checkOptions, isolateLogger, type RedriveAudit } from '@litebus/core/adapter'
+import {
+  isolateLogger,
+  portRules,
+  readOptions,
+  type OptionShape,
+  type RedriveAudit,
+} from '@litebus/core/adapter'
+import { checkRequest, checkShape, resolvePace } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroup, type GroupReport, type RedrivePace } from './execute.ts'
@@ -55,6 +62,14 @@ export interface ExecuteOptions extends RedrivePace {
   readonly onProgress?: (report: GroupReport) => void
 }
 
+/** How the letters of a plan are deleted. */
+export interface PurgeOptions {
+  /** Somebody's word for it. */
+  readonly approval: Approval
+  /** Hears after each batch how many have been deleted. */
+  readonly onProgress?: (purged: number) => void
+}
+
 /** What a redrive has done. */
 export interface RedriveReport {
   /** Its id. */
@@ -83,7 +98,16 @@ export interface Redrive {
    *
    * @throws InvalidOperationError as `execute` does.
    */
-  purge(plan: RedrivePlan, options: Pick<ExecuteOptions, 'approval'>): Promise<number>
+  purge(plan: RedrivePlan, options: PurgeOptions): Promise<number>
+}
+
+const shape: OptionShape<RedriveOptions> = {
+  places: 'list',
+  audit: { members: ['append', 'read', 'countRedrives', 'forget'] },
+  credentials: { members: ['application'], optional: true },
+  auditRetentionMs: 'any?',
+  logger: portRules.logger,
+  clock: portRules.clock,
 }
 
 const defaultLimit = 10_000
@@ -93,10 +117,11 @@ const shownRefusals = 100
 /**
  * Builds the tool.
  *
+ * @throws OptionsError naming every option that is missing, misspelt or of the wrong kind.
  * @throws ArgumentError when places share a name, or an option makes no sense.
  */
 export function createRedrive(options: RedriveOptions): Redrive {
-  const { places, audit, credentials, clock = systemClock } = options
+  const { places, audit, credentials, clock = systemClock } = readOptions('redrive', options, { shape })
   const { auditRetentionMs = defaultAuditRetentionMs } = options
   const logger = isolateLogger(options.logger ?? consoleLogger)
   const names = places.map(({ name }) => name)
@@ -116,10 +141,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
   /** Opens places one after another, so that what is held is never more than one of them. */
   const within = async <T>(
     place: DeadLetterPlace,
-    { limit, onlyLooks }: { readonly limit: number; readonly onlyLooks: boolean },
+    { filter, onlyLooks }: { readonly filter: RedriveRequest; readonly onlyLooks: boolean },
     work: (open: OpenPlace, history: History) => Promise<T> | T,
   ): Promise<T> => {
-    const open = await place.open(limit, { onlyLooks })
+    const open = await place.open(filter.limit ?? defaultLimit, { onlyLooks, filter })
     try {
       return await work(open, await readHistory(audit, place.name, open.letters))
     } finally {
@@ -134,7 +159,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
   /** Opens a place to change it. */
   const changing = async (
     place: DeadLetterPlace,
-    { limit, approval }: { readonly limit: number; readonly approval: Approval },
+    { request, approval }: { readonly request: RedriveRequest; readonly approval: Approval },
     work: (open: OpenPlace, history: History) => Promise<void>,
   ): Promise<void> => {
     // Nothing is opened, and so held, for those who may not go on.
@@ -142,7 +167,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     await audit.forget(new Date(clock.now() - auditRetentionMs)).catch((error: unknown) => {
       logger.warn('old lines of the audit of redrives could not be deleted', { error: String(error) })
     })
-    await within(place, { limit, onlyLooks: false }, async (open, history) => {
+    await within(place, { filter: request, onlyLooks: false }, async (open, history) => {
       // A log begins behind what is taken off from its start on, and shows less the next time.
       await open.settle(open.letters.filter((letter) => history.isGone(letter)))
       await work(open, history)
@@ -164,13 +189,12 @@ export function createRedrive(options: RedriveOptions): Redrive {
   return {
     async groups(filter = {}) {
       checkRequest(filter)
-      const { limit = defaultLimit } = filter
       const groups: DeadLetterGroup[] = []
       const cutOff: string[] = []
       const unread: string[] = []
       const notes: string[] = []
       for (const place of meant(filter)) {
-        await within(place, { limit, onlyLooks: true }, (open, history) => {
+        await within(place, { filter, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
@@ -186,10 +210,12 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async list(filter = {}) {
       checkRequest(filter)
       const { limit = 100 } = filter
+      // A broker cannot search: those that are meant may lie behind others.
+      const wide = { ...filter, limit: Math.max(limit, defaultLimit) }
       const found: DeadLetter[] = []
       for (const place of meant(filter)) {
         if (found.length >= limit) break
-        await within(place, { limit: defaultLimit, onlyLooks: true }, (open, history) => {
+        await within(place, { filter: wide, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
         })
@@ -205,10 +231,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant(request)) {
         for (const change of [place.trace, place.cost])
           if (change !== undefined) notes.push(`${place.name}: ${change}`)
-        await within(place, { limit, onlyLooks: true }, async (open, history) => {
+        await within(place, { filter: request, onlyLooks: true }, async (open, history) => {
           const selection = selectLetters(open, history, { request, redriveId })
           groups.push(...plannedGroups(selection.chosen, open, { history, target }))
           refused.push(...selection.refused)
+          const typed = selection.chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
+          if (typed > 0 && request.forPurge !== true)
+            notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
           if (request.redriveId !== undefined) {
             const begun = await countBegun(audit, { place: place.name, redriveId }, open.letters)
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
@@ -229,10 +258,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async execute({ redriveId, request, groups }, { approval, onProgress = () => undefined, ...given }) {
       const pace = resolvePace(given)
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
-      const { target, limit = defaultLimit } = request
+      const { target } = request
       const reports: GroupReport[] = []
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
-        await changing(place, { limit, approval }, async (open, history) => {
+        await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
           for (const { groupId, count } of inOrder(groups.filter((group) => group.place === place.name))) {
             // No more than were approved, however many have come since.
@@ -248,14 +277,16 @@ export function createRedrive(options: RedriveOptions): Redrive {
       }
       return { redriveId, groups: reports }
     },
-    async purge({ redriveId, request, groups }, { approval }) {
+    async purge({ redriveId, request, groups }, given) {
+      checkShape(given, { approval: 'any?', onProgress: 'function?' })
+      const { approval, onProgress } = given
       let purged = 0
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
-        await changing(place, { limit: request.limit ?? defaultLimit, approval }, async (open, history) => {
-          const here = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, request))
+        await changing(place, { request, approval }, async (open, history) => {
+          const { chosen } = selectLetters(open, history, { request, redriveId })
           // No more than were approved, however many have come since.
           const letters = groups.flatMap(({ groupId, count }) =>
-            here.filter((letter) => groupIdOf(letter) === groupId).slice(0, count),
+            chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count),
           )
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
@@ -263,6 +294,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
             const parts = { open, audit, history, approval, redriveId, clock }
             const results = await purgeBatch(batch, parts)
             purged += results.filter(({ result }) => result.kind !== 'kept').length
+            onProgress?.(purged)
           }
         })
       }
@@ -271,6 +303,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
   }
 }
 
+const becomeText =
+  'letters have headers that are numbers, tables or bytes, which their copies carry as text: see whether their receiver reads that'
+
 const isNotHere =
   'letters that this redrive had begun with are not here: they are done, or come back when their broker takes them from who was ended (visibility timeout, lock)'
 
@@ -278,27 +313,4 @@ const isNotHere =
 function inOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
   const isBehind = ({ failure }: PlannedGroup): boolean => failure.code === 'KEY_PARKED'
   return [...groups.filter((group) => !isBehind(group)), ...groups.filter(isBehind)]
-}
-
-function checkRequest({ limit = 1, maxRedrives = 1 }: RedriveRequest): void {
-  const checks = checkOptions()
-  checks.integer('limit', limit, { min: 1, max: 60_000 })
-  checks.integer('maxRedrives', maxRedrives, { min: 1, max: 1_000_000 })
-  if (checks.faults.length > 0) throw new ArgumentError(checks.faults.join('; '))
-}
-
-function resolvePace(given: RedrivePace): Required<RedrivePace> {
-  const pace = {
-    stages: given.stages ?? [1, 10],
-    ratePerSecond: given.ratePerSecond ?? 100,
-    maxFailures: given.maxFailures ?? 0,
-    watchMs: given.watchMs ?? 30_000,
-  }
-  const checks = checkOptions()
-  for (const size of pace.stages) checks.integer('stages', size, { min: 1, max: 1_000_000 })
-  checks.that(pace.ratePerSecond > 0, `expected ratePerSecond above 0, found ${String(pace.ratePerSecond)}`)
-  checks.integer('maxFailures', pace.maxFailures, { min: 0, max: 1_000_000 })
-  checks.duration('watchMs', pace.watchMs)
-  if (checks.faults.length > 0) throw new ArgumentError(checks.faults.join('; '))
-  return pace
 }

@@ -1,6 +1,7 @@
-import type { MessageStore } from '@litebus/core'
-import type { MessageRecord } from '@litebus/core'
+import type { MessageFilter, MessageRecord, MessageStore } from '@litebus/core'
+import { definedOptions, isUuid, readOptions, type OptionShape } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
+import { isMeant } from './groups.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
 import { readRecords } from './read-records.ts'
 
@@ -14,19 +15,31 @@ export interface StorePlaceOptions {
   readonly principal?: string
 }
 
+const shape: OptionShape<StorePlaceOptions> = {
+  store: { members: ['axis', 'purge', 'query', 'requeue'] },
+  name: 'text?',
+  principal: 'text?',
+}
+
 const done: MoveResult = { kind: 'done' }
 /** Somebody else has requeued or deleted it meanwhile. */
 const gone: MoveResult = { kind: 'kept', failure: { category: 'CONFLICT', code: 'GONE_MEANWHILE' } }
 
 /** The parked messages of a store. They are made pending again where they are; looking changes nothing. */
-export function storePlace({ store, name = store.axis, principal }: StorePlaceOptions): DeadLetterPlace {
+export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
+  const { store, name = store.axis, principal } = readOptions('store place', options, { shape })
   return {
     name,
     ...(principal === undefined ? {} : { principal }),
-    async open(limit) {
+    async open(limit, { filter = {} } = {}) {
+      const { contracts, tenants } = filter
+      // Other ids are those of messages at a broker.
+      const ids = filter.messageIds?.filter(isUuid)
+      const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
       const letters: DeadLetter[] = []
-      for await (const record of readRecords(store, { states: ['parked'] })) {
-        letters.push(letterOf(record, { place: name, origin: store.axis }))
+      for await (const record of readRecords(store, parked)) {
+        const letter = letterOf(record, { place: name, origin: store.axis })
+        if (isMeant(letter, filter)) letters.push(letter)
         if (letters.length > limit) break
       }
       return openStore(store, { letters: letters.slice(0, limit), hasMore: letters.length > limit })
@@ -41,6 +54,7 @@ function openStore(
   return {
     ...found,
     seesReturns: true,
+    settlesOnPublish: true,
     // A requeue leaves a message where it is.
     targetOf: (_, target) => (target === undefined || target === store.axis ? store.axis : undefined),
     isItself: () => false,

@@ -55,6 +55,8 @@ describe('the list of dead letters', () => {
       'invoices',
       'TAX_EXCEPTION',
     ],
+    [{ 'x-original-exchange': '', 'x-original-routingKey': 'mail' }, 'mail', 'UNKNOWN'],
+    [{ 'x-original-exchange': 'shop', 'x-original-routingKey': 'mail' }, '', 'UNKNOWN'],
     [{ DeadLetterReason: 'MaxDeliveryCountExceeded' }, '', 'MAX_DELIVERY_COUNT_EXCEEDED'],
   ])('reads what other programs say: %j', async (headers, origin, code) => {
     const { transport, redrive } = bench()
@@ -79,6 +81,29 @@ describe('the list of dead letters', () => {
     expect((await tool.groups()).notes).toEqual([expect.stringContaining('found a delivery limit of 5')])
     await expect(tool.plan()).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
   })
+})
+
+it('finds the rows that a filter means behind any number of others', async () => {
+  const { parkRows, redrive } = bench()
+  await parkRows(5, 'COMMON')
+  const messageIds = await parkRows(1, 'RARE')
+  const tool = redrive()
+  const few = { places: ['inbox'], limit: 2 }
+  const { groups, cutOff } = await tool.groups({ ...few, messageIds })
+  expect([groups.map(({ failure }) => failure.code), cutOff]).toEqual([['RARE'], []])
+  const plan = await tool.plan({ ...few, groups: groups.map(({ groupId }) => groupId) })
+  expect((await tool.execute(plan, { approval: approval(), watchMs: 0 })).groups).toMatchObject([
+    { moved: 1 },
+  ])
+})
+
+it('names a letter without an id alike however often it was delivered', async () => {
+  const { transport, redrive } = bench()
+  const letter = { destination: source, messageId: '', body: Buffer.from('x') }
+  await transport.publisher.publish(
+    ['1', '2'].map((count) => ({ ...letter, headers: { 'x-delivery-count': count } })),
+  )
+  expect(new Set((await redrive().list()).map(({ messageId }) => messageId)).size).toBe(1)
 })
 
 it('holds no more bodies than fit, and says how many letters do', async () => {

@@ -29,6 +29,17 @@ async function received(transport: Transport, queue: string): Promise<readonly u
   return seen
 }
 
+/** Parks every message that comes to the queue of orders. */
+function failEverything(transport: Transport) {
+  return transport.consumer.subscribe({ source: 'orders', maxInFlight: 1 }, (delivery) => {
+    const { headers, body, messageId = '' } = delivery.message
+    const copy = { ...headers, 'msg.last-failure-at': new Date().toISOString() } as Record<string, string>
+    void transport.publisher
+      .publish([{ destination: source, messageId, body, headers: copy }])
+      .then(() => delivery.accept())
+  })
+}
+
 describe('a redrive', () => {
   it('publishes to where messages were consumed, with new attempts and without what was said of the failure', async () => {
     const { park, redrive, ready, transport, audit } = bench()
@@ -152,13 +163,7 @@ describe('a redrive', () => {
   it('stops when its messages come back to the place, where no database tells', async () => {
     const { park, redrive, transport, ready } = bench()
     await park(20)
-    const failing = await transport.consumer.subscribe({ source: 'orders', maxInFlight: 1 }, (delivery) => {
-      const { headers, body, messageId = '' } = delivery.message
-      const copy = { ...headers, 'msg.last-failure-at': new Date().toISOString() } as Record<string, string>
-      void transport.publisher
-        .publish([{ destination: source, messageId, body, headers: copy }])
-        .then(() => delivery.accept())
-    })
+    const failing = await failEverything(transport)
     const tool = redrive()
     const { groups } = await tool.execute(await tool.plan({ places: [source] }), { ...fast, watchMs: 5000 })
     await failing.stop({ budgetMs: 1000 })
@@ -342,4 +347,16 @@ it('says of rows that somebody else has requeued that they are gone', async () =
   await other.requeue({ failureCode: 'A' })
   expect(await tool.purge(plan, { approval: approval() })).toBe(0)
   expect((await inbox.statusCounts()).awaiting).toBe(3)
+})
+
+it('stops when letters without ids come back, whose copies have new ones', async () => {
+  const { redrive, transport } = bench()
+  await transport.publisher.publish(
+    ['a', 'b'].map((text) => ({ destination: source, messageId: '', body: Buffer.from(text), headers: {} })),
+  )
+  const failing = await failEverything(transport)
+  const tool = redrive()
+  const { groups } = await tool.execute(await tool.plan({ target: 'orders' }), { ...fast, watchMs: 2000 })
+  await failing.stop({ budgetMs: 1000 })
+  expect(groups).toMatchObject([{ moved: 1, failedAgain: 1 }])
 })

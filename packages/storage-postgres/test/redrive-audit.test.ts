@@ -49,7 +49,12 @@ it('gives back what redrives wrote down, in its order and by place and redrive',
 it('finds messages and counts redrives by index, however long it is', async () => {
   const place = 'many'
   const many = Array.from({ length: 3000 }, (_, index) =>
-    record(index, { place, redriveId: `r${String(index % 3)}`, groupId: `g${String(index % 2)}` }),
+    record(index, {
+      place,
+      target: 'orders',
+      redriveId: `r${String(index % 3)}`,
+      groupId: `g${String(index % 2)}`,
+    }),
   )
   await storage.redriveAudit.append([...many, record(9000, { place, groupId: 'g2', step: 'intended' })])
   const asked = { place, messageIds: ['m7', "m'8", 'm2999'] }

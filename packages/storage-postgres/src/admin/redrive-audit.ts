@@ -83,7 +83,8 @@ export function createRedriveAudit(
       const rows = await database.read(
         'count redrives',
         `select group_id, count(distinct redrive_id)::text from ${redrive}
-        where place = $1::text and group_id = any ($2::text[]) and step = 'settled' group by group_id`,
+        where place = $1::text and group_id = any ($2::text[]) and step = 'settled' and target is not null
+        group by group_id`,
         [place, textArray(groupIds)],
       )
       return new Map(rows.map(([groupId, count]) => [String(groupId), Number(count)]))

@@ -1,0 +1,47 @@
+import { describe, expect, it } from '@jest/globals'
+import { approval, bench, source, type Bench } from './arrange.ts'
+
+const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
+
+/** Takes the first letter off its place, and ends before the audit says so. */
+async function interrupt({ redrive, audit }: Bench): Promise<void> {
+  const append: typeof audit.append = (records) =>
+    records[0]?.step === 'settled' ? Promise.reject(new Error('killed')) : audit.append(records)
+  const tool = redrive({ audit: { ...audit, append } })
+  await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow('killed')
+}
+
+describe('after a redrive that ended between a settlement and its audit line', () => {
+  const letter = (messageId: string, queue: string, body: string) => ({
+    destination: source,
+    messageId,
+    body: Buffer.from(body),
+    headers: { 'x-first-death-queue': queue },
+  })
+
+  it.each([
+    ['the same id from another queue', letter('a', 'orders', 'x'), letter('a', 'elsewhere', 'x')],
+    ['the same id and another body', letter('a', 'orders', 'x'), letter('a', 'orders', 'y')],
+    ['no id and the same body', letter('', 'orders', 'x'), letter('', 'orders', 'x')],
+  ])('a letter with %s is published, not taken for the first', async (_, first, second) => {
+    const parts = bench()
+    const { transport, redrive, ready } = parts
+    await transport.publisher.publish([first, second])
+    await interrupt(parts)
+    await redrive().execute(await redrive().plan(), fast)
+    expect([ready(source), ready('orders') + ready('elsewhere')]).toEqual([0, 2])
+  })
+
+  it('a row that has failed again is requeued again', async () => {
+    const parts = bench()
+    const { inbox, redrive, parkRows } = parts
+    await parkRows(1, 'A')
+    await interrupt(parts)
+    const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
+    await inbox.settle(
+      envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'A' })),
+    )
+    await redrive().execute(await redrive().plan(), fast)
+    expect(await inbox.statusCounts()).toMatchObject({ parked: 0, awaiting: 1 })
+  })
+})
