@@ -51,6 +51,14 @@ test('the root asks for what the packages ask for, because an install from git r
 })
 
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {
+  /** Runs the installed command on the oldest Node that is supported. */
+  async function listDeadLetters({ folder }: InstalledProject): Promise<string> {
+    await using database = await services.postgres.createDatabase()
+    const litebus = [join(folder, 'node_modules/.bin/litebus'), '--database', database.url]
+    await runCommand(node22, [...litebus, 'migrate'])
+    return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])
+  }
+
   test('runs on an install from git, with an entry point for each package', async () => {
     const repository = join(work, 'repository')
     await mkdir(repository)
@@ -67,12 +75,14 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     const names = (await builtPackages()).map((name) => name.replace('@litebus/', 'litebus/'))
     await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))
     await fromGit.run('load-all', {})
+    expect(await listDeadLetters(fromGit)).toBe('No dead letters.\n')
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
   }, 150_000)
 
   test('runs unchanged on the tarballs of all packages', async () => {
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
+    expect(await listDeadLetters(project)).toBe('No dead letters.\n')
   }, 60_000)
 })
 

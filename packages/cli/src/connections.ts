@@ -1,8 +1,6 @@
 import { silentLogger, type Transport } from '@litebus/core'
 import { brokerPlace, createRedrive, storePlace, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
-import { amqpTransport } from '@litebus/transport-amqp'
-import { kafkaTransport } from '@litebus/transport-kafka'
 import { Client } from 'pg'
 import { readKafkaAddress } from './kafka-address.ts'
 import { userOf, type Settings } from './settings.ts'
@@ -56,9 +54,12 @@ export interface OpenTool extends AsyncDisposable {
 
 /** Opens all places. */
 export async function openTool(settings: Settings): Promise<OpenTool> {
-  const scope = new AsyncDisposableStack()
+  const storage = openStorage(settings)
+  const transports: Transport[] = []
+  const close = async (): Promise<void> => {
+    await Promise.all([storage, ...transports].map((opened) => opened.close()))
+  }
   try {
-    const storage = scope.use(openStorage(settings))
     const user = await userOfDatabase(settings.database ?? '')
     const principal = user === undefined ? {} : { principal: user }
     const { inbox, outbox } = storage
@@ -69,7 +70,8 @@ export async function openTool(settings: Settings): Promise<OpenTool> {
     const withoutUser: string[] = []
     const { keepsReturned = false } = settings
     for (const broker of await openBrokers(settings)) {
-      const transport = scope.adopt(broker.transport, (opened) => opened.close())
+      const { transport } = broker
+      transports.push(transport)
       const byUser = broker.user === undefined ? principal : { principal: broker.user }
       for (const source of settings.queue ?? []) {
         if (broker.user === undefined) withoutUser.push(`${broker.name}:${source}`)
@@ -97,9 +99,9 @@ export async function openTool(settings: Settings): Promise<OpenTool> {
       for await (const _ of storage.redriveAudit.read({ redriveId })) return true
       return false
     }
-    return { redrive, hasBegun, places, withoutUser, [Symbol.asyncDispose]: () => scope.disposeAsync() }
+    return { redrive, hasBegun, places, withoutUser, [Symbol.asyncDispose]: close }
   } catch (error) {
-    await scope.disposeAsync()
+    await close()
     throw error
   }
 }
@@ -129,12 +131,14 @@ async function openBrokers({
   const logger = silentLogger
   const brokers: OpenBroker[] = []
   if (amqp !== undefined) {
+    const { amqpTransport } = await import('@litebus/transport-amqp').catch(notInstalled('amqplib'))
     // The client of RabbitMQ is a guest where the URL names nobody.
     const user = userOf(amqp) ?? 'guest'
     brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, logger }), user })
   }
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
+    const { kafkaTransport } = await import('@litebus/transport-kafka').catch(notInstalled('kafkajs'))
     // A group that nobody else is in: looking commits nothing.
     const groupId = (topic: string): string => `litebus-redrive-${topic}`
     const transport = kafkaTransport({ ...address, groupId, logger })
@@ -178,9 +182,15 @@ async function openBrokers({
 
 /** SDKs that weigh more than all the rest are installed by those who need them. */
 async function onDemand<T>(name: string, sdk: string): Promise<T> {
-  try {
-    return (await import(name)) as T
-  } catch {
-    throw new UsageError(`expected ${name} to be installed, found that it is not: npm install ${name} ${sdk}`)
+  return (await import(name).catch(notInstalled(name, sdk))) as T
+}
+
+/** Says what to install where an import finds no module. An install from git brings no SDK at all. */
+function notInstalled(...names: readonly string[]): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
+    if (error.code?.endsWith('MODULE_NOT_FOUND') !== true) throw error
+    throw new UsageError(
+      `expected ${names.join(' and ')} to be installed, found a module missing: npm install ${names.join(' ')}`,
+    )
   }
 }

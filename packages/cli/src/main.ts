@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { readFile } from 'node:fs/promises'
 import process from 'node:process'
-import { createInterface } from 'node:readline/promises'
+import { createInterface } from 'node:readline'
 
 // Other users of the machine see command lines, and there may be a password in this one: before anything else is loaded.
 process.title = 'litebus'
@@ -13,19 +13,36 @@ process.on('warning', (warning) => {
   if (warning.name !== 'TimeoutNegativeWarning') for (const listener of warn) listener(warning)
 })
 
+// A reader such as `head` may leave early, which must not end a redrive in the middle.
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error
+  })
+}
+
+/** Ctrl+C and Ctrl+D close the prompt without an answer. */
+function ask(question: string): Promise<string | undefined> {
+  if (!process.stdin.isTTY) return Promise.resolve(undefined)
+  const lines = createInterface({ input: process.stdin, output: process.stderr })
+  return new Promise((resolve) => {
+    lines.once('close', resolve)
+    lines.question(question, (answer) => {
+      resolve(answer)
+      lines.close()
+    })
+  })
+}
+
 async function main(): Promise<number> {
   const { run } = await import('./run.ts')
-  const manifest = await readFile(new URL('../package.json', import.meta.url), 'utf8')
-  const { version } = JSON.parse(manifest) as { readonly version: string }
+  // In an install from git the packages have no manifests of their own.
+  const manifest = await readFile(new URL('../package.json', import.meta.url), 'utf8').catch(() => '{}')
+  const { version = 'unreleased' } = JSON.parse(manifest) as { readonly version?: string }
   return run(process.argv.slice(2), {
     out: (text) => process.stdout.write(`${text}\n`),
     err: (text) => process.stderr.write(`${text}\n`),
     isInteractive: process.stdout.isTTY,
-    async ask(question) {
-      if (!process.stdin.isTTY) return undefined
-      using lines = createInterface({ input: process.stdin, output: process.stderr })
-      return await lines.question(question)
-    },
+    ask,
     env: process.env,
     version,
   })

@@ -16,7 +16,7 @@ export const exitCodes: {
   readonly failed: 1
   /** It was asked for something that cannot be done; nothing was changed. */
   readonly usage: 2
-  /** A redrive has left something where it was. */
+  /** A redrive or purge has left something where it was. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -69,11 +69,12 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
         terminal.err(masked(text.trimEnd()))
       },
     })
+    .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
     .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
     .option('--schema <name>', 'schema in it, "litebus" by default (LITEBUS_SCHEMA)')
     .option('--table-prefix <prefix>', 'prefix of its tables (LITEBUS_TABLE_PREFIX)')
-    .option('--config <file>', 'JSON file with the same names')
+    .option('--config <file>', 'JSON file with the same names, in camel case')
     .option('--json', 'print JSON')
   const globals = (): Globals => program.opts()
 

@@ -2,7 +2,7 @@
 
 /** Names in the packages, and what they are called here. */
 const names: Readonly<Record<string, string>> = {
-  keepsReturned: '--keeps-returned',
+  'with keepsReturned': 'with --keeps-returned',
   maxRedrives: '--max-redrives',
   '`schema.migrate()` of the storage': '`litebus migrate`',
 }

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { optionFaults, type OptionShape } from '@litebus/core/adapter'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -26,7 +27,7 @@ export interface Settings {
   readonly application?: readonly string[]
 }
 
-/** Names that a file or the environment may give, with the variable for each. */
+/** Names that the environment may give, with the variable for each. */
 const variables = {
   database: 'LITEBUS_DATABASE_URL',
   schema: 'LITEBUS_SCHEMA',
@@ -38,7 +39,20 @@ const variables = {
   queue: 'LITEBUS_QUEUES',
   application: 'LITEBUS_APPLICATION_USERS',
 } as const satisfies Record<Exclude<keyof Settings, 'keepsReturned'>, string>
-const lists: ReadonlySet<string> = new Set(['queue', 'application'])
+
+/** What a file may give. */
+const fileShape: OptionShape<Settings> = {
+  database: 'text?',
+  schema: 'text?',
+  tablePrefix: 'text?',
+  amqp: 'text?',
+  kafka: 'text?',
+  sqs: 'text?',
+  servicebus: 'text?',
+  queue: 'list?',
+  keepsReturned: 'boolean?',
+  application: 'list?',
+}
 
 /** Options win over the environment, and that over a file. */
 export async function readSettings(
@@ -49,7 +63,12 @@ export async function readSettings(
     Object.entries(variables).flatMap(([name, variable]) => {
       const text: string | undefined = env[variable]
       if (text === undefined || text === '') return []
-      return [[name, lists.has(name) ? text.split(',').map((one) => one.trim()) : text]]
+      return [
+        [
+          name,
+          fileShape[name as keyof Settings] === 'list?' ? text.split(',').map((one) => one.trim()) : text,
+        ],
+      ]
     }),
   )
   return { ...(config === undefined ? {} : await readFileSettings(config)), ...fromEnvironment, ...options }
@@ -68,18 +87,12 @@ async function readFileSettings(path: string): Promise<Settings> {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) {
     throw new UsageError(`expected ${path} to be an object, found another value`)
   }
+  const faults = optionFaults<Settings>('', parsed, { shape: fileShape })
   for (const [name, value] of Object.entries(parsed)) {
-    const isRight = lists.has(name)
-      ? Array.isArray(value) && value.every((one) => typeof one === 'string')
-      : typeof value === 'string'
-    if (!(name in variables)) {
-      throw new UsageError(`expected ${path} to have ${Object.keys(variables).join(', ')}, found ${name}`)
-    }
-    if (!isRight)
-      throw new UsageError(
-        `expected ${name} in ${path} to be ${lists.has(name) ? 'a list of texts' : 'text'}`,
-      )
+    if (Array.isArray(value) && value.some((one) => typeof one !== 'string'))
+      faults.push(`expected ${name} to be a list of texts, found another value in it`)
   }
+  if (faults.length > 0) throw new UsageError(`${path}: ${faults.join('; ')}`)
   return parsed
 }
 

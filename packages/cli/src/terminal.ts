@@ -20,6 +20,8 @@ export interface Terminal {
 export interface Column<Row> {
   readonly title: string
   readonly value: (row: Row) => string | number
+  /** Whether a number above 0 needs attention: it is red on a terminal. */
+  readonly isAlarm?: boolean
 }
 
 const widest = 60
@@ -39,9 +41,12 @@ export function table<Row>(
   )
   const lineOf = (line: readonly string[], numbers: readonly boolean[]): string =>
     line
-      .map((text, index) =>
-        numbers[index] === true ? text.padStart(widths[index] ?? 0) : text.padEnd(widths[index] ?? 0),
-      )
+      .map((text, index) => {
+        const width = widths[index] ?? 0
+        const cell = numbers[index] === true ? text.padStart(width) : text.padEnd(width)
+        const isRed = isInteractive && columns[index]?.isAlarm === true && Number(text) > 0
+        return isRed ? styleText('red', cell) : cell
+      })
       .join('  ')
       .trimEnd()
   const numeric = columns.map((_, index) => cells.every((line) => typeof line[index] === 'number'))

@@ -1,4 +1,7 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { createOwnedHome } from '../../../integration-tests/services/owned-home.ts'
 import { litebus, openDatabase, type Database } from './arrange.ts'
 
 let database: Database
@@ -31,7 +34,9 @@ describe('litebus', () => {
 
   it('groups dead letters with the text of an error, which does not steer the terminal', async () => {
     const { out } = await litebus([...database.options, 'dead-letters', 'groups'], { typed: '' })
-    expect(out).toMatch(/order-placed +WAREHOUSE_CLOSED +2 .*the warehouse is closed/)
+    expect(out).toMatch(
+      /oldest +newest[\s\S]*order-placed +UNKNOWN +WAREHOUSE_CLOSED +2 .*the warehouse is closed/,
+    )
     const { out: list } = await litebus([...database.options, 'dead-letters', 'list'])
     expect(list.split('\n')).toHaveLength(3)
     expect(out + list).not.toContain('4111')
@@ -104,6 +109,21 @@ describe('litebus', () => {
       out: '{"purged":2}',
     })
     expect((await own.storage.inbox.statusCounts()).parked).toBe(1)
+    expect((await own.storage.redriveAudit.countRedrives('inbox', [group])).size).toBe(0)
+  })
+
+  it('does not take a redrive for done whose letters were refused', async () => {
+    await database.park(1, 'X')
+    const args = [...database.options, '--json', 'dead-letters', 'redrive', '--target', 'elsewhere']
+    const { code, err } = await litebus(args)
+    expect([code, err]).toEqual([3, expect.stringContaining('it cannot go to elsewhere')])
+    expect((await litebus([...args, '--dry-run'])).code).toBe(0)
+  })
+
+  it('names the options for connections in the help of a command', async () => {
+    expect((await litebus(['dead-letters', 'redrive', '--help'])).out).toMatch(
+      /--application[\s\S]*--database/,
+    )
   })
 
   it('makes the schema, or prints its SQL', async () => {
@@ -138,6 +158,11 @@ describe('litebus, used wrongly,', () => {
       'a queue without a broker',
       ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', '--queue', 'q', 'groups'],
       /expected a broker for --queue/,
+    ],
+    [
+      'a number for a time',
+      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'purge', '--from', '7'],
+      /expected --from to be a time such as/,
     ],
     [
       'a time that is none',
@@ -182,5 +207,11 @@ describe('litebus, used wrongly,', () => {
     const [, url = '', , schema = ''] = database.options
     const env = { LITEBUS_DATABASE_URL: url, LITEBUS_SCHEMA: schema }
     expect((await litebus(['status'], { env })).code).toBe(0)
+    await using home = await createOwnedHome('litebus-config-')
+    const file = join(home.path, 'litebus.json')
+    await writeFile(file, JSON.stringify({ database: url, schema, keepsReturned: true }))
+    expect((await litebus(['--config', file, 'status'])).code).toBe(0)
+    await writeFile(file, JSON.stringify({ 'keeps-returned': true }))
+    expect((await litebus(['--config', file, 'status'])).err).toContain('did you mean keepsReturned?')
   })
 })

@@ -96,6 +96,7 @@ it.each([
     ])
     expect(looks.map(({ code }) => code)).toEqual([0, 0, 0, 0])
     for (const { text } of looks.slice(0, 3)) expect(text.includes('\u001b[1m')).toBe(typed !== undefined)
+    expect(looks[0].text.includes('\u001b[31m')).toBe(typed !== undefined)
     expect(looks[3].text).toContain('CLOSED')
     // Nobody types a count into a pipe.
     const act = ['--reason', 'open', '--watch', '0']
@@ -111,3 +112,9 @@ it.each([
   },
   60_000,
 )
+
+it('ends as usual when the reader of its pipe has left', async () => {
+  const child = spawn(process.execPath, ['--conditions=@litebus/source', main, '--help'])
+  child.stdout.destroy()
+  expect(await once(child, 'close')).toEqual([0, null])
+})

@@ -97,7 +97,7 @@ export async function list(
       { title: 'contract', value: ({ contract }) => contract },
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'attempts', value: ({ attempts }) => attempts },
-      { title: 'dead for', value: ({ deadSince }) => (deadSince === undefined ? '-' : sinceOf(deadSince)) },
+      { title: 'dead for', value: ({ deadSince }) => sinceOf(deadSince) },
     ],
     terminal,
   )
@@ -129,7 +129,7 @@ export async function show(
         lines
           .map(
             ([name, value]) =>
-              `${name.padEnd(15)}${plain(value instanceof Date ? value.toISOString() : String(value))}`,
+              `${name.padEnd(14)} ${plain(value instanceof Date ? value.toISOString() : String(value))}`,
           )
           .join('\n'),
       )
@@ -156,10 +156,13 @@ export async function redrive(
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
   })
-  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' })) return true
+  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
+    return options.dryRun === true || plan.refusedCount === 0
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive' })
   // Who is killed in the middle needs it.
-  terminal.err(`Redrive ${plan.redriveId}: if it ends early, go on with --resume ${plan.redriveId}`)
+  terminal.err(
+    `Redrive ${plan.redriveId}: if it ends early, repeat this command with --resume ${plan.redriveId}`,
+  )
   let hasMoved = false
   const report = await tool.redrive
     .execute(plan, {
@@ -183,25 +186,34 @@ export async function redrive(
   for (const { groupId, stoppedBecause } of report.groups) {
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
-  const isDone = report.groups.every(
-    ({ chosen, moved, failedAgain }) => chosen === moved && failedAgain === 0,
-  )
-  if (!isDone) terminal.err(`Go on later with --resume ${report.redriveId}`)
-  return isDone
+  if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
+    // A resumed redrive leaves out what came back from it.
+    terminal.err('Once the cause is mended, start a new redrive')
+    return false
+  }
+  const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
+  if (!isDone) terminal.err(`To go on later, repeat this command with --resume ${report.redriveId}`)
+  return isDone && plan.refusedCount === 0
 }
 
-/** Deletes letters. */
+/** Deletes letters. Answers whether all that were planned are deleted. */
 export async function purge(
   settings: Settings,
   terminal: Terminal,
   { json, ...options }: ActOptions & { readonly json: boolean },
-): Promise<void> {
+): Promise<boolean> {
   await using tool = await openTool(settings)
   const plan = await tool.redrive.plan({ ...filterOf(options), forPurge: true })
-  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' })) return
+  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' })) return true
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
-  const purged = await tool.redrive.purge(plan, { approval })
+  const purged = await tool.redrive.purge(plan, {
+    approval,
+    onProgress: (count) => {
+      if (terminal.isInteractive) terminal.err(`${String(count)} of ${String(plan.count)}`)
+    },
+  })
   terminal.out(json ? toJson({ purged }) : `${String(purged)} dead letters deleted.`)
+  return purged === plan.count
 }
 
 /** Shows a plan, and answers whether that is all: it was asked for, or there is nothing to do. */
@@ -214,13 +226,14 @@ function isOnlyPlan(
     dryRun = false,
   }: { readonly json: boolean; readonly none: string; readonly dryRun?: boolean },
 ): boolean {
-  if (json && (dryRun || plan.count === 0)) terminal.out(toJson(plan))
+  const isAll = dryRun || plan.count === 0
+  for (const note of plan.notes) terminal.err(plain(note))
   if (!json) {
-    for (const note of plan.notes) terminal.err(plain(note))
-    terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal))
-    tellRefused(plan, terminal)
-  }
-  return dryRun || plan.count === 0
+    const withTargets = plan.request.forPurge !== true
+    terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal, { withTargets }))
+  } else if (isAll) terminal.out(toJson(plan))
+  tellRefused(plan, terminal)
+  return isAll
 }
 
 /** Those that stay where they are, by reason. */
@@ -241,19 +254,25 @@ function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Terminal)
 function groupTable(
   rows: readonly (Omit<PlannedGroup, 'targets'> & { readonly targets?: readonly string[] })[],
   terminal: Terminal,
+  { withTargets = false } = {},
 ): string {
   return table(
     rows,
     [
       { title: 'group', value: ({ groupId }) => groupId },
       { title: 'place', value: ({ place }) => place },
+      ...(rows.some(({ place, origin }) => origin !== place)
+        ? [{ title: 'origin', value: ({ origin }: { origin: string }) => origin }]
+        : []),
       { title: 'contract', value: ({ contract }) => contract },
+      { title: 'category', value: ({ failure }) => failure.category },
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'count', value: ({ count }) => count },
-      { title: 'oldest', value: ({ oldest }) => (oldest === undefined ? '-' : sinceOf(oldest)) },
+      { title: 'oldest', value: ({ oldest }) => sinceOf(oldest) },
+      { title: 'newest', value: ({ newest }) => sinceOf(newest) },
       { title: 'attempts', value: ({ attempts }) => attempts },
       { title: 'redriven', value: ({ redrives }) => redrives },
-      ...(rows.some(({ targets }) => targets !== undefined)
+      ...(withTargets
         ? [
             {
               title: 'goes to',
@@ -275,7 +294,7 @@ function reportTable(rows: readonly GroupReport[], terminal: Terminal): string {
       { title: 'of', value: ({ chosen }) => chosen },
       { title: 'moved', value: ({ moved }) => moved },
       { title: 'completed', value: ({ completed }) => completed },
-      { title: 'failed again', value: ({ failedAgain }) => failedAgain },
+      { title: 'failed again', value: ({ failedAgain }) => failedAgain, isAlarm: true },
       { title: 'done before', value: ({ absorbed }) => absorbed },
       {
         title: 'kept',
@@ -289,8 +308,8 @@ function reportTable(rows: readonly GroupReport[], terminal: Terminal): string {
   )
 }
 
-function sinceOf(date: Date): string {
-  return ageOf(Math.max(0, Date.now() - date.getTime()))
+function sinceOf(date: Date | undefined): string {
+  return date === undefined ? '-' : ageOf(Math.max(0, Date.now() - date.getTime()))
 }
 
 function filterOf({
@@ -317,6 +336,7 @@ function filterOf({
 
 function dateOf(option: string, text: string): Date {
   const date = new Date(text)
-  if (!Number.isNaN(date.getTime())) return date
+  // `Date` also takes `7` for July 2001, and `01/02/2026` for a day in January.
+  if (/^\d{4}-\d{2}-\d{2}/u.test(text) && !Number.isNaN(date.getTime())) return date
   throw new UsageError(`expected ${option} to be a time such as 2026-01-31T08:00Z, found ${plain(text)}`)
 }

@@ -29,8 +29,8 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
       { title: 'waiting', value: ({ awaiting }) => awaiting },
       { title: 'running', value: ({ leased }) => leased },
       { title: 'to be tried again', value: ({ retryScheduled }) => retryScheduled },
-      { title: 'dead letters', value: ({ parked }) => parked },
-      { title: 'blocked keys', value: ({ keysBlocked }) => keysBlocked },
+      { title: 'dead letters', value: ({ parked }) => parked, isAlarm: true },
+      { title: 'blocked keys', value: ({ keysBlocked }) => keysBlocked, isAlarm: true },
       {
         title: 'oldest due for',
         value: ({ oldestDueAgeMs }) => (oldestDueAgeMs === undefined ? '-' : ageOf(oldestDueAgeMs)),
