@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { transform } from '@swc/core'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { checkClassicTypes, checkTypes, compilers, prepareTypeCheck } from '../packaging/check-types.ts'
+import { program } from '../packaging/inbox-program.ts'
 import { closure, installConsumer } from '../packaging/install-consumer.ts'
 import { broughtBy, installedPackages } from '../packaging/installed-packages.ts'
 import { exportsByImport, exportsByRequire } from '../packaging/load-package.ts'
@@ -81,27 +82,6 @@ describe.each(names)('%s from its tarball', (name) => {
     expect(await exportsByRequire(request)).toEqual(imported)
   })
 })
-
-const program = `
-import { defineContract, defineHandler } from '@litebus/core'
-import { statusOf } from '@litebus/core/adapter'
-import { createInbox, createInboxProcessor } from '@litebus/inbox'
-import { createOutbox } from '@litebus/outbox'
-import { memoryStorage } from '@litebus/storage-memory'
-
-export async function handleOne(): Promise<string[]> {
-  const contract = defineContract<{ id: string }>({ name: 'order-placed', version: 1 })
-  const { inbox: store, outbox } = memoryStorage()
-  createOutbox({ store: outbox, contracts: [contract] })
-  const seen: string[] = [statusOf('inbox', 'awaiting')]
-  const handlers = [defineHandler({ contract, handle: ({ id }) => void seen.push(id) })]
-  const worker = createInboxProcessor({ store, handlers })
-  await createInbox({ store, contracts: [contract] }).accept(contract, { id: '7' })
-  await worker.processPending()
-  await worker.stop()
-  return seen
-}
-`
 
 describe('all packages', () => {
   beforeAll(() => installConsumer({ folder: consumerOf('all'), names, packed }), 120_000)
