@@ -35,7 +35,7 @@ export async function runDemo(
   await receiver.schema.migrate()
 
   const orders = sampleOrders(demo.orders)
-  const outbox = createOutbox({ store: sender.outbox, contracts: [orderPlaced] })
+  const outbox = createOutbox({ store: sender.outbox, contracts: [orderPlaced], requireTransaction: true })
   say(`placing ${String(orders.length)} orders, each in one transaction with its message`)
   const { ids, rolledBack } = await placeAll(pool, outbox, orders)
   say('one more transaction was rolled back')

@@ -18,7 +18,7 @@ const pool = openPool({ url: config.databaseUrl, max: 10, logger })
 
 const storage = postgresStorage({ pool, schema: 'orders_messages', logger })
 const { transport: broker, start: declareQueues } = openBroker(config, [config.queue], logger)
-const outbox = createOutbox({ store: storage.outbox, contracts: [orderPlaced] })
+const outbox = createOutbox({ store: storage.outbox, contracts: [orderPlaced], requireTransaction: true })
 const relay = createOutboxProcessor({
   retention: true,
   store: storage.outbox,
