@@ -1,7 +1,8 @@
 #!/usr/bin/env node
+import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import process from 'node:process'
-import { createInterface } from 'node:readline'
+import { createInterface } from 'node:readline/promises'
 
 // Other users of the machine see command lines, and there may be a password in this one: before anything else is loaded.
 process.title = 'litebus'
@@ -21,16 +22,14 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 /** Ctrl+C and Ctrl+D close the prompt without an answer. */
-function ask(question: string): Promise<string | undefined> {
-  if (!process.stdin.isTTY) return Promise.resolve(undefined)
+async function ask(question: string): Promise<string | undefined> {
+  if (!process.stdin.isTTY) return undefined
   const lines = createInterface({ input: process.stdin, output: process.stderr })
-  return new Promise((resolve) => {
-    lines.once('close', resolve)
-    lines.question(question, (answer) => {
-      resolve(answer)
-      lines.close()
-    })
-  })
+  // Older versions of Node leave the question open then, and newer ones reject it.
+  const closed = once(lines, 'close').then(() => undefined)
+  const answer = await Promise.race([lines.question(question).catch(() => undefined), closed])
+  lines.close()
+  return answer
 }
 
 async function main(): Promise<number> {
