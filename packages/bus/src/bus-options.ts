@@ -40,6 +40,10 @@ export interface BusOptions<TTransaction> {
   readonly routing?: NonNullable<OutboxProcessorOptions<TTransaction>['routing']>
   /** Refuses to send without a transaction of the caller. @defaultValue false */
   readonly requireTransaction?: boolean
+  /** Refuses to send what JSON would change in silence, such as a `Map` or `NaN`. @defaultValue false: it is logged */
+  readonly strictPayloads?: boolean
+  /** Largest body that is sent or received, in bytes; 0 means no limit. @defaultValue 4 MiB */
+  readonly maxMessageBytes?: number
   /** Whether `start` brings the schema of the storage up to date. @defaultValue true */
   readonly migrate?: boolean
   /** Hears of each error that a handler throws, for Sentry and the like. */
@@ -69,6 +73,8 @@ const shape: OptionShape<BusOptions<never>> = {
   sends: 'list?',
   routing: 'object?',
   requireTransaction: 'boolean?',
+  strictPayloads: 'boolean?',
+  maxMessageBytes: 'any?',
   migrate: 'boolean?',
   onError: 'function?',
   worker: 'object?',

@@ -54,8 +54,9 @@ function commonOf<TTransaction>({ clock, logger, telemetry }: BusOptions<TTransa
 }
 
 function createSend<TTransaction>(options: BusOptions<TTransaction>): Bus<TTransaction>['send'] {
-  const { storage, transport, handlers = [], sends = [], requireTransaction = false } = options
-  const writer = { requireTransaction, ...writerOf(options) }
+  const { storage, transport, handlers = [], sends = [] } = options
+  const { requireTransaction = false, strictPayloads = false } = options
+  const writer = { requireTransaction, strictPayloads, ...sizeLimitOf(options), ...writerOf(options) }
   if (transport === undefined) {
     const contracts = handlers.map(({ contract }) => contract)
     const inbox = createInbox({ ...writer, store: storage.inbox, contracts })
@@ -138,6 +139,7 @@ function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly Hos
     identity: 'message',
     probe: () => storage.inbox.probe(),
     ...commonOf(options),
+    ...sizeLimitOf(options),
     ...options.ingress,
     transport,
     source,
@@ -145,6 +147,10 @@ function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly Hos
     inbox: createInbox({ store: storage.inbox, contracts, ...writerOf(options) }),
   })
   return [...parts, partFor('ingress', ingress)]
+}
+
+function sizeLimitOf<TTransaction>({ maxMessageBytes }: BusOptions<TTransaction>) {
+  return maxMessageBytes === undefined ? {} : { maxMessageBytes }
 }
 
 /** What every writer is given. */

@@ -38,6 +38,32 @@ describe('a bus', () => {
     expect((await bus.stop()).outcome).toBe('graceful')
   })
 
+  it('refuses what JSON would change, with strictPayloads', async () => {
+    const bus = createBus({
+      storage: memoryStorage(),
+      handlers: [firstOrder().handler],
+      strictPayloads: true,
+    })
+    await expect(bus.send(orderPlaced, { id: new Map() as never })).rejects.toThrow('a Map becomes {}')
+  })
+
+  it('sends and receives bodies as large as maxMessageBytes allows', async () => {
+    const { promise, handler } = firstOrder()
+    const bus = createBus({
+      storage: memoryStorage(),
+      transport: memoryTransport({ broker: memoryBroker({ queues: [{ name: orderPlaced.name }] }) }),
+      sends: [orderPlaced],
+      source: orderPlaced.name,
+      handlers: [handler],
+      maxMessageBytes: 6_000_000,
+      logger,
+    })
+    await bus.start()
+    await bus.send(orderPlaced, { id: 'x'.repeat(5_000_000) })
+    expect((await promise).id).toHaveLength(5_000_000)
+    await bus.stop()
+  })
+
   it('sends over a broker to the handlers of another one', async () => {
     const broker = memoryBroker({ queues: [{ name: 'billing' }] })
     const { promise, handler } = firstOrder()
