@@ -31,27 +31,34 @@ interface Admitted {
   readonly attempt: Attempt
 }
 
+const unhandled = { attempt: 1, copies: 0, delayMs: 0 } as const
+const overLimit: Failure = { category: 'UNKNOWN', code: 'DELIVERY_LIMIT_EXCEEDED' }
+
 /** Admits, handles and settles one delivery. */
 export async function consumeDelivery(
   delivery: Delivery,
   context: ConsumeContext,
 ): Promise<SettlementTerminal> {
   const { options } = context
-  // What this callback throws says nothing about the delivery: it goes back, as after any fault here.
-  const message = recognize(delivery.message, options.contractOf)
+  const isOverLimit = (delivery.deliveryCount ?? 1) > options.maxDeliveries
+  let message: InboundMessage
+  try {
+    message = recognize(delivery.message, options.contractOf)
+  } catch (error) {
+    // What this callback throws says nothing about the delivery: it goes back, as often as after any fault here.
+    if (!isOverLimit) throw error
+    return park(delivery, { ...unhandled, messageId: messageIdOf(delivery), failure: overLimit }, context)
+  }
   const messageId = messageIdOf({ ...delivery, message })
   const admitted = readDelivery(delivery, message, options)
   if ('refused' in admitted) {
-    const refused = { messageId, failure: admitted.refused, attempt: 1, copies: 0, delayMs: 0 }
+    const refused = { ...unhandled, messageId, failure: admitted.refused }
     const oversize = isOversize(delivery.message, options.maxMessageBytes)
     return park(delivery, { ...refused, refusal: oversize ? 'oversize' : 'metadata' }, context)
   }
   const { attempt, metadata } = admitted
   context.tellOmitted(metadata, messageId)
-  if ((delivery.deliveryCount ?? 1) > options.maxDeliveries) {
-    const failure = { category: 'UNKNOWN', code: 'DELIVERY_LIMIT_EXCEEDED' } as const
-    return park(delivery, { ...attempt, messageId, failure, delayMs: 0 }, context)
-  }
+  if (isOverLimit) return park(delivery, { ...attempt, messageId, failure: overLimit, delayMs: 0 }, context)
   try {
     return await handleUntilSettled(delivery, { ...admitted, messageId }, context)
   } finally {

@@ -194,6 +194,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
   const faults = [
     ...checks.faults,
     ...aheadFaults(resolved, capabilities),
+    ...receiveOnlyFaults(resolved),
     ...retryProfileFaults(
       resolved.retry,
       capabilities,
@@ -226,5 +227,25 @@ function aheadFaults(
       : [
           `ordering 'preserve' contradicts ${name} ${String(value)} where the transport capability pausable is false: expected 1, since what was pushed ahead would overtake what goes back`,
         ],
+  )
+}
+
+/** A copy that no publish can ever deliver would stop all intake at the first failure. */
+function receiveOnlyFaults({
+  transport,
+  source,
+  retry,
+}: Pick<ResolvedConsumerOptions, 'transport' | 'source' | 'retry'>): readonly string[] {
+  const {
+    mode,
+    deadLetterDestination,
+    retryDestination = mode === 'brokerDelayed' ? source : undefined,
+  } = retry
+  return Object.entries({ retryDestination, deadLetterDestination }).flatMap(([option, place]) =>
+    typeof place === 'string' && transport.capabilitiesOf(place).receiveOnly === true
+      ? [
+          `expected a place that takes copies, found ${place} with the transport capability receiveOnly: name a queue in retry.${option}`,
+        ]
+      : [],
   )
 }

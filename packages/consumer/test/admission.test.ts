@@ -65,4 +65,20 @@ describe('a message that is delivered again and again', () => {
     expect(subject.counts()).toMatchObject({ deliveries: 4, pending_redelivery: 3, acked_dead_letter: 1 })
     await subject.stop()
   })
+
+  it('is parked beyond maxDeliveries also where contractOf throws for it', async () => {
+    const { clock, consumer, put, waiting } = bench()
+    const contractOf = (): never => {
+      throw new SyntaxError('no JSON')
+    }
+    const subject = consumer(done, { maxDeliveries: 3, contractOf })
+    put({ messageId: 'a', headers: {} })
+    await subject.start()
+    await clock.advance(10_000)
+    expect(subject.counts()).toMatchObject({ returned: 3, acked_dead_letter: 1 })
+    expect(waiting('orders.dead')).toMatchObject([
+      { headers: { 'msg.failure-code': 'DELIVERY_LIMIT_EXCEEDED' } },
+    ])
+    await subject.stop()
+  })
 })

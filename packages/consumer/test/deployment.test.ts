@@ -41,4 +41,21 @@ describe('a version that is newer than any that has a handler', () => {
     expect([attempts, after.counts().acked]).toEqual([[1], 1])
     await after.stop()
   })
+
+  it('is held before its last deliveries where the consumer may not publish to its source', async () => {
+    const { broker, clock, consumer, put, transport, waiting } = bench([
+      { name: 'orders', deliveryLimit: 4, deadLetter: 'orders.dead' },
+    ])
+    const refused = {
+      status: 'rejected',
+      failure: { category: 'AUTHORIZATION', code: 'UNAUTHORIZED' },
+    } as const
+    const publisher = { publish: () => Promise.resolve([refused]) }
+    const subject = consumer(done, { transport: { ...transport, publisher } })
+    put({ messageId: 'early', headers: newer })
+    await subject.start()
+    await clock.advance(50 * 60_000)
+    expect([waiting('orders.dead').length, broker.count('orders').unsettled]).toEqual([0, 1])
+    await subject.stop()
+  })
 })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { reject } from '@litebus/core'
+import { reject, type InboundMessage } from '@litebus/core'
+import { hopCopy, redriveCopy, type Hop } from '@litebus/delivery'
 import { bench, contractHeaders } from './arrange.ts'
 
 describe('dead letters of what was redriven', () => {
@@ -13,5 +14,44 @@ describe('dead letters of what was redriven', () => {
     await clock.advance(1)
     expect(waiting('orders.dead').map(({ headers }) => headers['msg.redrive-id'])).toEqual([undefined, 'r1'])
     await subject.stop()
+  })
+})
+
+describe('copies', () => {
+  const message: InboundMessage = { destination: 'orders', body: Buffer.from('{}'), headers: contractHeaders }
+  const hop: Hop = {
+    kind: 'deadLetter',
+    destination: 'orders.dead',
+    failure: { category: 'UNKNOWN', code: 'ERROR' },
+    attempt: 1,
+    firstFailureAt: new Date(0),
+    lastFailureAt: new Date(0),
+  }
+
+  it.each<[string, Partial<InboundMessage>]>([
+    ['contract', { headers: { ...contractHeaders, 'litebus-contract-name': 'order-cancelled' } }],
+    ['tenant', { headers: { ...contractHeaders, 'tenant-id': 'acme' } }],
+    ['body', { body: Buffer.from('{"type":"cancelled"}') }],
+    ['source', { destination: 'shipping' }],
+  ])(
+    'of two messages with one id and another %s are both kept by a place that deduplicates',
+    async (_, other) => {
+      const { transport, waiting } = bench(
+        ['orders', 'orders.dead'].map((name) => ({ name, deduplicate: true })),
+      )
+      for (const each of [message, { ...message, ...other }, message]) {
+        await transport.publisher.publish([
+          hopCopy(each, 'order-7', hop),
+          redriveCopy(each, 'order-7', { destination: 'orders', redriveId: 'r1' }),
+        ])
+      }
+      expect([waiting('orders.dead').length, waiting('orders').length]).toEqual([2, 2])
+    },
+  )
+
+  it('leave out the further routing keys of RabbitMQ, which it refuses as text', () => {
+    const copied = (CC: string | string[]): unknown =>
+      hopCopy({ ...message, headers: { CC } }, 'a', { ...hop, kind: 'retry' }).headers.CC
+    expect([copied(['audit']), copied('ada@example.com')]).toEqual([undefined, 'ada@example.com'])
   })
 })

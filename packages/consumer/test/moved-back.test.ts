@@ -55,4 +55,17 @@ describe('a dead letter that somebody moves back', () => {
     expect(seen[0]?.context.attempt).toBe(attempt)
     await subject.stop()
   })
+
+  it('from the sub-queue of Service Bus begins with its first attempt, once', async () => {
+    const { clock, consumer, put, seen } = bench()
+    const subject = consumer(later, { retry: thrice })
+    put({
+      messageId: 'a',
+      headers: { ...contractHeaders, 'msg.retry-attempt': '2', DeadLetterReason: 'LATER' },
+    })
+    await subject.start()
+    await clock.advance(10_000)
+    expect(seen.map(({ context }) => context.attempt)).toEqual([1, 2, 3])
+    await subject.stop()
+  })
 })

@@ -27,7 +27,7 @@ export interface Attempt {
  */
 export function attemptOf({ message, attempt: carried = 0, firstFailureAt }: Delivery): Attempt {
   const counted = readNonNegativeInteger(message.headers, hopHeaders.retryAttempt) ?? 0
-  const copies = wasDeadLetter(message.headers) ? 0 : counted
+  const copies = counted > 0 && wasDeadLetter(message.headers) ? 0 : counted
   const first = firstFailureAt ?? readDate(readText(message.headers, hopHeaders.firstFailureAt))
   return {
     attempt: 1 + copies + Math.max(0, carried),

@@ -10,6 +10,7 @@ import {
   type Delivery,
   type GivenUpLog,
   type OptionShape,
+  type TransportCapabilities,
 } from '@litebus/core/adapter'
 import { messageIdOf } from './admission.ts'
 import type { Attempt } from './attempt.ts'
@@ -97,6 +98,8 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   const room = Math.floor(maxInFlight / 2)
   let firstAt: number | undefined
   let waiting = 0
+  /** Whether the last copy was not taken: a consumer need not have the right to publish to its source. */
+  let isMoveRefused = false
 
   const tell = (delivery: Delivery): void => {
     // Registered here, so that it is no word of a publisher.
@@ -123,23 +126,30 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
     return Math.min(limit, (options.maxDeliveries ?? Number.POSITIVE_INFINITY) - 1) - (deliveryCount - 1)
   }
   const end = createQueueEnd(options)
-  const moveToEnd = (delivery: Delivery, { attempt }: AwaitedArrival): Promise<SettlementTerminal> =>
-    end.move(delivery, {
+  const moveToEnd = async (delivery: Delivery, { attempt }: AwaitedArrival): Promise<SettlementTerminal> => {
+    const terminal = await end.move(delivery, {
       failure,
       delayMs: pauseMs(delivery),
       ...(attempt === undefined ? {} : { copies: attempt }),
     })
+    isMoveRefused = terminal === 'returned'
+    return terminal
+  }
+  /** A move that fails costs a delivery, so the last ones are not spent on it. */
+  const isWorthMoving = (delivery: Delivery): boolean =>
+    !isMoveRefused || !delivery.redelivered || returnsLeft(delivery) > spared
   return {
     async wait(delivery, arrival) {
       const { takenAtMs, givenUp } = arrival
       tell(delivery)
-      const { perMessageAck, orderedStream, deduplication, delayedDelivery, undeclaredDeliveryLimit } =
-        transport.capabilitiesOf(source)
-      const mayMove = perMessageAck && !deduplication
+      const capabilities = transport.capabilitiesOf(source)
+      const { perMessageAck, orderedStream, delayedDelivery, undeclaredDeliveryLimit } = capabilities
+      const mayMove = takesCopies(capabilities)
+      const mayMoveEarly = mayMove && !orderedStream && isWorthMoving(delivery)
       const revoked = options.revoked()
       const ends = AbortSignal.any([stopping, revoked, ...(givenUp === undefined ? [] : [givenUp])])
       const left = returnsLeft(delivery)
-      if (waiting >= room && mayMove && !orderedStream) {
+      if (waiting >= room && mayMoveEarly) {
         // Where the copy cannot be delayed, this keeps the source from going round as fast as it can.
         if (!delayedDelivery) await sleep(clock, pauses.initialDelayMs, ends)
         return ends.aborted
@@ -149,7 +159,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       const { deliveryCount = 1 } = delivery
       const mayBeDropped =
         undeclaredDeliveryLimit !== undefined && deliveryCount >= undeclaredDeliveryLimit * movedAfter
-      if (mayBeDropped && mayMove && !orderedStream) return moveToEnd(delivery, arrival)
+      if (mayBeDropped && mayMoveEarly) return moveToEnd(delivery, arrival)
       waiting += 1
       try {
         // Where a settlement is a place, going back would take everything behind it along: it waits where it is.
@@ -167,4 +177,9 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       }
     },
   }
+}
+
+/** Whether a copy at the end of a source can take the place of a delivery. */
+function takesCopies({ perMessageAck, deduplication, receiveOnly = false }: TransportCapabilities): boolean {
+  return perMessageAck && !deduplication && !receiveOnly
 }

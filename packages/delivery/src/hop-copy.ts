@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { wireHeaders, type Failure, type Headers, type InboundMessage } from '@litebus/core'
 import {
   checkHeaderBounds,
@@ -38,7 +39,13 @@ export interface Hop {
   readonly carries?: (name: string) => boolean
 }
 
-const hopHeaderNames: ReadonlySet<string> = new Set(Object.values(hopHeaders))
+/** Service Bus sets it on what it moves to its dead-letter sub-queue. */
+const nativeReason = 'DeadLetterReason'
+/** What the hop before has said, be it one of ours or of the broker. */
+const hopHeaderNames: ReadonlySet<string> = new Set([
+  ...Object.values(hopHeaders),
+  nativeReason.toLowerCase(),
+])
 const maxListedLength = 2048
 
 /**
@@ -66,7 +73,7 @@ export function hopCopy(message: InboundMessage, messageId: string, hop: Hop): O
     body: message.body,
     headers,
     deduplicationId: idOfHop({
-      messageId,
+      messageId: fingerprintOf(message, messageId),
       kind: hop.kind,
       attempt: hop.attempt,
       ...(redriveId === undefined ? {} : { redriveId }),
@@ -114,11 +121,28 @@ export function redriveCopy(
     messageId,
     body: message.body,
     headers,
-    deduplicationId: idOfHop({ messageId, kind: 'redrive', attempt: 0, redriveId }),
+    deduplicationId: idOfHop({
+      messageId: fingerprintOf(message, messageId),
+      kind: 'redrive',
+      attempt: 0,
+      redriveId,
+    }),
     ...(contentType === undefined ? {} : { contentType }),
     ...(orderingKey === undefined ? {} : { orderingKey }),
     ...(brokerProperties === undefined ? {} : { brokerProperties }),
   }
+}
+
+/**
+ * What tells a message from others where copies are deduplicated. Its id alone does not: `order-7` is placed and later
+ * cancelled, and one event fails at two sources that share a dead-letter queue.
+ */
+function fingerprintOf({ destination, headers, body }: InboundMessage, messageId: string): string {
+  const named = [wireHeaders.contractName, wireHeaders.tenantId].map((name) => readLenientText(headers, name))
+  return createHash('sha256')
+    .update(JSON.stringify([messageId, destination, ...named]))
+    .update(body)
+    .digest('hex')
 }
 
 /** Without its encoding nobody could read the body; the others follow the rule for headers. */
@@ -129,9 +153,9 @@ function carriedProperties(properties: BrokerProperties, hop: Hop): BrokerProper
   )
 }
 
-/** Whether a copy was made as a dead letter: what comes with this was moved back without a redrive. */
+/** Whether a message was parked as a dead letter: what comes with this was moved back without a redrive. */
 export function isDeadLetter(headers: Headers): boolean {
-  return readLenientText(headers, hopHeaders.deadLetter) === 'true'
+  return readLenientText(headers, hopHeaders.deadLetter) === 'true' || headers[nativeReason] !== undefined
 }
 
 /**
@@ -163,7 +187,7 @@ function copiedHeaders(
   const converted: string[] = []
   for (const [name, value] of Object.entries(received)) {
     if (value === undefined || isBrokerHeader(name) || hopHeaderNames.has(name.toLowerCase())) continue
-    if (!carries(name)) continue
+    if (!carries(name) || isRouting(name, value)) continue
     const text = headerText(value)
     if (text === undefined) continue
     if (sanitized && (!isListedHeader(name) || text.length > maxListedLength)) continue
@@ -179,6 +203,11 @@ function copiedHeaders(
   )
     Reflect.deleteProperty(headers, longest)
   return headers
+}
+
+/** Further routing keys of a publish to RabbitMQ. They were followed then, and as text the broker would refuse them. */
+function isRouting(name: string, value: unknown): boolean {
+  return name === 'CC' && Array.isArray(value)
 }
 
 /** A message must not become unreadable by being tried again. */

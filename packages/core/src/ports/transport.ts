@@ -30,6 +30,8 @@ export interface TransportCapabilities {
   readonly undeclaredDeliveryLimit?: number
   /** The broker parks what exceeds `deliveryLimit`, also where `discard` parks nothing. @defaultValue nativeDeadLetter */
   readonly parksBeyondLimit?: boolean
+  /** Nothing can be published to it, as to the subscription of a topic. @defaultValue false */
+  readonly receiveOnly?: boolean
   /**
    * How long a delivery may be held before it should go back, in milliseconds: less than what the broker allows by
    * itself. `Infinity` where holding one never costs a redelivery. Absent where that is not known.
