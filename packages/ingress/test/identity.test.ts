@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
-import { idOfDelivery } from '@litebus/core'
-import { bench, contractHeaders, type Sent } from './arrange.ts'
+import { defineContract, idOfDelivery } from '@litebus/core'
+import { createInbox } from '@litebus/inbox'
+import { bench, contractHeaders, orderPlaced, type Sent } from './arrange.ts'
 import type { IngressOptions } from '../src/index.ts'
 
 async function accepted(sent: readonly Sent[], options: Partial<IngressOptions> = {}) {
@@ -183,4 +184,21 @@ describe('what is written', () => {
       '2026-01-01T00:00:05.000Z',
     ])
   })
+})
+
+it('does not take a message of another contract for a duplicate, though id and body are the same', async () => {
+  const parts = bench()
+  const contracts = [orderPlaced, defineContract({ name: 'order-cancelled', version: 1 })]
+  const inbox = createInbox({ store: parts.storage.inbox, contracts })
+  const subject = parts.ingress({ contracts, inbox, onDiscard: { deadLetter: 'billing.dead' } })
+  await subject.start()
+  for (const { name } of contracts) {
+    parts.put({ messageId: 'order-7', headers: { ...contractHeaders, 'litebus-contract-name': name } })
+    await parts.clock.advance(1)
+  }
+  expect(await parts.rows()).toHaveLength(1)
+  expect(parts.waiting('billing.dead')).toMatchObject([
+    { headers: { 'litebus-contract-name': 'order-cancelled', 'msg.failure-code': 'IDEMPOTENCY_CONFLICT' } },
+  ])
+  await subject.stop()
 })
