@@ -73,6 +73,19 @@ describe('the Kafka publisher', () => {
     expect(await publisher.publish([message('a')])).toEqual([{ status: 'confirmed' }])
   })
 
+  it('asks for a topic again where a question about it was never answered', async () => {
+    const { kafka, clock, publisher } = arrange()
+    const describeTopic = kafka.describeTopic.bind(kafka)
+    kafka.describeTopic = () => new Promise(() => undefined)
+    const first = publisher.publish([message('a')])
+    await clock.advance(5000)
+    expect(await first).toMatchObject([{ status: 'unavailable' }])
+    kafka.describeTopic = describeTopic
+    const second = publisher.publish([message('a')])
+    await clock.advance(5000)
+    expect(await second).toEqual([{ status: 'confirmed' }])
+  })
+
   it('names a permission that is missing for the topic itself', async () => {
     const { kafka, publisher } = arrange()
     kafka.describeTopic = () => Promise.reject(new Error('TOPIC_AUTHORIZATION_FAILED'))

@@ -1,5 +1,5 @@
-import type { Clock } from '@litebus/core'
 import type { DescribedPartition, KafkaDriver } from '../driver.ts'
+import type { ResolvedKafkaOptions } from '../options.ts'
 
 /** Partitions and leaders of topics, asked for when needed and remembered for a while. */
 export interface Topics {
@@ -14,13 +14,23 @@ interface Known {
   readonly until: number
 }
 
+interface Question {
+  readonly answer: Promise<readonly DescribedPartition[] | undefined>
+  /** Until when others wait for the same answer: it may never come. */
+  readonly until: number
+}
+
 /** Knows nothing yet. */
 export function createTopics(
   driver: Pick<KafkaDriver, 'describeTopic'>,
-  { clock, metadataMaxAgeMs }: { readonly clock: Clock; readonly metadataMaxAgeMs: number },
+  {
+    clock,
+    metadataMaxAgeMs,
+    publishTimeoutMs,
+  }: Pick<ResolvedKafkaOptions, 'clock' | 'metadataMaxAgeMs' | 'publishTimeoutMs'>,
 ): Topics {
   const known = new Map<string, Known>()
-  const asking = new Map<string, Promise<readonly DescribedPartition[] | undefined>>()
+  const asking = new Map<string, Question>()
 
   const ask = async (topic: string): Promise<readonly DescribedPartition[] | undefined> => {
     try {
@@ -41,8 +51,10 @@ export function createTopics(
     partitionsOf(topic) {
       const found = known.get(topic)
       if (found !== undefined && found.until > clock.monotonic()) return Promise.resolve(found.partitions)
-      const answer = asking.get(topic) ?? ask(topic)
-      if (!asking.has(topic)) asking.set(topic, answer)
+      const open = asking.get(topic)
+      if (open !== undefined && open.until > clock.monotonic()) return open.answer
+      const answer = ask(topic)
+      asking.set(topic, { answer, until: clock.monotonic() + publishTimeoutMs })
       return answer
     },
     forget: (topic) => {
