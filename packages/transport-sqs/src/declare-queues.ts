@@ -75,13 +75,8 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
     ask: (send) => requestWithin(send, { clock: systemClock, limitMs: requestTimeoutMs }),
   }
   try {
-    const targets = new Set(queues.flatMap(({ deadLetter }) => deadLetter?.queue ?? []))
-    const declared = new Set(queues.map(({ name }) => name))
-    const implied = [...targets].filter((name) => !declared.has(name)).map((name): SqsQueue => ({ name }))
-    // A redrive policy names a queue that exists.
-    const ordered = [...implied, ...queues.filter(({ name }) => targets.has(name)), ...queues]
     const differences: string[] = []
-    for (const queue of new Set(ordered)) differences.push(...(await declareQueue(account, queue, mode)))
+    for (const queue of targetsFirst(queues)) differences.push(...(await declareQueue(account, queue, mode)))
     if (differences.length > 0) throw new TopologyMismatchError(differences.join('; '))
   } catch (error) {
     if (error instanceof TopologyMismatchError) throw error
@@ -89,6 +84,22 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
   } finally {
     if (options.client === undefined) client.destroy()
   }
+}
+
+/** Each queue behind its dead-letter queue, declared or not: a redrive policy names a queue that exists. */
+function targetsFirst(queues: readonly SqsQueue[]): readonly SqsQueue[] {
+  const byName = new Map(queues.map((queue) => [queue.name, queue]))
+  const seen = new Set<SqsQueue>()
+  const visit = (queue: SqsQueue): readonly SqsQueue[] => {
+    if (seen.has(queue)) return []
+    seen.add(queue)
+    const name = queue.deadLetter?.queue
+    if (name === undefined) return [queue]
+    const target = byName.get(name) ?? { name }
+    byName.set(name, target)
+    return [...visit(target), queue]
+  }
+  return queues.flatMap(visit)
 }
 
 function faultsOf({
@@ -169,7 +180,7 @@ async function attributesOf({ client, ask }: Account, name: string): Promise<Att
   }
 }
 
-/** Policies are JSON, written in any order and with numbers as texts. */
+/** Policies are JSON, written in any order, with numbers as texts, and with a value for a list of one. */
 function isSame(wanted: string, found: string | undefined): boolean {
   if (found === undefined) return false
   return wanted === found || normal(wanted) === normal(found)
@@ -177,14 +188,15 @@ function isSame(wanted: string, found: string | undefined): boolean {
 
 function normal(text: string): string {
   try {
-    const json: unknown = JSON.parse(text)
-    if (typeof json !== 'object' || json === null) return text
-    return JSON.stringify(
-      Object.entries(json)
-        .map(([name, value]) => [name, String(value)])
-        .sort(),
-    )
+    return canonical(JSON.parse(text))
   } catch {
     return text
   }
+}
+
+function canonical(json: unknown): string {
+  if (Array.isArray(json)) return json.map(canonical).sort().join()
+  if (typeof json !== 'object' || json === null) return JSON.stringify(String(json))
+  const members = Object.entries(json).map(([name, value]) => `${name}:${canonical(value)}`)
+  return `{${members.sort().join()}}`
 }

@@ -14,6 +14,8 @@ export interface RequestFault {
   readonly kind: 'notSent' | 'throttled' | 'refused' | 'unknown'
   /** Name of the error, without the prefix that some servers have. */
   readonly code: string
+  /** HTTP status of a refusal. */
+  readonly status?: number
 }
 
 /** What the SDK puts on its errors. */
@@ -52,7 +54,7 @@ export function readFault(error: unknown): RequestFault {
   // An earlier attempt of the client may have arrived, whatever became of the last one.
   if (attempts > 1) return { kind: 'unknown', code }
   if (isThrottle(code) || status === 429) return { kind: 'throttled', code }
-  if (status >= 400 && status < 500) return { kind: 'refused', code }
+  if (status >= 400 && status < 500) return { kind: 'refused', code, status }
   const cause = typeof system === 'string' ? system : code
   const isNotSent = code === 'CredentialsProviderError' || neverConnected.has(cause)
   return { kind: isNotSent ? 'notSent' : 'unknown', code: cause }
@@ -81,17 +83,23 @@ export function isMissingQueue({ code }: RequestFault): boolean {
 
 /** Whether rights are missing, or a key that encrypts the queue: this says nothing about any message. */
 export function isAccess(code: string): boolean {
-  return /^(?:Kms|KMS\.|AccessDenied|InvalidClientTokenId|UnrecognizedClient|ExpiredToken|SignatureDoesNotMatch|InvalidSecurity|InvalidAddress|MissingAuthenticationToken|OptInRequired)/u.test(
+  return /^(?:Kms|KMS\.|AccessDenied|InvalidClientTokenId|UnrecognizedClient|ExpiredToken|SignatureDoesNotMatch|InvalidSecurity|InvalidAddress|MissingAuthenticationToken|OptInRequired|NotAuthorized|IncompleteSignature|InvalidSignature|RequestExpired)/u.test(
     code,
   )
 }
 
-/** What a refusal is called in the outcome of a publish. */
-export function failureOf(code: string): Failure {
+/** Whether a message may be the reason for a refusal. Other statuses are about the caller, or come from a gateway. */
+export function mayBeAboutMessage(fault: RequestFault): boolean {
+  return (fault.status === 400 || fault.status === 413) && !isMissingQueue(fault) && !isAccess(fault.code)
+}
+
+/** What a refusal is called in the outcome of a publish. An outbox spends attempts only on those that are about a message. */
+export function failureOf(code: string, about: 'message' | 'queue'): Failure {
   if (missingQueues.has(code)) return publishFailures.destinationMissing
   if (isAccess(code)) return { category: 'AUTHORIZATION', code: 'SQS_ACCESS_REFUSED' }
   if (code === 'BatchRequestTooLong') return publishFailures.messageTooLarge
-  return { category: 'VALIDATION', code: `SQS_${code.replaceAll(/[^A-Za-z0-9]/gu, '').slice(0, 56)}` }
+  const category = about === 'message' ? 'VALIDATION' : 'DEPENDENCY'
+  return { category, code: `SQS_${code.replaceAll(/[^A-Za-z0-9]/gu, '').slice(0, 56)}` }
 }
 
 /** The queue does not exist. */

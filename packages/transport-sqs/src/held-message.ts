@@ -2,8 +2,8 @@ import type { Message } from '@aws-sdk/client-sqs'
 import { wireHeaders } from '@litebus/core'
 import { isStorableText, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import { readMessage } from './headers.ts'
-import { singleGroupPrefix } from './publisher.ts'
 import { isFifo } from './queues.ts'
+import { singleGroupPrefix } from './text.ts'
 
 /** A message that was received and is not settled. */
 export interface HeldMessage {

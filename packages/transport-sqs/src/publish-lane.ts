@@ -4,9 +4,8 @@ import { backoffDelayMs, publishFailures, sleep, type PublishOutcome } from '@li
 import { maxEntries, type BatchAnswer } from './calls.ts'
 import {
   failureOf,
-  isAccess,
-  isMissingQueue,
   isThrottle,
+  mayBeAboutMessage,
   plainCode,
   readFault,
   type RequestFault,
@@ -115,7 +114,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
       if (publish === undefined) continue
       const code = plainCode(Code)
       if (isThrottle(code)) throttled([publish], doubted)
-      else if (SenderFault) refuse(publish, failureOf(code), doubted)
+      else if (SenderFault) refuse(publish, failureOf(code, 'message'), doubted)
       else again(publish)
     }
     const answered = new Set(Failed.map(({ Id }) => Id))
@@ -135,11 +134,12 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     const { kind, code } = fault
     if (kind === 'throttled') throttled(batch, doubted)
     else if (kind === 'refused') {
+      const about = mayBeAboutMessage(fault) ? 'message' : 'queue'
       // One message can be the reason for the refusal of all: each is sent for itself, and answers for itself.
-      if (batch.length > 1 && !isMissingQueue(fault) && !isAccess(code)) {
+      if (batch.length > 1 && about === 'message') {
         forget(batch, doubted)
         for (const publish of batch) void request([publish])
-      } else for (const publish of batch) refuse(publish, failureOf(code), doubted)
+      } else for (const publish of batch) refuse(publish, failureOf(code, about), doubted)
     } else if (kind === 'notSent') {
       forget(batch, doubted)
       for (const publish of batch) leave(publish, publishFailures.connectionLost)

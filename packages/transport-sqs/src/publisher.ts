@@ -15,7 +15,7 @@ import type { ResolvedSqsOptions } from './options.ts'
 import { createPublishLane, type PublishLane, type QueuedPublish } from './publish-lane.ts'
 import { isFifo, type QueueFacts, type Queues } from './queues.ts'
 import { remember } from './remember.ts'
-import { idFor } from './text.ts'
+import { groupFor, idFor } from './text.ts'
 
 /** What a publisher works with. */
 export interface SqsPublisherSetup {
@@ -28,9 +28,6 @@ export interface SqsPublisherSetup {
   /** True once the transport was closed. */
   readonly isClosed: () => boolean
 }
-
-/** Group of a message without an ordering key: nothing else is in it. */
-export const singleGroupPrefix = 'litebus-single-'
 
 /** A queue to publish to, or why that cannot be. */
 type Place = QueueFacts | { readonly refused: PublishOutcome }
@@ -79,7 +76,7 @@ export function createSqsPublisher({
           reason: explained(code),
         })
       remember(unfound, name, code)
-      if (kind === 'refused') return { refused: { status: 'rejected', failure: failureOf(code) } }
+      if (kind === 'refused') return { refused: { status: 'rejected', failure: failureOf(code, 'queue') } }
       return { refused: { status: 'unavailable', failure: publishFailures.connectionLost } }
     }
   }
@@ -102,10 +99,9 @@ export function createSqsPublisher({
     const { body, attributes } = written
     const entry = { MessageBody: body, MessageAttributes: attributes }
     if (isFifo(destination)) {
-      const group = orderingKey === undefined ? singleGroupPrefix + messageId : orderingKey
       return {
         ...entry,
-        MessageGroupId: idFor(group === '' ? singleGroupPrefix : group),
+        MessageGroupId: groupFor(orderingKey, messageId),
         MessageDeduplicationId: idFor(deduplicationId),
       }
     }

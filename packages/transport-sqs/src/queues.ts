@@ -69,9 +69,10 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
       remember(found, name, { facts, atMs: clock.monotonic() })
       return facts
     } catch (error) {
+      // What is held through an outage still needs the limits of its queue.
+      if (isLiteBusError(error) || !isMissingQueue(readFault(error))) throw error
       found.delete(name)
-      if (!isLiteBusError(error) && isMissingQueue(readFault(error))) throw missingQueue(name)
-      throw error
+      throw missingQueue(name)
     } finally {
       asked.delete(name)
     }

@@ -1,5 +1,5 @@
 import type { Message } from '@aws-sdk/client-sqs'
-import { maxEntries, type SqsCalls } from './calls.ts'
+import type { SqsCalls } from './calls.ts'
 
 /** Asks a queue for messages, again and again. */
 export interface Receiver {
@@ -21,11 +21,13 @@ export interface ReceiverOptions {
   readonly url: () => string
   /** How many more messages may be held. */
   readonly room: () => number
+  /** Most messages of one receive. */
+  readonly size: () => number
   /** Whether somebody waits for work. */
   readonly isHungry: () => boolean
   /** Most receives at a time. */
   readonly maxReceives: number
-  /** Takes what came; a receive is under way until it has. */
+  /** Takes what came, which may be nothing; a receive is under way until it has. */
   readonly onMessages: (messages: readonly Message[]) => Promise<void> | undefined
   /** A receive failed; the receiver has stopped. */
   readonly onFailure: (error: unknown) => void
@@ -45,9 +47,10 @@ export function createReceiver(options: ReceiverOptions): Receiver {
     isScheduled = false
     while (isWanted && underWay.size < parallel) {
       const left = room() - reserved
+      const size = options.size()
       // Full requests are worth waiting for, unless somebody has nothing to do.
-      if (left < maxEntries && (left < 1 || underWay.size > 0 || !isHungry())) return
-      const count = Math.min(left, maxEntries)
+      if (left < size && (left < 1 || underWay.size > 0 || !isHungry())) return
+      const count = Math.min(left, size)
       reserved += count
       const receive = ask(count).finally(() => {
         underWay.delete(receive)
@@ -62,7 +65,7 @@ export function createReceiver(options: ReceiverOptions): Receiver {
       const messages = await calls.receive(url(), { count, signal: givenUp.signal })
       parallel =
         messages.length === 0 ? 1 : Math.min(maxReceives, messages.length === count ? parallel + 1 : parallel)
-      if (messages.length > 0) await options.onMessages(messages)
+      await options.onMessages(messages)
     } catch (error) {
       parallel = 1
       if (!isWanted) return

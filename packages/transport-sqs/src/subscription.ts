@@ -15,8 +15,10 @@ import { createGroupLines } from './group-lines.ts'
 import { holdMessage, type HeldMessage } from './held-message.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type Queues } from './queues.ts'
+import { createReceiveSize } from './receive-size.ts'
 import { createReceiver } from './receiver.ts'
 import { createSettlements } from './settlements.ts'
+import { tellingRefusals } from './tell-refusals.ts'
 import { createVisibilityKeeper } from './visibility.ts'
 
 /** What a subscription works with. */
@@ -53,15 +55,17 @@ export async function createSqsSubscription(
   let failures = 0
   let stopping: AbortSignal | undefined
 
+  const size = createReceiveSize({ deliveryLimit: () => queues.known(source)?.deliveryLimit, clock })
+  const heldCalls = tellingRefusals(calls, { source, logger, clock })
   const keeper = createVisibilityKeeper({
-    hide: (entries) => calls.hide(url, entries),
+    hide: (entries) => heldCalls.hide(url, entries),
     visibilityTimeoutMs,
     source,
     logger,
     clock,
   })
   const settlements = createSettlements({
-    calls,
+    calls: heldCalls,
     url: () => url,
     lingerMs: isFifo(source) ? 0 : lingerMs,
     keeper,
@@ -114,16 +118,17 @@ export async function createSqsSubscription(
     calls,
     url: () => url,
     room: () => prefetch - held.size,
+    size: size.most,
     isHungry: () => held.size < maxInFlight,
     maxReceives: options.maxConcurrentReceives,
     onMessages(messages) {
       failures = 0
       const taken = messages.map(hold)
       if (subscription.ending.aborted) return returnAll(taken)
+      // All are in line before one is handed out: it may go back within that call, and takes those behind it along.
+      const firsts = taken.filter((one) => lines.enter(one))
       // What arrives during a pause is held until its end, since a return counts as a receive.
-      for (const one of taken) {
-        if (lines.enter(one)) subscription.add(one, one.facts)
-      }
+      for (const one of firsts) subscription.add(one, one.facts)
       return undefined
     },
     onFailure(error) {
@@ -174,7 +179,10 @@ export async function createSqsSubscription(
       },
       accept: remove,
       discard: remove,
-      returnToQueue: (one, { delayMs }) => returnInOrder([one, ...lines.leave(one)], delayMs),
+      returnToQueue(one, { delayMs }) {
+        size.returned(one, delayMs)
+        return returnInOrder([one, ...lines.leave(one)], delayMs)
+      },
     },
     reconnect,
     missingSourceGraceMs: options.missingSourceGraceMs,

@@ -29,5 +29,20 @@ const digestPrefix = 'litebus-sha256-'
 /** An id that SQS carries: the same for the same text, and another for any other. */
 export function idFor(text: string): string {
   if (carriedId.test(text) && !text.startsWith(digestPrefix)) return text
+  return digestOf(text)
+}
+
+/** Begins the group of a message without an ordering key: nothing else is in it. */
+export const singleGroupPrefix = 'litebus-single-'
+
+/** The group of a message in a FIFO queue. A copy has the group of its original as its key, and stays in it. */
+export function groupFor(orderingKey: string | undefined, messageId: string): string {
+  if (orderingKey !== undefined && orderingKey !== '')
+    return carriedId.test(orderingKey) ? orderingKey : digestOf(orderingKey)
+  const single = singleGroupPrefix + messageId
+  return carriedId.test(single) ? single : singleGroupPrefix + digestOf(messageId)
+}
+
+function digestOf(text: string): string {
   return `${digestPrefix}${createHash('sha256').update(text).digest('base64url')}`
 }

@@ -59,4 +59,26 @@ await describeWithServices('declaring queues', ['sqs'], ({ sqs }) => {
       'both FIFO queues or none',
     )
   })
+
+  it('creates a chain of dead-letter queues from its end', async () => {
+    await using place = await arrangeQueue(sqs)
+    const named = (index: number): string => `${place.name}-${String(index)}`
+    const queues = [0, 1, 2].map((index) => ({ name: named(index), deadLetter: { queue: named(index + 1) } }))
+    await declareSqsQueues({ client: place.client, queues })
+    await expect(declareSqsQueues({ client: place.client, queues, mode: 'verify' })).resolves.toBeUndefined()
+  })
+
+  it('compares policies to their depth, however they are written', async () => {
+    const policy = (Statement: object) => ({ Policy: JSON.stringify({ Statement }) })
+    await using place = await arrangeQueue(sqs, {
+      attributes: policy([{ Effect: 'Allow', Action: 'sqs:SendMessage' }]),
+    })
+    const declare = (Effect: string): Promise<void> =>
+      declareSqsQueues({
+        client: place.client,
+        queues: [{ name: place.name, attributes: policy([{ Action: ['sqs:SendMessage'], Effect }]) }],
+      })
+    await declare('Allow')
+    await expect(declare('Deny')).rejects.toThrow('expected Policy')
+  })
 })

@@ -60,6 +60,18 @@ describe('several messages of a group in one receive', () => {
     await subscription.stop({ budgetMs: 0 })
   })
 
+  it('do not overtake one that goes back within the call that hands it out', async () => {
+    const queue = fakeFifoQueue()
+    queue.put('a/1', 'a/2')
+    const handled: string[] = []
+    const subscription = await subscribe(queue, (delivery) => {
+      void (handled.push(nameOf(delivery)) === 1 ? delivery.returnToQueue() : delivery.accept())
+    })
+    await until('an empty queue', () => queue.left.length === 0)
+    expect(handled).toEqual(['a/1', 'a/1', 'a/2'])
+    await subscription.stop({ budgetMs: 0 })
+  })
+
   it('keep their order under returns, refused deletes and crashes', async () => {
     const queue = fakeFifoQueue()
     const groups = ['a', 'b', 'c']
@@ -90,4 +102,20 @@ describe('several messages of a group in one receive', () => {
     }
     expect(started.length).toBeGreaterThan(names.length)
   })
+
+  it.each([3, 10])(
+    'are not dead-lettered unseen behind one that fails all of its %i receives',
+    async (limit) => {
+      const queue = fakeFifoQueue(limit)
+      queue.put('a/1', 'a/2', 'a/3')
+      const handled: string[] = []
+      const subscription = await subscribe(queue, (delivery) => {
+        handled.push(nameOf(delivery))
+        void (nameOf(delivery) === 'a/1' ? delivery.returnToQueue() : delivery.accept())
+      })
+      await until('an empty queue', () => queue.left.length === 0)
+      expect(handled).toEqual([...Array.from({ length: limit }, () => 'a/1'), 'a/2', 'a/3'])
+      await subscription.stop({ budgetMs: 0 })
+    },
+  )
 })

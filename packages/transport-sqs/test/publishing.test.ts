@@ -233,4 +233,21 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
       undefined,
     ])
   })
+
+  it.each([
+    ['SendMessageBatch', 400, 'RequestExpired', 'AUTHORIZATION'],
+    ['SendMessageBatch', 400, 'InvalidSignatureException', 'AUTHORIZATION'],
+    ['SendMessageBatch', 403, 'Forbidden', 'DEPENDENCY'],
+    ['SendMessageBatch', 404, 'NotFound', 'DEPENDENCY'],
+    ['GetQueueUrl', 400, 'InvalidAction', 'DEPENDENCY'],
+  ])('does not blame messages where %s is refused with %i %s', async (action, status, code, category) => {
+    await using queue = await arrangeQueue(sqs)
+    queue.proxy.always(action, { kind: 'refuse', status, code })
+    const outcome = { status: 'rejected', failure: { category } }
+    expect(await queue.transport.publisher.publish([queue.message('a'), queue.message('b')])).toMatchObject([
+      outcome,
+      outcome,
+    ])
+    expect(requestsOf(queue.proxy, action)).toBe(1)
+  })
 })

@@ -208,4 +208,26 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     }
     await until('the dead letter', async () => (await dead.count()).ready === 1)
   })
+
+  it.each(['order 7', undefined])(
+    'keeps a copy in the group of its original, whose key is %p',
+    async (key) => {
+      await using queue = await arrangeQueue(sqs, { fifo: true })
+      const { transport, name } = queue
+      const keys: (string | undefined)[] = []
+      await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => {
+        keys.push(one.message.orderingKey)
+        void one.accept()
+      })
+      for (const count of [1, 2]) {
+        const orderingKey = keys[0] ?? key
+        await transport.publisher.publish([
+          queue.message(`copy ${String(count)}`, orderingKey === undefined ? {} : { orderingKey }),
+        ])
+        await until('the message', () => keys.length === count)
+      }
+      expect(keys[1]).toBe(keys[0])
+      expect(typeof keys[0]).toBe(typeof key)
+    },
+  )
 })

@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals'
-import type { LogFields } from '@litebus/core'
+import { silentLogger, type LogFields } from '@litebus/core'
 import { sqsTransport, type SqsTransportOptions } from '@litebus/transport-sqs'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { sqsSettings } from '../../../integration-tests/services/index.ts'
 import { arrangeQueue } from './support/arrange-queue.ts'
+import { until } from './support/until.ts'
 
 const secret = 'do-not-show'
 
@@ -43,5 +44,33 @@ await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sq
     }
     expect(lines).toEqual([{ queue: queue.name, reason: expect.stringContaining(expected) }])
     expect(JSON.stringify(lines)).not.toContain(secret)
+  })
+
+  it.each([
+    ['accept', 'DeleteMessageBatch'],
+    ['returnToQueue', 'ChangeMessageVisibilityBatch'],
+  ] as const)('says once that it has no right to %s', async (settle, action) => {
+    const lines: unknown[] = []
+    const logger = { ...silentLogger, warn: (_: string, fields?: LogFields) => void lines.push(fields) }
+    await using queue = await arrangeQueue(sqs, { options: { logger } })
+    queue.proxy.always(action, { kind: 'refuse', status: 403, code: 'AccessDenied' })
+    await queue.transport.publisher.publish([queue.message('a'), queue.message('b')])
+    const answers: string[] = []
+    await queue.transport.consumer.subscribe({ source: queue.name, maxInFlight: 1 }, (delivery) => {
+      void delivery[settle]().then((answer) => answers.push(answer))
+    })
+    await until('both answers', () => answers.length === 2)
+    expect(answers).toEqual(['unknown', 'unknown'])
+    expect(lines).toEqual([
+      { source: queue.name, action, reason: expect.stringContaining('a right is missing') },
+    ])
+  })
+
+  it('keeps what it knows of a queue while SQS fails', async () => {
+    await using queue = await arrangeQueue(sqs, { attributes: { MaximumMessageSize: '2048' } })
+    await queue.transport.probe(queue.name)
+    queue.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 500, code: 'InternalError' })
+    await expect(queue.transport.probe(queue.name)).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
+    expect(queue.transport.capabilitiesOf(queue.name).maxMessageBytes).toBe(2048)
   })
 })

@@ -22,10 +22,10 @@ export interface FakeFifoQueue extends SqsCalls {
 
 /**
  * One receive brings as many messages of a group as fit, in order. While one of them is held, nothing of its group comes,
- * also not what went back.
+ * also not what went back. What was received `maxReceiveCount` times is moved away by the next receive.
  */
-export function fakeFifoQueue(): FakeFifoQueue {
-  const messages: Stored[] = []
+export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
+  let messages: Stored[] = []
   const hidden: { id: string; seconds: number }[] = []
   const wakers = new Set<() => void>()
   let handles = 0
@@ -34,6 +34,7 @@ export function fakeFifoQueue(): FakeFifoQueue {
     for (const waker of wakers) waker()
   }
   const take = (count: number): Message[] => {
+    messages = messages.filter(({ handle, receives }) => handle !== undefined || receives !== maxReceiveCount)
     const held = new Set(messages.filter(({ handle }) => handle !== undefined).map(({ group }) => group))
     return messages
       .filter(({ group }) => !held.has(group))
@@ -83,7 +84,7 @@ export function fakeFifoQueue(): FakeFifoQueue {
       return messages.map(({ id }) => id)
     },
     urlOf: (name) => Promise.resolve(`http://fake/${name}`),
-    attributesOf: () => Promise.resolve({}),
+    attributesOf: () => Promise.resolve({ RedrivePolicy: JSON.stringify({ maxReceiveCount }) }),
     send: () => Promise.reject(new Error('nothing is published here')),
     receive: (_, { count, signal }) =>
       new Promise((resolve, reject) => {
