@@ -20,7 +20,10 @@ await describeTransports(
 
     it('declares it, and is refused without a dead-letter target unless that is wanted', () =>
       withPath(async (path) => {
-        expect([limited?.deliveryLimit, profile.kinds.plain.deliveryLimit]).toEqual([3, undefined])
+        expect(limited?.deliveryLimit).toBe(3)
+        // Service Bus has no source without a limit.
+        const { deliveryLimit, parksBeyondLimit = false } = profile.kinds.plain
+        expect(deliveryLimit !== undefined).toBe(parksBeyondLimit)
         const source = await path.fixture.createDestination('limited')
         const lossy = { source, wrap: withoutDeadLetter }
         const names = /nativeDeadLetter.*deliveryLimit of 3.*allowLossyLimit/

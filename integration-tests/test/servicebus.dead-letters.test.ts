@@ -49,3 +49,28 @@ describe('a message that its handler rejects', () => {
     expect(server.counts(place)).toEqual({ ready: 0, locked: 0, scheduled: 0 })
   })
 })
+
+describe('a consumer', () => {
+  test('knows the delivery limit also where its dead letters are copies', async () => {
+    await using arranged = await arrange(
+      {},
+      { entities: [{ name: 'q', nativeDeadLetter: false, maxDeliveryCount: 3 }] },
+    )
+    expect(arranged.transport.capabilitiesOf('q')).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
+  })
+
+  test('of a subscription is refused where its retry copies would go there', async () => {
+    await using arranged = await arrange()
+    const options = {
+      transport: arranged.transport,
+      source: 'orders/Subscriptions/billing',
+      handlers: [handler],
+    }
+    expect(() => createConsumer({ ...options, retry: { mode: 'brokerDelayed' } })).toThrow('receiveOnly')
+    await using consumer = createConsumer({
+      ...options,
+      retry: { mode: 'brokerDelayed', retryDestination: 'q' },
+    })
+    expect(consumer.state).toBe('idle')
+  })
+})

@@ -25,6 +25,8 @@ export interface ServiceBusFaults {
   drainDelayMs: number
   /** So many renewals of locks fail. */
   refuseRenewals: number
+  /** The next peeks are refused with these conditions, one each. */
+  readonly refusePeeks: string[]
   /** Links open at this moment are served no more, without a word; new ones are. */
   stalledBefore: number
   /** Attaches to an entity of this name are refused, with this condition. */
@@ -40,6 +42,7 @@ export function noFaults(): ServiceBusFaults {
     answerDelayMs: 0,
     drainDelayMs: 0,
     refuseRenewals: 0,
+    refusePeeks: [],
     stalledBefore: 0,
     refusedEntities: new Map(),
   }

@@ -107,13 +107,15 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     operations.management += 1
     const entity = path.replace(managementSuffix, '')
     const { operation } = request.application_properties as { readonly operation: string }
-    const refuses = operation.endsWith('renew-lock') && isNext(faults, 'refuseRenewals')
+    const refusal = operation.endsWith('peek-message') ? faults.refusePeeks.shift() : undefined
+    const refuses =
+      refusal !== undefined || (operation.endsWith('renew-lock') && isNext(faults, 'refuseRenewals'))
     const managed = { source: namespace.source(entity), target: namespace.target(entity) }
     const { status, description, condition, body } = refuses
       ? {
           status: 500,
           description: 'The server was unable to process the request.',
-          condition: undefined,
+          condition: refusal,
           body: {},
         }
       : manage(managed, operation, (request.body ?? {}) as Fields)

@@ -7,6 +7,7 @@ const ticksPerMs = 10_000n
 /** Ticks from year 1 to 1970. */
 const epochTicks = 621_355_968_000_000_000n
 const scheduledTime = 'x-opt-scheduled-enqueue-time'
+const scheduledState = 2
 
 export type Fields = Readonly<Record<string, unknown>>
 
@@ -78,6 +79,7 @@ export function deliveredMessage(stored: StoredMessage, lockedUntil?: number): M
     'x-opt-enqueue-sequence-number': wrap.wrap_long(stored.sequence),
     'x-opt-enqueued-time': wrap.wrap_timestamp(stored.enqueuedAt),
   }
+  if (scheduledAt(stored.message) > Date.now()) annotations['x-opt-message-state'] = scheduledState
   if (stored.deadLetterSource !== undefined) annotations['x-opt-deadletter-source'] = stored.deadLetterSource
   if (lockedUntil !== undefined) annotations['x-opt-locked-until'] = wrap.wrap_timestamp(lockedUntil)
   return { ...stored.message, delivery_count: stored.deliveryCount, message_annotations: annotations }

@@ -1,6 +1,6 @@
-import { ServiceBusClient } from '@azure/service-bus'
+import { ServiceBusClient, ServiceBusError } from '@azure/service-bus'
 import { TransportClosedError } from '@litebus/core'
-import { untilAborted, withinOr } from '@litebus/core/adapter'
+import { inTime, untilAborted, withinOr } from '@litebus/core/adapter'
 import type { ResolvedServiceBusOptions } from './options.ts'
 import { watchConnection } from './sdk-internals.ts'
 
@@ -13,6 +13,8 @@ export interface ClientGeneration {
   readonly client: ServiceBusClient
   /** Aborts when the connection is gone. */
   readonly lost: AbortSignal
+  /** Waits for a call until the connection is gone. One that takes longer than `answerTimeoutMs` ends the connection. */
+  answerTo<T>(call: Promise<T>): Promise<T>
   /** Ends it, so that the next one takes its place. */
   end(): void
 }
@@ -37,9 +39,15 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
   const open = (): ClientGeneration => {
     const client = createClient(options)
     const lost = new AbortController()
+    const onLate = (): Error => {
+      opened.end()
+      return new ServiceBusError(`no answer within ${String(answerTimeoutMs)} ms`, 'ServiceTimeout')
+    }
     const opened: ClientGeneration = {
       client,
       lost: lost.signal,
+      answerTo: (call) =>
+        inTime(untilAborted(call, lost.signal), { clock, limitMs: answerTimeoutMs, onLate }),
       end() {
         if (lost.signal.aborted) return
         if (generation === opened) generation = undefined
@@ -81,5 +89,13 @@ function createClient(options: ResolvedServiceBusOptions): ServiceBusClient {
   const clientOptions = { ...options.clientOptions, retryOptions }
   if (namespace !== undefined)
     return new ServiceBusClient(namespace.host, namespace.credential, clientOptions)
-  return new ServiceBusClient(connectionString ?? '', clientOptions)
+  return new ServiceBusClient(withoutEntityPath(connectionString ?? ''), clientOptions)
+}
+
+/** With it the SDK refuses every other path, also those below the entity. What a key may reach is up to the service. */
+function withoutEntityPath(connectionString: string): string {
+  return connectionString
+    .split(';')
+    .filter((part) => !/^\s*EntityPath\s*=/u.test(part))
+    .join(';')
 }

@@ -24,6 +24,11 @@ export function codeOf(error: unknown): string | undefined {
   return Array.isArray(errors) ? codeOf(errors.at(-1)) : undefined
 }
 
+/** Whether the service has answered with a refusal: the connection works, and others go on using it. */
+export function isRefusal(error: unknown): boolean {
+  return Object.hasOwn(refusals, codeOf(error) ?? '')
+}
+
 /** What became of messages whose send failed: without a decision of the service they may have arrived. */
 export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
   if (isLiteBusError(error, 'TRANSPORT_CLOSED'))
@@ -56,6 +61,10 @@ export function unusable(path: string, error: unknown): Error {
     return new TransportUnavailableError(
       `expected the right to use ${path}, found none: consumers need Listen, publishers Send`,
     )
+  if (isCredentialFault(error))
+    return new TransportUnavailableError(
+      `expected a token for ${path}, found that the credential gives none: check the identity of this process`,
+    )
   if (code === 'InvalidOperation')
     return new TopologyMismatchError(
       `expected ${path} to be as declared, found the other kind: set sessions in entities for an entity that requires them, and only there`,
@@ -63,4 +72,10 @@ export function unusable(path: string, error: unknown): Error {
   return new TransportUnavailableError(
     `expected Service Bus to answer for ${path}, found ${code ?? 'no connection'}`,
   )
+}
+
+/** The errors of `@azure/identity` have no code, and are known by their names. */
+function isCredentialFault(error: unknown): boolean {
+  const { name } = (error ?? {}) as { readonly name?: unknown }
+  return typeof name === 'string' && /CredentialUnavailable|Authentication/u.test(name)
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { ServiceBusMessage, ServiceBusReceivedMessage } from '@azure/service-bus'
 import type { Headers, HeaderValue } from '@litebus/core'
 import type { BrokerProperties, OutboundMessage } from '@litebus/core/adapter'
@@ -6,11 +7,14 @@ import type { BrokerProperties, OutboundMessage } from '@litebus/core/adapter'
 const maxIdLength = 128
 /** Longest name of a property, as in AMQP 0.9.1, so that what passes here passes there. */
 const maxNameBytes = 255
-/** Carries the id of a message whose `messageId` tells duplicates. */
+/** Carries the id of a message whose `messageId` tells duplicates, or is a digest. */
 export const ownIdProperty = 'litebus-own-message-id'
 /** Bytes of a message beside its texts and body: sections, types and sizes. */
 const fixedBytes = 512
 const bytesOfEach = 12
+/** Most bytes of one property, and of all of them with those of the service. */
+const maxPropertyBytes = 32 * 1024
+const maxHeaderBytes = 64 * 1024
 
 /** Bytes that a message takes at most; undefined where an id or a header cannot be carried. */
 export function carriedBytes({
@@ -20,19 +24,25 @@ export function carriedBytes({
   headers,
   body,
 }: OutboundMessage): number | undefined {
-  if (!isId(messageId) || !isId(orderingKey) || !destination.isWellFormed()) return undefined
-  let bytes = fixedBytes + body.byteLength
+  if (!messageId.isWellFormed() || !orderingKey.isWellFormed() || !destination.isWellFormed())
+    return undefined
+  let bytes = fixedBytes + (messageId.length > maxIdLength ? Buffer.byteLength(messageId) : 0)
   for (const name in headers) {
     if (!Object.hasOwn(headers, name)) continue
     const value: unknown = headers[name]
     if (typeof value !== 'string' || !value.isWellFormed() || !isName(name)) return undefined
-    bytes += bytesOfEach + Buffer.byteLength(name) + Buffer.byteLength(value)
+    const size = bytesOfEach + Buffer.byteLength(name) + Buffer.byteLength(value)
+    if (size > maxPropertyBytes) return undefined
+    bytes += size
   }
-  return bytes
+  return bytes > maxHeaderBytes ? undefined : bytes + body.byteLength
 }
 
-function isId(id: string): boolean {
-  return id.length <= maxIdLength && id.isWellFormed()
+/** An id of a message or session that the service takes: the digest of one that is too long. */
+export function idFor(id: string): string {
+  return id.length <= maxIdLength
+    ? id
+    : `litebus-sha256-${createHash('sha256').update(id).digest('base64url')}`
 }
 
 function isName(name: string): boolean {

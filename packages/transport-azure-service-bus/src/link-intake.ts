@@ -1,4 +1,5 @@
 import { untilAborted } from '@litebus/core/adapter'
+import type { ClientGeneration } from './connection.ts'
 import { openReceivingLink, type ReceivingLink } from './receiving-link.ts'
 import { peek, receiverOptions, type IntakeEvents, type SourceIntake } from './source-intake.ts'
 
@@ -9,6 +10,8 @@ import { peek, receiverOptions, type IntakeEvents, type SourceIntake } from './s
 const mostBehindOldest = 1500
 /** Most messages that are looked through for one that should have come. */
 const mostPeeked = 100
+/** Most bytes that are looked through behind messages that are scheduled or deferred. */
+const mostPeekedBytes = 256 * 1024
 
 /** Receives from a queue, a subscription or a sub-queue without sessions. */
 export function createLinkIntake(path: string, credit: number, events: IntakeEvents): SourceIntake {
@@ -28,7 +31,7 @@ export function createLinkIntake(path: string, credit: number, events: IntakeEve
       if (current !== undefined) return
       const { client, lost } = generation
       // The service agrees to any link at first, and ends that of a missing entity later.
-      await untilAborted(peek(generation, path, 1), lost)
+      await peek(generation, path, 1)
       const link = openReceivingLink({
         receiver: client.createReceiver(path, receiverOptions),
         credit,
@@ -70,16 +73,28 @@ export function createLinkIntake(path: string, credit: number, events: IntakeEve
       const hasReceived = link.received !== receivedBefore
       receivedBefore = link.received
       if (hasReceived || link.held.size - absent >= credit) return true
-      const own = new Set(link.held.values().map(({ message }) => String(message.sequenceNumber)))
-      const waiting = await peek(generation, path, Math.min(own.size + 1, mostPeeked))
-      const oldest = waiting.find(
-        ({ state, sequenceNumber }) => state === 'active' && !own.has(String(sequenceNumber)),
-      )
-      const found = oldest === undefined ? undefined : String(oldest.sequenceNumber)
+      const found = await oldestWaiting(generation, path, link)
       if (found !== undefined && found !== suspect && link === current)
         replace('messages wait, and none came')
       suspect = found
       return true
     },
   }
+}
+
+/** Sequence number of the first message that could be received, and that the link does not hold. */
+async function oldestWaiting(
+  generation: ClientGeneration,
+  path: string,
+  link: ReceivingLink,
+): Promise<string | undefined> {
+  const own = new Set(link.held.values().map(({ message }) => String(message.sequenceNumber)))
+  const first = await peek(generation, path, Math.min(own.size + 1, mostPeeked))
+  const further = first.some(({ state }) => state !== 'active')
+    ? await peek(generation, path, mostPeeked, { maxBytes: mostPeekedBytes })
+    : []
+  return [...first, ...further]
+    .filter(({ state }) => state === 'active')
+    .map(({ sequenceNumber }) => String(sequenceNumber))
+    .find((number) => !own.has(number))
 }

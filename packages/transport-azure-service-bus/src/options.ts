@@ -1,4 +1,8 @@
-import type { ServiceBusClient, ServiceBusClientOptions } from '@azure/service-bus'
+import {
+  parseServiceBusConnectionString,
+  type ServiceBusClient,
+  type ServiceBusClientOptions,
+} from '@azure/service-bus'
 import { OptionsError, type BackoffOptions, type Clock, type Logger } from '@litebus/core'
 import {
   backoffFaults,
@@ -10,6 +14,7 @@ import {
   type OptionChecks,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { destinationOf } from './entity-path.ts'
 
 /** What Service Bus knows about an entity and tells nobody who may only send and listen. */
 export interface ServiceBusEntity {
@@ -35,7 +40,7 @@ export interface ServiceBusEntity {
 
 /** Options of {@link azureServiceBusTransport}. Exactly one of `connectionString`, `namespace` and `createClient` is needed. */
 export interface AzureServiceBusTransportOptions {
-  /** Connection string of a namespace. */
+  /** Connection string of a namespace, a queue or a topic. */
   readonly connectionString?: string
   /** A namespace with the credential for it: any `TokenCredential`, such as a managed identity. */
   readonly namespace?: {
@@ -136,6 +141,10 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
     found === 1,
     `expected exactly one of connectionString, namespace and createClient, found ${String(found)}`,
   )
+  checks.that(
+    options.connectionString === undefined || isConnectionString(options.connectionString),
+    'expected connectionString like Endpoint=sb://…;SharedAccessKeyName=…;SharedAccessKey=…, found another text: copy it from a shared access policy',
+  )
   if (options.namespace !== undefined) checks.text('namespace.host', options.namespace.host)
   options.entities.forEach((entity, index) => {
     checkEntity(checks, `entities[${String(index)}]`, entity)
@@ -146,6 +155,15 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
     ...options,
     reconnect: { ...defaultReconnect, ...options.reconnect },
     logger: isolateLogger(options.logger),
+  }
+}
+
+function isConnectionString(text: string): boolean {
+  try {
+    parseServiceBusConnectionString(text)
+    return true
+  } catch {
+    return false
   }
 }
 
@@ -163,4 +181,13 @@ function checkEntity(checks: OptionChecks, prefix: string, entity: ServiceBusEnt
 export function entityOf(options: ResolvedServiceBusOptions, path: string): ServiceBusEntity | undefined {
   const wanted = path.toLowerCase()
   return options.entities.find(({ name }) => name.toLowerCase() === wanted)
+}
+
+/** The same for publishing: messages of a topic need sessions where one of its subscriptions has them. */
+export function destinationEntityOf(options: ResolvedServiceBusOptions, path: string): ServiceBusEntity {
+  const wanted = path.toLowerCase()
+  const sessions = options.entities.some(
+    (entity) => entity.sessions === true && destinationOf(entity.name).toLowerCase() === wanted,
+  )
+  return { name: path, ...entityOf(options, path), sessions }
 }

@@ -1,32 +1,31 @@
 import type { ServiceBusMessage } from '@azure/service-bus'
 import type { Clock } from '@litebus/core'
 import type { Mutable, OutboundMessage } from '@litebus/core/adapter'
-import { ownIdProperty, writeCarriedProperties } from './headers.ts'
+import { idFor, ownIdProperty, writeCarriedProperties } from './headers.ts'
 import type { ServiceBusEntity } from './options.ts'
 import { spreadSession } from './session-ids.ts'
 
 /** A message as the SDK sends it. */
 export function writeMessage(
   message: OutboundMessage,
-  entity: ServiceBusEntity | undefined,
+  entity: ServiceBusEntity,
   clock: Clock,
 ): ServiceBusMessage {
-  const { messageId, deduplicationId, body, orderingKey, delayMs = 0 } = message
+  const { messageId, deduplicationId = messageId, body, orderingKey, delayMs = 0 } = message
   const written: Mutable<ServiceBusMessage> = {
     // Bytes that are no Buffer of this realm would be sent as JSON.
     body: Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength),
-    messageId,
+    messageId: idFor(entity.deduplicates === true ? deduplicationId : messageId),
     contentType: message.contentType ?? 'application/json',
     applicationProperties: message.headers,
   }
-  if (entity?.sessions === true) written.sessionId = orderingKey ?? spreadSession(messageId)
+  if (entity.sessions === true) written.sessionId = idFor(orderingKey ?? spreadSession(messageId))
   if (delayMs > 0) written.scheduledEnqueueTimeUtc = new Date(clock.now() + delayMs)
   if (message.brokerProperties !== undefined)
     Object.assign(written, writeCarriedProperties(message.brokerProperties))
   // Filters of subscriptions go by the subject.
   if (message.routingKey !== undefined) written.subject = message.routingKey
-  if (entity?.deduplicates === true && deduplicationId !== undefined && deduplicationId !== messageId) {
-    written.messageId = deduplicationId
+  if (written.messageId !== messageId) {
     written.applicationProperties = { ...message.headers, [ownIdProperty]: messageId }
   }
   return written

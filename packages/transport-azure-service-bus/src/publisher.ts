@@ -3,10 +3,9 @@ import {
   publishFailures,
   publishInKeyOrder,
   publishRefusal,
-  type OutboundMessage,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { serviceBusCapabilities } from './capabilities.ts'
+import { publishLimits } from './capabilities.ts'
 import type { ServiceBusConnection } from './connection.ts'
 import { carriedBytes } from './headers.ts'
 import type { ResolvedServiceBusOptions } from './options.ts'
@@ -23,8 +22,7 @@ export function createServiceBusPublisher(
     lanes.set(path, known)
     return known
   }
-  const refusalOf = (message: OutboundMessage): Failure | undefined =>
-    publishRefusal(message, serviceBusCapabilities(options, message.destination), carriedBytes)
+  const limits = publishLimits(options)
 
   return {
     async publish(messages, { signal } = {}) {
@@ -46,7 +44,7 @@ export function createServiceBusPublisher(
       signal?.addEventListener('abort', cancel, { once: true })
       try {
         return await publishInKeyOrder(messages, (message, answer) => {
-          const failure = refusalOf(message)
+          const failure = publishRefusal(message, limits, carriedBytes)
           if (failure !== undefined) answer({ status: 'rejected', failure })
           else if (ended !== undefined) answer({ status: 'unavailable', failure: ended })
           else {

@@ -7,7 +7,7 @@ import {
 } from '@litebus/core/adapter'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { codeOf, outcomeOf } from './errors.ts'
-import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
+import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.ts'
 import { writeMessage } from './outbound-message.ts'
 import { spreadSession } from './session-ids.ts'
 
@@ -44,7 +44,7 @@ export function createSendLane(
   options: ResolvedServiceBusOptions,
   connection: ServiceBusConnection,
 ): SendLane {
-  const entity = entityOf(options, path)
+  const entity = destinationEntityOf(options, path)
   let queue: OutstandingPublish[] = []
   let running = false
   let opened: OpenedSender | undefined
@@ -73,7 +73,7 @@ export function createSendLane(
   }
   /** A partitioned entity takes one session in each batch. */
   const sessionsOf = (given: readonly OutstandingPublish[]): Iterable<readonly OutstandingPublish[]> => {
-    if (entity?.partitioned !== true) return [given]
+    if (entity.partitioned !== true) return [given]
     const sessions = new Map<string, OutstandingPublish[]>()
     for (const publish of given) {
       const { orderingKey, messageId } = publish.message
@@ -93,7 +93,8 @@ export function createSendLane(
     let current: OpenedSender
     try {
       current = senderNow()
-      batch = await answerOf(current, ({ sender }, how) => sender.createMessageBatch(how))
+      const { generation, sender } = current
+      batch = await generation.answerTo(sender.createMessageBatch({ abortSignal: generation.lost }))
     } catch (error) {
       for (const publish of waiting) publish.settle(outcomeOf(error, false))
       return []
@@ -124,7 +125,9 @@ export function createSendLane(
   ): Promise<void> => {
     for (const publish of publishes) publish.state = 'sent'
     try {
-      await answerOf(current, ({ sender }, how) => sender.sendMessages(content, how))
+      // After a lost connection the SDK would wait until its own time limit.
+      const { lost } = current.generation
+      await untilAborted(current.sender.sendMessages(content, { abortSignal: lost }), lost)
       for (const publish of publishes) publish.settle(confirmed)
     } catch (error) {
       if (publishes.length === 1 || !aboutOne.has(codeOf(error) ?? '')) {
@@ -157,13 +160,4 @@ function tryAdd(batch: ServiceBusMessageBatch, message: ServiceBusMessage): bool
   } catch {
     return undefined
   }
-}
-
-/** Rejects as soon as the connection is gone, for which the SDK would wait until its own time limit. */
-function answerOf<T>(
-  opened: OpenedSender,
-  ask: (opened: OpenedSender, how: { readonly abortSignal: AbortSignal }) => Promise<T>,
-): Promise<T> {
-  const { lost } = opened.generation
-  return untilAborted(ask(opened, { abortSignal: lost }), lost)
 }

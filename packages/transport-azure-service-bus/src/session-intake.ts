@@ -129,7 +129,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
 
   return {
     async open(generation, signal) {
-      await untilAborted(peek(generation, path, 1), generation.lost)
+      await peek(generation, path, 1)
       if (!proven) await untilAborted(proveSessions(generation), generation.lost)
       proven = true
       if (signal.aborted) return

@@ -53,11 +53,12 @@ interface PeekOptions {
 
 /** Up to `limit` messages of a source, from its beginning, without a lock. */
 export async function peek(
-  { client }: Pick<ClientGeneration, 'client'>,
+  generation: ClientGeneration,
   path: string,
   limit: number,
   { onlyActive = false, maxBytes = Number.POSITIVE_INFINITY }: PeekOptions = {},
 ): Promise<readonly ServiceBusReceivedMessage[]> {
+  const { client } = generation
   const receiver = client.createReceiver(path, receiverOptions)
   const found: ServiceBusReceivedMessage[] = []
   let from = beginnings.get(client)
@@ -65,7 +66,9 @@ export async function peek(
   try {
     while (found.length < limit && bytes <= maxBytes) {
       const options = from === undefined ? {} : { fromSequenceNumber: from }
-      const page = await receiver.peekMessages(Math.min(limit - found.length, pageSize), options)
+      const page = await generation.answerTo(
+        receiver.peekMessages(Math.min(limit - found.length, pageSize), options),
+      )
       const last = page.at(-1)?.sequenceNumber
       if (last === undefined) break
       const chosen = onlyActive ? page.filter(({ state }) => state === 'active') : page

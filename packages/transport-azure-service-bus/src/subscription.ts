@@ -10,7 +10,7 @@ import { isLiteBusError } from '@litebus/core'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { isDeadLetterPath } from './entity-path.ts'
-import { codeOf, unusable } from './errors.ts'
+import { codeOf, isRefusal, unusable } from './errors.ts'
 import { createLinkIntake } from './link-intake.ts'
 import { createLockKeeper } from './lock-keeper.ts'
 import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
@@ -34,13 +34,6 @@ export interface ServiceBusSubscriptionSetup {
 const mostCredit = 1000
 /** Returns that wait for their delay without the place of others. */
 const mostWaitingReturns = 1000
-/** Refusals that are about the entity, and not about the connection. */
-const aboutEntity = new Set([
-  'MessagingEntityNotFound',
-  'MessagingEntityDisabled',
-  'UnauthorizedAccess',
-  'InvalidOperation',
-])
 
 const complete: Settle = (receiver, message) => receiver.completeMessage(message)
 const abandon: Settle = (receiver, message) => receiver.abandonMessage(message)
@@ -70,17 +63,22 @@ export async function createServiceBusSubscription(
       })
   }
 
+  let isEndingLinks = false
   const endLinks = (): void => {
+    isEndingLinks = true
     for (const link of [...links]) link.end()
+    isEndingLinks = false
   }
-  let losing = false
   /** One loss, however many links say so. */
   const lose = (): void => {
-    if (losing) return
-    losing = true
+    if (isEndingLinks) return
     endLinks()
-    losing = false
     subscription.lost()
+  }
+  /** The watchdog revokes deliveries too. On a link that stayed open they would be renewed for ever, and never settled. */
+  const onRevoked = (): void => {
+    if (!subscription.ending.aborted) endLinks()
+    request.onRevoked?.()
   }
   const connectionLost = (): void => {
     if (links.size > 0 || entity?.sessions === true) lose()
@@ -137,7 +135,7 @@ export async function createServiceBusSubscription(
     return held.link.settle(held, how, how === abandon)
   }
   const subscription = createSubscription<HeldMessage>({
-    request,
+    request: { ...request, onRevoked },
     onDelivery: setup.onDelivery,
     maxWaitingReturns: entity?.sessions === true ? 0 : mostWaitingReturns,
     onWaitingReturns: (count) => {
@@ -150,7 +148,7 @@ export async function createServiceBusSubscription(
           await intake.open(generation, signal)
         } catch (error) {
           if (isLiteBusError(error)) throw error
-          if (!aboutEntity.has(codeOf(error) ?? '')) generation.end()
+          if (!isRefusal(error) && !subscription.ending.aborted) generation.end()
           throw unusable(source, error)
         }
         follow(generation)
@@ -172,8 +170,8 @@ export async function createServiceBusSubscription(
         try {
           return await intake.isAlive(generation)
         } catch (error) {
-          if (!aboutEntity.has(codeOf(error) ?? '')) generation.end()
-          return false
+          if (!isRefusal(error)) generation.end()
+          return codeOf(error) === 'ServiceBusy'
         }
       },
       giveBack(refs) {

@@ -4,7 +4,7 @@ import { maxBatchBytes, serviceBusCapabilities } from './capabilities.ts'
 import { createServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { isReadOnlyPath } from './entity-path.ts'
-import { codeOf, tooSmall, unusable } from './errors.ts'
+import { codeOf, isRefusal, tooSmall, unusable } from './errors.ts'
 import { resolveServiceBusOptions, type AzureServiceBusTransportOptions } from './options.ts'
 import { createServiceBusPublisher } from './publisher.ts'
 import { peek } from './source-intake.ts'
@@ -34,9 +34,10 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
   /** With the rights to send or to listen, whichever there is. */
   const probeEntity = async (path: string): Promise<void> => {
     if (!isReadOnlyPath(path)) {
-      const sender = publishing.current().client.createSender(path)
+      const generation = publishing.current()
+      const sender = generation.client.createSender(path)
       try {
-        const { maxSizeInBytes } = await sender.createMessageBatch()
+        const { maxSizeInBytes } = await generation.answerTo(sender.createMessageBatch())
         if (maxSizeInBytes < Math.min(options.maxMessageBytes, maxBatchBytes))
           throw tooSmall(path, maxSizeInBytes, options.maxMessageBytes)
         return
@@ -73,7 +74,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
         if (isLiteBusError(error)) throw error
         const code = codeOf(error) ?? ''
         const hasAnswered = ['MessagingEntityNotFound', 'UnauthorizedAccess'].includes(code)
-        if (!hasAnswered) generation.end()
+        if (!isRefusal(error)) generation.end()
         if (destination !== undefined || !hasAnswered) throw unusable(destination ?? 'the namespace', error)
       }
     },

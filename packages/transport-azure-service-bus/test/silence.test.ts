@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { eventually } from '../../../integration-tests/services/index.ts'
-import { arrange, outbound } from './support/arrange.ts'
+import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
 describe('a consumer that would fall silent', () => {
   test('takes a new link where messages wait and none comes, and keeps what it holds', async () => {
@@ -87,5 +87,40 @@ describe('a consumer that would fall silent', () => {
     // The SDK alone would have asked 30 times.
     expect(arranged.server.operations.missing).toBeLessThan(25)
     expect(failures[0]).toMatchObject({ code: 'TOPOLOGY_MISMATCH' })
+  })
+
+  test('notices a message that waits behind scheduled ones', async () => {
+    await using arranged = await arrange({}, { watchMs: 50 })
+    const { deliveries } = await arranged.receive('q')
+    arranged.server.faults.stalledBefore = performance.now()
+    await arranged.transport.publisher.publish([outbound('later', { delayMs: 3_600_000 }), outbound('now')])
+    await untilDelivered(deliveries, 1)
+    expect(deliveries[0]?.message.messageId).toBe('now')
+  })
+
+  test('does not keep locked what its watchdog has revoked', async () => {
+    await using arranged = await arrange({}, { watchMs: 50 })
+    const { deliveries } = await arranged.receive('q')
+    await arranged.transport.publisher.publish([outbound('held')])
+    await untilDelivered(deliveries, 1)
+    arranged.server.faults.refusePeeks.push('com.microsoft:entity-disabled')
+    await untilDelivered(deliveries, 2)
+    expect(await Promise.all(deliveries.map((one) => one.accept()))).toEqual(['revoked', 'settled'])
+  })
+
+  test('keeps its connection and what it holds while the service is busy', async () => {
+    await using arranged = await arrange({}, { watchMs: 50 })
+    const { deliveries } = await arranged.receive('q')
+    await arranged.transport.publisher.publish([outbound('held')])
+    await untilDelivered(deliveries, 1)
+    const { refusePeeks } = arranged.server.faults
+    refusePeeks.push('com.microsoft:server-busy', 'com.microsoft:server-busy')
+    await eventually(
+      () => {
+        expect(refusePeeks).toEqual([])
+      },
+      { expectation: 'two looks at the queue' },
+    )
+    expect(await deliveries[0]?.accept()).toBe('settled')
   })
 })

@@ -1,11 +1,16 @@
 import { ServiceBusClient } from '@azure/service-bus'
+import { expect } from '@jest/globals'
 import type { Transport } from '@litebus/core'
 import type { Delivery, OutboundMessage, SubscribeOptions, Subscription } from '@litebus/core/adapter'
 import {
   azureServiceBusTransport,
   type AzureServiceBusTransportOptions,
 } from '@litebus/transport-azure-service-bus'
-import { startServiceBus, type ServiceBusServer } from '../../../../integration-tests/services/index.ts'
+import {
+  eventually,
+  startServiceBus,
+  type ServiceBusServer,
+} from '../../../../integration-tests/services/index.ts'
 
 /** A server, a transport and a plain client for one test, which end with it. */
 export interface Arrangement extends AsyncDisposable {
@@ -67,4 +72,14 @@ export async function arrange(
 
 export function outbound(messageId: string, overrides: Partial<OutboundMessage> = {}): OutboundMessage {
   return { destination: 'q', messageId, body: Buffer.from(messageId), headers: {}, ...overrides }
+}
+
+/** Waits until so many deliveries have come. */
+export async function untilDelivered(deliveries: readonly Delivery[], count: number): Promise<void> {
+  await eventually(
+    () => {
+      expect(deliveries).toHaveLength(count)
+    },
+    { expectation: `${String(count)} deliveries`, intervalMs: 5 },
+  )
 }

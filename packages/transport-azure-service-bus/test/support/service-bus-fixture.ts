@@ -28,6 +28,9 @@ const fixtureOptions: FixtureOptions = {
 const hasSessions = (kind: DestinationKind, source: SourceKind): boolean =>
   kind === 'ordered' || source === 'session queue'
 
+const sourceOf = (destination: string, kind: SourceKind): string =>
+  kind === 'subscription' ? `${destination}/Subscriptions/consumer` : destination
+
 function declaration(kind: DestinationKind, name: string, source: SourceKind): ServiceBusEntity {
   return {
     name,
@@ -70,7 +73,7 @@ export async function openServiceBusFixture(
         // Not declared to the transport, which has to see it.
         ...(wanted === 'limited' ? { lockDurationMs: 5000 } : {}),
       }
-      const source = kind === 'subscription' ? `${destination}/Subscriptions/consumer` : destination
+      const source = sourceOf(destination, kind)
       if (kind === 'subscription') await server.createTopic(destination, { consumer: options })
       else await server.createQueue(destination, options)
       scope.defer(() => server.remove(destination))
@@ -122,14 +125,14 @@ export function serviceBusProfile(source: SourceKind, options: FixtureOptions = 
     connectionString: 'Endpoint=sb://127.0.0.1;SharedAccessKeyName=none;SharedAccessKey=none',
     ...fixtureOptions,
     ...options,
-    entities: kinds.map((kind) => declaration(kind, kind, source)),
+    entities: kinds.map((kind) => declaration(kind, sourceOf(kind, source), source)),
   })
   return {
     kinds: {
-      plain: transport.capabilitiesOf('plain'),
-      ordered: transport.capabilitiesOf('ordered'),
-      deadLetter: transport.capabilitiesOf('deadLetter'),
-      limited: transport.capabilitiesOf('limited'),
+      plain: transport.capabilitiesOf(sourceOf('plain', source)),
+      ordered: transport.capabilitiesOf(sourceOf('ordered', source)),
+      deadLetter: transport.capabilitiesOf(sourceOf('deadLetter', source)),
+      limited: transport.capabilitiesOf(sourceOf('limited', source)),
     },
     // Properties of Service Bus are simple values: `foreign-messages.test.ts` has those that it can carry.
     foreignPublisher: false,

@@ -1,0 +1,62 @@
+import { describe, expect, test } from '@jest/globals'
+import { arrange, outbound, untilDelivered } from './support/arrange.ts'
+
+describe('publishing to Service Bus', () => {
+  test.each([true, false])(
+    'carries ids and keys beyond its 128 characters, with sessions: %p',
+    async (sessions) => {
+      await using arranged = await arrange(
+        { requiresSession: sessions },
+        { entities: [{ name: 'q', sessions }] },
+      )
+      const long = 'x'.repeat(200)
+      const sent = ['a', 'a', 'b'].map((key, index) =>
+        outbound(long + String(index), { orderingKey: long + key }),
+      )
+      expect(await arranged.transport.publisher.publish(sent)).toEqual(
+        sent.map(() => ({ status: 'confirmed' })),
+      )
+      const { deliveries } = await arranged.receive('q')
+      await untilDelivered(deliveries, 3)
+      expect(deliveries.map(({ message }) => message.messageId).sort()).toEqual(
+        sent.map(({ messageId }) => messageId),
+      )
+      expect(new Set(deliveries.map(({ message }) => message.orderingKey)).size).toBe(sessions ? 2 : 1)
+    },
+  )
+
+  test.each([
+    [1, 33_000],
+    [3, 22_000],
+  ])('rejects alone a message with %i properties of %i bytes', async (count, bytes) => {
+    await using arranged = await arrange()
+    const headers = Object.fromEntries(
+      Array.from({ length: count }, (_, index) => [`h${String(index)}`, 'x'.repeat(bytes)]),
+    )
+    expect(
+      await arranged.transport.publisher.publish([outbound('large', { headers }), outbound('other')]),
+    ).toMatchObject([{ status: 'rejected', failure: { code: 'HEADER_INVALID' } }, { status: 'confirmed' }])
+  })
+
+  test('names a session where a subscription of the topic is declared with them', async () => {
+    const source = 'Orders/Subscriptions/billing'
+    await using arranged = await arrange({}, { entities: [{ name: source, sessions: true }] })
+    arranged.server.createTopic('orders', { billing: { requiresSession: true } })
+    const sent = outbound('a', { destination: 'orders', orderingKey: 'key' })
+    expect(await arranged.transport.publisher.publish([sent])).toEqual([{ status: 'confirmed' }])
+    const { deliveries } = await arranged.receive(source)
+    await untilDelivered(deliveries, 1)
+    expect(deliveries[0]?.message.orderingKey).toBe('key')
+  })
+
+  test('goes on beside a probe of an entity that is disabled', async () => {
+    await using arranged = await arrange()
+    const { server, transport } = arranged
+    server.faults.refusedEntities.set('disabled', 'com.microsoft:entity-disabled')
+    await transport.publisher.publish([outbound('first')])
+    server.faults.answerDelayMs = 300
+    const publishing = transport.publisher.publish([outbound('second')])
+    await expect(transport.probe('disabled')).rejects.toThrow('MessagingEntityDisabled')
+    expect(await publishing).toEqual([{ status: 'confirmed' }])
+  })
+})
