@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { connect as connectAmqp, type GetMessage } from 'amqplib'
-import { createRedrive, brokerPlace, memoryAudit } from '@litebus/redrive'
+import { createRedrive, brokerPlace, memoryAudit, type DeadLetterFilter } from '@litebus/redrive'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { eventually, kafkaClient, startServiceBus } from '../services/index.ts'
 import { connectTo, type BrokerAddress } from '../transports/broker-address.ts'
@@ -8,16 +8,21 @@ import { connectTo, type BrokerAddress } from '../transports/broker-address.ts'
 /** No text, so that whoever reads it as one spoils it. */
 const body = Buffer.from([0, 255, 128, 10, 13, 34])
 const own = { tenant: 'café', 'x-own': '7' }
+const typed = { ...own, count: 7, share: 0.5, urgent: true, signed: body }
 
 /** Redrives everything that lies in a place, and answers its groups as they were before. */
-async function redriveAll(address: BrokerAddress, source: string): Promise<readonly unknown[]> {
+async function redriveAll(
+  address: BrokerAddress,
+  source: string,
+  filter: DeadLetterFilter = {},
+): Promise<readonly unknown[]> {
   await using transport = connectTo(address, [source])
   const redrive = createRedrive({
     places: [brokerPlace({ transport, source, principal: 'operator', keepsReturned: true })],
     audit: memoryAudit(),
     credentials: { application: ['orders'] },
   })
-  const plan = await redrive.plan()
+  const plan = await redrive.plan(filter)
   const { groups } = await redrive.execute(plan, {
     approval: { approver: 'a', reason: 'b', scope: [source], expiresAt: new Date(Date.now() + 600_000) },
     watchMs: 0,
@@ -35,7 +40,13 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
       arguments: { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'orders.dead' },
     })
     await channel.assertQueue('orders.dead')
-    channel.sendToQueue('orders', body, { messageId: 'a', contentType: 'x/y', headers: own })
+    const headers = {
+      ...typed,
+      large: 2 ** 40,
+      at: { '!': 'timestamp', value: 1_700_000_000 },
+      table: { list: [1, 'a', body, null] },
+    }
+    channel.sendToQueue('orders', body, { messageId: 'a', contentType: 'x/y', headers })
     await channel.waitForConfirms()
     const get = (): Promise<GetMessage> =>
       eventually(
@@ -58,23 +69,8 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     ])
     const { content, properties } = await get()
     expect([content, properties.messageId, properties.contentType]).toEqual([body, 'a', 'x/y'])
-    expect(properties.headers).toEqual({ ...own, 'msg.redrive-id': expect.any(String) as unknown })
+    expect(properties.headers).toEqual({ ...headers, 'msg.redrive-id': expect.any(String) as unknown })
     await connection.close()
-  })
-
-  it('that have headers other than text are counted in a note of the plan', async () => {
-    await using vhost = await rabbitmq.createVhost()
-    const connection = await connectAmqp(vhost.url)
-    const channel = await connection.createConfirmChannel()
-    const { queue: source } = await channel.assertQueue('orders_error')
-    const fault = { 'MT-Fault-InputAddress': 'rabbitmq://localhost/orders', 'MT-Fault-RetryCount': 3 }
-    for (const value of ['text', 7, body]) channel.sendToQueue(source, body, { headers: { ...fault, value } })
-    await channel.waitForConfirms()
-    await connection.close()
-    await using transport = connectTo({ system: 'rabbitmq', url: vhost.url }, [source])
-    const places = [brokerPlace({ transport, source, keepsReturned: true })]
-    const { notes } = await createRedrive({ places, audit: memoryAudit() }).plan({ limit: 3 })
-    expect(notes).toContainEqual(expect.stringContaining('2 letters have headers that are numbers'))
   })
 
   it('that Service Bus parked for a plain client go back to their queue', async () => {
@@ -83,7 +79,9 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     const url = server.connectionString()
     const { ServiceBusClient } = await import('@azure/service-bus')
     const client = new ServiceBusClient(url)
-    await client.createSender('orders').sendMessages({ body, messageId: 'a', applicationProperties: own })
+    await client
+      .createSender('orders')
+      .sendMessages({ body, messageId: 'a', applicationProperties: typed as typeof own })
     const receiver = client.createReceiver('orders', { skipParsingBodyAsJson: true })
     const [message] = await receiver.receiveMessages(1)
     if (message === undefined) throw new Error('expected a message')
@@ -96,7 +94,7 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     ])
     const [again] = await receiver.receiveMessages(1)
     expect(again).toMatchObject({ body, messageId: 'a' })
-    expect(again?.applicationProperties).toMatchObject(own)
+    expect(again?.applicationProperties).toMatchObject(typed)
     expect(again?.applicationProperties).not.toHaveProperty('DeadLetterReason')
     await client.close()
   })
@@ -114,12 +112,18 @@ await describeWithServices('dead letters of other programs', ['kafka'], ({ kafka
     await producer.connect()
     const headers = {
       ...own,
+      signed: body,
+      via: ['a', 'b'],
       'kafka_dlt-original-topic': orders,
       'kafka_dlt-exception-fqcn': 'org.shop.PaymentDeclinedException',
       'kafka_dlt-exception-stacktrace': 'at org.shop.Payment.pay\n'.repeat(1000),
     }
-    await producer.send({ topic: dead, messages: [{ key: 'k', value: body, headers }] })
-    expect(await redriveAll({ system: 'kafka', url: topics.url }, dead)).toEqual([
+    await producer.send({
+      topic: dead,
+      messages: ['before', 'k', 'behind'].map((key) => ({ key, partition: 0, value: body, headers })),
+    })
+    const offsets = [{ partition: 0, from: 1, to: 1 }]
+    expect(await redriveAll({ system: 'kafka', url: topics.url }, dead, { offsets })).toEqual([
       [orders, 'PAYMENT_DECLINED_EXCEPTION', 1],
     ])
     const consumer = client.consumer({ groupId: `${orders}-reader` })
@@ -129,14 +133,15 @@ await describeWithServices('dead letters of other programs', ['kafka'], ({ kafka
     await consumer.run({
       eachMessage: ({ message: { key, value, headers: read = {} } }) => {
         const texts = Object.entries(read).map(([name, text]) => [name, String(text)])
-        resolve([String(key), value, Object.fromEntries(texts)])
+        resolve([String(key), value, Object.fromEntries(texts), read['signed']])
         return Promise.resolve()
       },
     })
     expect(await promise).toEqual([
       'k',
       body,
-      expect.objectContaining({ ...own, 'msg.redrive-id': expect.any(String) as unknown }),
+      expect.objectContaining({ ...own, via: 'a,b', 'msg.redrive-id': expect.any(String) as unknown }),
+      body,
     ])
     await Promise.all([consumer.disconnect(), producer.disconnect(), admin.disconnect()])
   })

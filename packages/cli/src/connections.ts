@@ -4,6 +4,7 @@ import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres
 import { Client } from 'pg'
 import { readKafkaAddress } from './kafka-address.ts'
 import { userOf, type Settings } from './settings.ts'
+import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** Opens the storage that settings name. */
@@ -53,7 +54,7 @@ export interface OpenTool extends AsyncDisposable {
 }
 
 /** Opens all places. */
-export async function openTool(settings: Settings): Promise<OpenTool> {
+export async function openTool(settings: Settings, terminal: Terminal): Promise<OpenTool> {
   const storage = openStorage(settings)
   const transports: Transport[] = []
   const close = async (): Promise<void> => {
@@ -92,7 +93,12 @@ export async function openTool(settings: Settings): Promise<OpenTool> {
     const redrive = createRedrive({
       places,
       audit: storage.redriveAudit,
-      logger: silentLogger,
+      logger: {
+        ...silentLogger,
+        warn: (line) => {
+          terminal.err(plain(line))
+        },
+      },
       ...credentials,
     })
     const hasBegun = async (redriveId: string): Promise<boolean> => {

@@ -151,6 +151,7 @@ function meaning(command: Command): Command {
     .addOption(several('--contract <name>', 'of these contracts'))
     .addOption(several('--tenant <id>', 'of these tenants'))
     .addOption(several('--message <id>', 'with these ids'))
+    .addOption(several('--offsets <range>', 'in these ranges of a Kafka topic, as partition:first-last'))
     .option('--from <time>', 'dead since then')
     .option('--before <time>', 'dead before then')
     .addOption(atLeast(1, '--limit <n>', 'most letters that are looked at in each place'))

@@ -160,6 +160,11 @@ describe('litebus, used wrongly,', () => {
       /expected a broker for --queue/,
     ],
     [
+      'offsets without a partition',
+      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'list', '--offsets', '1-5'],
+      /expected --offsets as partition:first-last/,
+    ],
+    [
       'a number for a time',
       ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'purge', '--from', '7'],
       /expected --from to be a time such as/,

@@ -113,6 +113,10 @@ export function redriveCopy(
 ): OutboundMessage {
   const { contentType, orderingKey, brokerProperties } = message
   const headers = copiedHeaders(message.headers, { carries: (name) => !foreignFailure.test(name) })
+  const typed = Object.keys(headers).flatMap((name) => {
+    const value = message.headers[name] ?? ''
+    return typeof value === 'string' ? [] : [[name, value] as const]
+  })
   const firstFailureAt = readLenientText(message.headers, hopHeaders.firstFailureAt)
   if (firstFailureAt !== undefined) headers[hopHeaders.firstFailureAt] = firstFailureAt
   headers[hopHeaders.redriveId] = redriveId
@@ -130,6 +134,7 @@ export function redriveCopy(
     ...(contentType === undefined ? {} : { contentType }),
     ...(orderingKey === undefined ? {} : { orderingKey }),
     ...(brokerProperties === undefined ? {} : { brokerProperties }),
+    ...(typed.length === 0 ? {} : { typedHeaders: Object.fromEntries(typed) }),
   }
 }
 

@@ -11,6 +11,7 @@ const requestShape: OptionShape<RedriveRequest> = {
   contracts: 'filter?',
   tenants: 'filter?',
   messageIds: 'filter?',
+  offsets: 'filter?',
   from: 'any?',
   before: 'any?',
   target: 'text?',
@@ -43,6 +44,12 @@ export function checkRequest(request: RedriveRequest): void {
   const checks = checkOptions()
   checks.integer('limit', limit, { min: 1, max: 60_000 })
   checks.integer('maxRedrives', maxRedrives, { min: 1, max: 1_000_000 })
+  for (const range of request.offsets ?? []) {
+    refuse(optionFaults('offsets.', range, { shape: { partition: 'any?', from: 'any?', to: 'any?' } }))
+    checks.integer('offsets.partition', range.partition, { min: 0 })
+    checks.integer('offsets.from', range.from, { min: 0 })
+    checks.integer('offsets.to', range.to, { min: range.from })
+  }
   for (const name of ['from', 'before'] as const) {
     const time = request[name]
     checks.that(

@@ -54,6 +54,8 @@ export interface BrokerPlaceOptions {
    * and five times as long before the first one. @defaultValue 1000
    */
   readonly quietMs?: number
+  /** `retention.ms` of a Kafka topic: plans warn of letters in its last tenth. @defaultValue 7 days, as in Kafka */
+  readonly retentionMs?: number
   /** Time. @defaultValue the clock of the machine */
   readonly clock?: Clock
 }
@@ -67,6 +69,7 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   keepsReturned: 'boolean?',
   maxHeldBytes: 'any?',
   quietMs: 'any?',
+  retentionMs: 'any?',
   clock: portRules.clock,
 }
 
@@ -85,6 +88,8 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {
     name,
+    keepsHeaderTypes: transport.keepsHeaderTypes === true,
+    ...(perMessageAck ? {} : { retentionMs: options.retentionMs ?? 7 * 86_400_000 }),
     ...(principal === undefined ? {} : { principal }),
     ...(perMessageAck && transport.browser === undefined
       ? { trace: 'looking counts as a delivery: letters go back marked as delivered before' }
@@ -177,6 +182,8 @@ async function openBroker(
 ): Promise<OpenPlace> {
   const held = new HeldLetters()
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
+  const heldUntil =
+    clock.monotonic() + (transport.capabilitiesOf(source).maxHoldMs ?? Number.POSITIVE_INFINITY)
   const patience = new Patience(quietMs, clock)
   const subscription = await transport.consumer.subscribe(
     {
@@ -238,6 +245,9 @@ async function openBroker(
     targetOf,
     isItself: isItselfFor(transport, source),
     async publish(chosen, { redriveId, target }) {
+      // After its consumer timeout a broker takes the letters back, and a copy published then would be a duplicate.
+      if (clock.monotonic() >= heldUntil)
+        return chosen.map(() => kept({ category: 'TIMEOUT', code: 'HOLD_LIMIT' }))
       const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
       const handled = await handledBefore(inbox, chosen.map(idOf))
       const copies = chosen.flatMap((letter) => {

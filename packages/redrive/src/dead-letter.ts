@@ -28,9 +28,13 @@ export interface DeadLetter {
   readonly redriveId?: string
   /** Whether its place, a log, has it for a while after it was redriven. */
   readonly staysReadable?: boolean
+  /** Its partition in a log. */
+  readonly partition?: number
+  /** Its offset in that partition. */
+  readonly offset?: number
   /** Whether it has no id: each copy of it gets a new one. */
   readonly isUnnamed?: boolean
-  /** Whether it has headers that are not text, such as numbers or bytes: its copy carries them as text. */
+  /** Whether it has headers that are not text, such as numbers or bytes. */
   readonly hasTypedHeaders?: boolean
   /** Bytes of its body. */
   readonly bytes: number
@@ -48,6 +52,8 @@ export interface DeadLetterFilter {
   readonly tenants?: readonly string[]
   /** Messages by id. */
   readonly messageIds?: readonly string[]
+  /** Ranges of a log, with both ends included. Letters of queues and stores are in none. */
+  readonly offsets?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
   /** Dead since then or later. */
   readonly from?: Date
   /** Dead before then. */

@@ -141,6 +141,8 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
           'letters could not be taken off their place after they were published: go on with this redrive',
         )
       }
+      if ('HOLD_LIMIT' in kept)
+        return report('letters were held as long as the broker allows: go on with this redrive')
       if (moved.length === 0) return report('none of the first could be moved')
     }
     const deadlineMs = clock.monotonic() + pace.watchMs

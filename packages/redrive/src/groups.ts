@@ -77,14 +77,16 @@ function later(one: Date | undefined, other: Date | undefined): Date | undefined
 
 /** Whether a filter means a letter. */
 export function isMeant(letter: DeadLetter, filter: DeadLetterFilter): boolean {
-  const { places, groups, contracts, tenants, messageIds, from, before } = filter
-  const { deadSince } = letter
+  const { places, groups, contracts, tenants, messageIds, offsets, from, before } = filter
+  const { deadSince, partition, offset = -1 } = letter
   return (
     (places?.includes(letter.place) ?? true) &&
     (groups?.includes(groupIdOf(letter)) ?? true) &&
     (contracts?.includes(letter.contract) ?? true) &&
     (tenants?.includes(letter.tenantId ?? '') ?? true) &&
     (messageIds?.includes(letter.messageId) ?? true) &&
+    (offsets?.some((range) => range.partition === partition && offset >= range.from && offset <= range.to) ??
+      true) &&
     (from === undefined || (deadSince !== undefined && deadSince >= from)) &&
     (before === undefined || (deadSince !== undefined && deadSince < before))
   )

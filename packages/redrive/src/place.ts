@@ -59,6 +59,10 @@ export interface DeadLetterPlace {
   readonly trace?: string
   /** What a redrive changes of letters that stay, in a sentence; absent where it changes nothing. */
   readonly cost?: string
+  /** Whether copies keep the types of headers. @defaultValue false */
+  readonly keepsHeaderTypes?: boolean
+  /** Age in milliseconds at which a log deletes its letters. @defaultValue never */
+  readonly retentionMs?: number
   /**
    * Opens it with at most so many letters. `onlyLooks` promises that nothing is moved or deleted, so that nothing has to be
    * held where the place can show its letters without that. A place that can search counts only the letters that

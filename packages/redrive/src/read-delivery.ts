@@ -90,7 +90,7 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     failure: failureOf(headers),
     attempts: attemptsOf(headers) ?? delivery.deliveryCount ?? 1,
     bytes: message.body.byteLength,
-    ...(staysReadable ? { staysReadable } : {}),
+    ...(staysReadable ? { staysReadable, ...positionOf(deliveryId) } : {}),
     ...(isNamed ? {} : { isUnnamed: true }),
     ...(hasTypedHeaders(message) ? { hasTypedHeaders: true } : {}),
     ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
@@ -102,11 +102,14 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
 
 /** Only those count that a copy keeps. */
 function hasTypedHeaders(message: InboundMessage): boolean {
-  const copy = redriveCopy(message, '', { destination: '', redriveId: '' })
-  return Object.keys(copy.headers).some((name) => {
-    const value = message.headers[name] ?? ''
-    return typeof value !== 'string' && !(value instanceof Uint8Array && isUtf8(value))
-  })
+  const { typedHeaders = {} } = redriveCopy(message, '', { destination: '', redriveId: '' })
+  return Object.values(typedHeaders).some((value) => !(value instanceof Uint8Array && isUtf8(value)))
+}
+
+/** The delivery id of a record is `topic-partition-offset`. */
+function positionOf(deliveryId: string): Pick<DeadLetter, 'partition' | 'offset'> {
+  const found = /-(\d+)-(\d+)$/u.exec(deliveryId)
+  return found === null ? {} : { partition: Number(found[1]), offset: Number(found[2]) }
 }
 
 /** Quorum queues of RabbitMQ raise these with each look. */

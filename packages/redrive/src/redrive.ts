@@ -218,6 +218,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
         await within(place, { filter: wide, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
+          if (open.hasMore && found.length < limit)
+            logger.warn(
+              `only the first ${String(open.letters.length)} letters of ${place.name} were searched: raise the limit`,
+            )
         })
       }
       return found
@@ -236,8 +240,11 @@ export function createRedrive(options: RedriveOptions): Redrive {
           groups.push(...plannedGroups(selection.chosen, open, { history, target }))
           refused.push(...selection.refused)
           const typed = selection.chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
-          if (typed > 0 && request.forPurge !== true)
+          if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
+          const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
+          const old = selection.chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
+          if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
           if (request.redriveId !== undefined) {
             const begun = await countBegun(audit, { place: place.name, redriveId }, open.letters)
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
@@ -302,6 +309,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
     },
   }
 }
+
+const nearRetention =
+  'letters are near the retention of their topic and may be deleted first: redrive them now, or raise retention.ms'
 
 const becomeText =
   'letters have headers that are numbers, tables or bytes, which their copies carry as text: see whether their receiver reads that'

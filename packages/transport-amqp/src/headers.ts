@@ -1,6 +1,7 @@
 import type { Headers, HeaderValue } from '@litebus/core'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import type { AmqpDriverMessage } from './driver.ts'
+import { valueBytes } from './typed-headers.ts'
 
 /** Longest short string of the protocol: header names, ids, routing keys. */
 const maxShortStringBytes = 255
@@ -38,7 +39,8 @@ export function carriedBytes(message: OutboundMessage): number | undefined {
     count += 1
   }
   const most = 4 + 6 * count + characters * maxBytesPerCharacter
-  const bytes = most <= roughlyMeasuredBytes ? most : headerTableBytes(headers)
+  const bytes =
+    most <= roughlyMeasuredBytes && message.typedHeaders === undefined ? most : headerTableBytes(message)
   return bytes > maxHeaderTableBytes ? undefined : body.byteLength + bytes
 }
 
@@ -46,10 +48,10 @@ export function carriedBytes(message: OutboundMessage): number | undefined {
 const roughlyMeasuredBytes = 1024
 
 /** Bytes of the encoded table; values are checked to be text before. */
-export function headerTableBytes(headers: OutboundMessage['headers']): number {
+export function headerTableBytes({ headers, typedHeaders }: OutboundMessage): number {
   let bytes = 4
-  for (const [name, value] of Object.entries(headers)) {
-    bytes += 6 + Buffer.byteLength(name) + Buffer.byteLength(value)
+  for (const [name, value] of Object.entries({ ...headers, ...typedHeaders })) {
+    bytes += 1 + Buffer.byteLength(name) + valueBytes(value)
   }
   return bytes
 }

@@ -2,6 +2,7 @@ import { errorFields, type OutboundMessage } from '@litebus/core/adapter'
 import { writeCarriedProperties } from './carried-properties.ts'
 import { headerTableBytes, maxHeaderTableBytes } from './headers.ts'
 import type { AmqpPublishProperties, ResolvedAmqpOptions } from './options.ts'
+import { writeTable } from './typed-headers.ts'
 
 /** The broker takes an expiration of 32 bits. */
 const maxExpirationMs = 4_294_967_295
@@ -41,11 +42,14 @@ export function publishProperties(
     messageId: message.messageId,
     contentType: message.contentType ?? 'application/json',
     timestamp: Math.floor(options.clock.now() / 1000),
-    headers: message.headers,
+    headers:
+      message.typedHeaders === undefined
+        ? message.headers
+        : { ...message.headers, ...writeTable(message.typedHeaders) },
     // A copy is still the message that it was, whatever is said of those that begin here.
     ...(message.brokerProperties === undefined ? {} : writeCarriedProperties(message.brokerProperties)),
   }
-  return fitsInFrame(all, frameMax) ? all : undefined
+  return fitsInFrame(message, all, frameMax) ? all : undefined
 }
 
 function ownProperties(
@@ -71,12 +75,14 @@ function isExpiration(ms: unknown): boolean {
 
 /** A body is sent in parts, its properties are not. */
 function fitsInFrame(
-  { headers, ...others }: Pick<OutboundMessage, 'headers'> & Readonly<Record<string, unknown>>,
+  message: OutboundMessage,
+  properties: Readonly<Record<string, unknown>>,
   frameMax: number,
 ): boolean {
   // Most often nothing that is admitted could be too large.
   if (maxHeaderTableBytes + fixedBytes + maxTexts * 256 <= frameMax) return true
-  let bytes = fixedBytes + headerTableBytes(headers)
-  for (const text of Object.values(others)) if (typeof text === 'string') bytes += 1 + Buffer.byteLength(text)
+  let bytes = fixedBytes + headerTableBytes(message)
+  for (const text of Object.values(properties))
+    if (typeof text === 'string') bytes += 1 + Buffer.byteLength(text)
   return bytes <= frameMax
 }

@@ -180,6 +180,11 @@ function sameContent(entry: PublishIdentity, other: PublishIdentity): boolean {
   return (
     Buffer.compare(entry.body, other.body) === 0 &&
     names.length === Object.keys(other.headers).length &&
-    names.every((name) => entry.headers[name] === other.headers[name])
+    // A typed header comes back with its type, and is known here as text only.
+    names.every((name) =>
+      typeof other.headers[name] === 'string'
+        ? entry.headers[name] === other.headers[name]
+        : name in other.headers,
+    )
   )
 }

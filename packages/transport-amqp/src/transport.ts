@@ -67,6 +67,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
 
   return {
     system: 'rabbitmq',
+    keepsHeaderTypes: true,
     capabilitiesOf: (destination) => amqpCapabilities(options, destination, { deadLetters, defaultLimit }),
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
     publisher,

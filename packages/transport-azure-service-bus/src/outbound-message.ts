@@ -19,6 +19,9 @@ export function writeMessage(
     contentType: message.contentType ?? 'application/json',
     applicationProperties: message.headers,
   }
+  // The SDK sends every type that it has read, also those that its declaration leaves out.
+  if (message.typedHeaders !== undefined)
+    written.applicationProperties = { ...message.headers, ...(message.typedHeaders as object) }
   if (entity.sessions === true) written.sessionId = idFor(orderingKey ?? spreadSession(messageId))
   if (delayMs > 0) written.scheduledEnqueueTimeUtc = new Date(clock.now() + delayMs)
   if (message.brokerProperties !== undefined)
@@ -26,7 +29,7 @@ export function writeMessage(
   // Filters of subscriptions go by the subject.
   if (message.routingKey !== undefined) written.subject = message.routingKey
   if (written.messageId !== messageId) {
-    written.applicationProperties = { ...message.headers, [ownIdProperty]: messageId }
+    written.applicationProperties = { ...written.applicationProperties, [ownIdProperty]: messageId }
   }
   return written
 }

@@ -52,6 +52,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
 
   return {
     system: 'servicebus',
+    keepsHeaderTypes: true,
     capabilitiesOf: (path) => serviceBusCapabilities(options, path),
     readerOf: (path) =>
       JSON.stringify(['servicebus', consuming.current().client.fullyQualifiedNamespace, path.toLowerCase()]),

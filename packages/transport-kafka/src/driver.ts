@@ -11,8 +11,8 @@ export interface ProducedRecord {
   readonly key: Uint8Array | null
   /** Value; null is a tombstone. */
   readonly value: Uint8Array | null
-  /** Headers, to be written in UTF-8. */
-  readonly headers: Readonly<Record<string, string>>
+  /** Headers: text is written in UTF-8, and a list as one header for each value. */
+  readonly headers: Readonly<Record<string, string | Buffer | Buffer[]>>
 }
 
 /** Why the broker refused a request; the only failure of a write after which it is certain that nothing was stored. */

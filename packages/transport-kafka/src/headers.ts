@@ -1,6 +1,6 @@
 import { wireHeaders, type HeaderValue, type InboundMessage } from '@litebus/core'
 import { textOf, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
-import type { FetchedHeader, FetchedRecord } from './driver.ts'
+import type { FetchedHeader, FetchedRecord, ProducedRecord } from './driver.ts'
 
 /** What a message has beside its headers, and Kafka has no place for: carried in headers of its own. */
 const carried = { messageId: 'message-id', contentType: 'content-type' } as const
@@ -21,8 +21,8 @@ const binaryKey = 'kafka-key:base64:'
 
 /** Headers of a record, with the bytes that they have in it before compression. */
 interface WrittenHeaders {
-  /** Text by name. */
-  readonly headers: Readonly<Record<string, string>>
+  /** Values by name. */
+  readonly headers: ProducedRecord['headers']
   /** Bytes of all of them. */
   readonly bytes: number
 }
@@ -68,8 +68,27 @@ export function createHeaderWriter(): WriteRecordHeaders {
       if (name === tombstoneHeader || name === reserved.messageId || name === reserved.contentType) continue
       if (!add(name, given[name])) return undefined
     }
-    return { headers, bytes }
+    return message.typedHeaders === undefined
+      ? { headers, bytes }
+      : withBytes({ headers, bytes }, message.typedHeaders)
   }
+}
+
+/** Writes binary and repeated headers as they were received. Their text was counted, and is no shorter than they are. */
+function withBytes(written: WrittenHeaders, typed: Readonly<Record<string, HeaderValue>>): WrittenHeaders {
+  const headers = { ...written.headers }
+  let { bytes } = written
+  for (const [name, value] of Object.entries(typed)) {
+    const values: readonly unknown[] = Array.isArray(value) ? value : [value]
+    if (!Object.hasOwn(headers, name) || !values.every((one) => one instanceof Uint8Array)) continue
+    setOwn(
+      headers,
+      name,
+      value instanceof Uint8Array ? Buffer.from(value) : values.map((one) => Buffer.from(one)),
+    )
+    bytes += (values.length - 1) * (headerOverheadBytes + Buffer.byteLength(name))
+  }
+  return { headers, bytes }
 }
 
 function isName(name: string): boolean {

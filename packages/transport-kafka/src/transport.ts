@@ -61,6 +61,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
 
   return {
     system: 'kafka',
+    keepsHeaderTypes: true,
     capabilitiesOf: () => kafkaCapabilities(options),
     readerOf(topic) {
       const { groupId } = options

@@ -18,6 +18,7 @@ export interface LetterOptions {
   readonly contract?: readonly string[]
   readonly tenant?: readonly string[]
   readonly message?: readonly string[]
+  readonly offsets?: readonly string[]
   readonly from?: string
   readonly before?: string
   readonly limit?: number
@@ -43,7 +44,7 @@ export async function groups(
   terminal: Terminal,
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
-  await using tool = await openTool(settings)
+  await using tool = await openTool(settings, terminal)
   const overview = await tool.redrive.groups(filterOf(options))
   if (json) {
     terminal.out(toJson(overview))
@@ -79,7 +80,7 @@ export async function list(
   terminal: Terminal,
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
-  await using tool = await openTool(settings)
+  await using tool = await openTool(settings, terminal)
   const letters = await tool.redrive.list({ limit: listed, ...filterOf(options) })
   if (json) {
     terminal.out(toJson(letters))
@@ -113,7 +114,7 @@ export async function show(
   terminal: Terminal,
   { json, messageId }: { readonly json: boolean; readonly messageId: string },
 ): Promise<void> {
-  await using tool = await openTool(settings)
+  await using tool = await openTool(settings, terminal)
   const letters = await tool.redrive.list({ messageIds: [messageId] })
   if (letters.length === 0) {
     throw new UsageError(
@@ -143,7 +144,7 @@ export async function redrive(
   terminal: Terminal,
   { json, ...options }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
-  await using tool = await openTool(settings)
+  await using tool = await openTool(settings, terminal)
   const { target, resume, rate, maxFailures, maxRedrives, watch } = options
   if (resume !== undefined && !(await tool.hasBegun(resume))) {
     throw new UsageError(
@@ -202,7 +203,7 @@ export async function purge(
   terminal: Terminal,
   { json, ...options }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
-  await using tool = await openTool(settings)
+  await using tool = await openTool(settings, terminal)
   const plan = await tool.redrive.plan({ ...filterOf(options), forPurge: true })
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' })) return true
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
@@ -318,6 +319,7 @@ function filterOf({
   contract,
   tenant,
   message,
+  offsets,
   from,
   before,
   limit,
@@ -328,10 +330,17 @@ function filterOf({
     ...(contract === undefined ? {} : { contracts: contract }),
     ...(tenant === undefined ? {} : { tenants: tenant }),
     ...(message === undefined ? {} : { messageIds: message }),
+    ...(offsets === undefined ? {} : { offsets: offsets.map(rangeOf) }),
     ...(from === undefined ? {} : { from: dateOf('--from', from) }),
     ...(before === undefined ? {} : { before: dateOf('--before', before) }),
     ...(limit === undefined ? {} : { limit }),
   }
+}
+
+function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number] {
+  const [partition, from, to] = /^(\d+):(\d+)-(\d+)$/u.exec(text)?.slice(1).map(Number) ?? []
+  if (partition !== undefined && from !== undefined && to !== undefined) return { partition, from, to }
+  throw new UsageError(`expected --offsets as partition:first-last, such as 0:100-250, found ${plain(text)}`)
 }
 
 function dateOf(option: string, text: string): Date {

@@ -31,6 +31,11 @@ export interface OutboundMessage {
   readonly body: Uint8Array
   /** Headers; names in lower case where LiteBus defines them. */
   readonly headers: Readonly<Record<string, string>>
+  /**
+   * For a redriven copy, the received values of those `headers` that were not text. A transport with `keepsHeaderTypes`
+   * sends them instead of their text. @defaultValue none
+   */
+  readonly typedHeaders?: Readonly<Record<string, HeaderValue>>
   /** MIME type of the body. @defaultValue 'application/json' */
   readonly contentType?: string
   /** Messages of one ordering key keep their order where the destination is ordered. */

@@ -155,6 +155,8 @@ export interface TransportBrowser {
 export interface Transport extends AsyncDisposable {
   /** `messaging.system` of the semantic conventions: `rabbitmq`, `kafka`, `aws_sqs`, `servicebus`, `inmemory`. */
   readonly system: string
+  /** Whether it sends the `typedHeaders` of a message. @defaultValue false */
+  readonly keepsHeaderTypes?: boolean
   /** What a destination can do. */
   capabilitiesOf(destination: string): TransportCapabilities
   /**

@@ -96,8 +96,8 @@ function producerOf(producer: ConfluentProducer): KafkaDriverProducer {
 
 /** Text is cut off at the first NUL by this client, and bytes of which there are none are no value at all. */
 function withBytes(message: KafkaJsMessage): KafkaJsMessage {
-  const headers: Record<string, string | Buffer> = {}
+  const headers: Record<string, string | Buffer | Buffer[]> = {}
   for (const [name, value] of Object.entries(message.headers))
-    headers[name] = value === '' ? value : Buffer.from(value)
+    headers[name] = Array.isArray(value) ? value : value.length === 0 ? '' : Buffer.from(value)
   return { ...message, headers }
 }

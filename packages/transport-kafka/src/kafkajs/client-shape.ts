@@ -22,7 +22,7 @@ export interface KafkaJsMessage {
   /** Value. */
   readonly value: Buffer | null
   /** Headers. */
-  readonly headers: Readonly<Record<string, string | Buffer>>
+  readonly headers: Readonly<Record<string, string | Buffer | Buffer[]>>
 }
 
 /** A producer. */

@@ -1,0 +1,57 @@
+import { expect, it } from '@jest/globals'
+import { silentLogger, systemClock, type Transport } from '@litebus/core'
+import type { TransportCapabilities } from '@litebus/core/adapter'
+import { brokerPlace, type DeadLetterPlace } from '../src/index.ts'
+import { approval, bench, source } from './arrange.ts'
+
+function withCapabilities(transport: Transport, over: Partial<TransportCapabilities>): Transport {
+  return { ...transport, capabilitiesOf: (name) => ({ ...transport.capabilitiesOf(name), ...over }) }
+}
+
+it('stops a redrive before the broker takes back what it holds', async () => {
+  const { park, redrive, ready, transport } = bench()
+  await park(5)
+  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + ready('orders') * 600_000 }
+  const limited = withCapabilities(transport, { maxHoldMs: 600_000 })
+  const tool = redrive({
+    places: [brokerPlace({ transport: limited, source, principal: 'operator', quietMs: 20, clock })],
+  })
+  const { groups } = await tool.execute(await tool.plan(), { approval: approval(), watchMs: 0 })
+  expect(groups[0]?.stoppedBecause).toContain('as long as the broker allows')
+  expect([ready('orders'), ready(source)]).toEqual([1, 4])
+})
+
+it('warns of letters that a log deletes soon', async () => {
+  const { park, redrive, transport } = bench()
+  for (const days of [1, 6.5, 6.9])
+    await park(1, { 'msg.last-failure-at': new Date(Date.now() - days * 86_400_000).toISOString() })
+  const log = withCapabilities(transport, { perMessageAck: false })
+  const { notes } = await redrive({ places: [brokerPlace({ transport: log, source, quietMs: 20 })] }).plan()
+  expect(notes).toEqual([expect.stringContaining('2 letters are near the retention')])
+})
+
+it('warns of headers that become text on a transport that keeps no types', async () => {
+  const { park, redrive, transport } = bench()
+  await park(1)
+  const subscribe: Transport['consumer']['subscribe'] = (request, take) =>
+    transport.consumer.subscribe(request, (delivery) => {
+      take({
+        ...delivery,
+        message: { ...delivery.message, headers: { ...delivery.message.headers, count: 7 } },
+      })
+    })
+  const place = brokerPlace({ transport: { ...transport, consumer: { subscribe } }, source, quietMs: 20 })
+  const { notes } = await redrive({ places: [place] }).plan()
+  expect(notes).toContainEqual(expect.stringContaining('1 letters have headers that are numbers'))
+})
+
+it('says when a search did not reach the end of a place', async () => {
+  const { park, redrive, transport } = bench()
+  const ids = await park(3)
+  const place = brokerPlace({ transport, source, quietMs: 20 })
+  const short: DeadLetterPlace = { ...place, open: (_, options) => place.open(2, options) }
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) }
+  expect(await redrive({ places: [short], logger }).list({ messageIds: ids.slice(2) })).toEqual([])
+  expect(warnings).toEqual([expect.stringContaining('only the first 2 letters')])
+})

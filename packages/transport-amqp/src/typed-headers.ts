@@ -1,0 +1,29 @@
+import { types } from 'node:util'
+import type { HeaderValue } from '@litebus/core'
+
+/** A header value as the client encodes it. Types are named, since it would take the narrowest one for each integer. */
+function writeValue(value: HeaderValue): unknown {
+  if (typeof value === 'bigint') return { '!': 'long', value }
+  if (typeof value === 'number') {
+    if (!Number.isSafeInteger(value)) return { '!': 'double', value }
+    return { '!': value >= -(2 ** 31) && value < 2 ** 31 ? 'int' : 'long', value }
+  }
+  if (typeof value !== 'object' || value === null) return value
+  if (types.isUint8Array(value)) return Buffer.from(value)
+  if (types.isDate(value)) return { '!': 'timestamp', value: Math.floor(value.getTime() / 1000) }
+  if (Array.isArray(value)) return value.map(writeValue)
+  return { '!': 'object', value: writeTable(value as Readonly<Record<string, HeaderValue>>) }
+}
+
+/** The same for each value of a table. */
+export function writeTable(table: Readonly<Record<string, HeaderValue>>): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(table).map(([name, value]) => [name, writeValue(value)]))
+}
+
+/** Most bytes of an encoded value, with its type and length. */
+export function valueBytes(value: HeaderValue): number {
+  if (typeof value === 'string' || types.isUint8Array(value)) return 5 + Buffer.byteLength(value)
+  if (typeof value !== 'object' || value === null || types.isDate(value)) return 9
+  const entries = Object.entries(value as Readonly<Record<string, HeaderValue>>)
+  return entries.reduce((sum, [name, item]) => sum + 1 + Buffer.byteLength(name) + valueBytes(item), 5)
+}
