@@ -138,7 +138,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
           await subject.order('behind')
           expect(subject.ingress.counts()).toMatchObject({ deliveries: 1, inFlight: 1, discarded: 0 })
           expect(subject.about(3005)).toEqual([])
-          expect(subject.log()).toContain('handoff failed: intake stands still')
+          expect(subject.log()).toContain('handoff failed: intake is paused')
           over = true
           await expectEnd(path, subject, { deliveries: 2, acked_dead_letter: 1, acked: 1, returned: 0 })
           expect(subject.ingress.pausedBy).toEqual([])

@@ -13,7 +13,7 @@ export function isOversize(message: InboundMessage, maxMessageBytes: number): bo
 }
 
 /**
- * Refuses what must not be looked into for the size of its body. Headers are bounded where they are read.
+ * Rejects an oversized body before it is parsed. Header limits are enforced where headers are read.
  *
  * @throws InboxIngressError naming the bound, never content.
  */
@@ -27,10 +27,10 @@ export function admit(message: InboundMessage, maxMessageBytes: number): void {
   }
 }
 
-/** Tells that headers of messages are left out; names and values are those of strangers, so only their number. */
+/** Logs that headers were omitted. Only their count is logged, since names and values are untrusted. */
 export type TellOmitted = (metadata: Pick<WireMetadata, 'omittedHeaders'>, messageId?: string) => void
 
-/** Starts with nothing told. */
+/** Creates the rate-limited warning about omitted headers. */
 export function tellOmittedHeaders(options: {
   readonly source: string
   readonly logger: Logger
@@ -40,7 +40,7 @@ export function tellOmittedHeaders(options: {
   return ({ omittedHeaders: headers = 0 }, messageId) => {
     if (headers === 0) return
     lines.tell('omitted headers', (count) => {
-      logger.warn('headers are left out: too many, too long, or no text', {
+      logger.warn('headers were omitted: too many, too long, or not text', {
         source,
         messageId,
         headers,
@@ -53,8 +53,8 @@ export function tellOmittedHeaders(options: {
 const maxIdLength = 512
 
 /**
- * The id of a delivered message: that of the broker, else the one in its header, else that of the delivery. Without a
- * valid one it gets a new id: under a shared name, a dead-letter place that deduplicates would swallow all but one.
+ * The first valid id among the broker's message id, the id header and the delivery's own ids. Otherwise a new id: with
+ * a shared placeholder, a deduplicating dead-letter destination would keep only one such message.
  */
 export function messageIdOf({ message, identity, deliveryId }: Delivery): string {
   const own = [message.messageId, readLenientText(message.headers, wireHeaders.messageId)]
@@ -66,7 +66,7 @@ function isValid(id: string): boolean {
   return id !== '' && id.length <= maxIdLength && isStorableText(id)
 }
 
-/** What a delivery is called in a report: the id of its message, else its own, else nothing. */
+/** The id used in reports: the message id, else the delivery id, else an empty string. */
 export function nameOf({ message, deliveryId }: Delivery): string {
   return message.messageId ?? deliveryId ?? ''
 }

@@ -8,20 +8,20 @@ import {
 } from '@litebus/core/adapter'
 import { isDeadLetter } from './hop-copy.ts'
 
-/** Where a message stands in its attempts. */
+/** The retry state of a message. */
 export interface Attempt {
   /** 1-based number of this attempt. */
   readonly attempt: number
-  /** Attempts that copies of the message carry in a header; the rest is carried by the transport, or made here. */
+  /** Attempts recorded in the retry header. Any others are counted by the transport or made in this process. */
   readonly copies: number
   /** First failure, when there was one. */
   readonly firstFailureAt?: Date
 }
 
 /**
- * Reads how often a message was tried: 1, plus the retries made by copies (in its headers), plus those that the
- * transport carried across returns. A missing header is 0; broker redeliveries are no attempts. A dead letter that comes
- * back was moved by somebody who wants it tried again: it begins with its first attempt.
+ * Computes the attempt number: 1, plus the retries in the retry header (0 if missing), plus those that the transport
+ * carried across requeues. Broker redeliveries do not count. A dead letter that was moved back for another try starts
+ * again at attempt 1.
  *
  * @throws FormatError when the retry header is malformed, InboxIngressError when the first failure is.
  */
@@ -36,10 +36,10 @@ export function attemptOf({ message, attempt: carried = 0, firstFailureAt }: Del
   }
 }
 
-/** Reasons for which RabbitMQ dead-letters what could not be handled; a delay ends with another one. */
+/** RabbitMQ `x-death` reasons that mean failed handling; an expired delay has a different reason. */
 const nativeReasons: ReadonlySet<unknown> = new Set(['rejected', 'delivery_limit'])
 
-/** A hop of ours leaves out both: they say what happened after the last one. */
+/** Our retry copies drop both markers, so either one means that the message was dead-lettered since its last retry. */
 function wasDeadLetter(headers: Headers): boolean {
   if (isDeadLetter(headers)) return true
   const deaths = findHeader(headers, 'x-death')
@@ -55,7 +55,7 @@ const isoTime = /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:T|$)/u
 
 function readDate(text: string | undefined): Date | undefined {
   if (text === undefined) return undefined
-  // Without a zone it would be read in that of this machine.
+  // Assume UTC if there is no time zone; `Date` would assume local time.
   const date = new Date(/T[\d:.]+$/u.test(text) ? `${text}Z` : text)
   // `Date` takes much more than ISO 8601: a bare number becomes some month of 2001.
   if (!isoTime.test(text) || Number.isNaN(date.getTime())) {

@@ -7,24 +7,25 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 
-/** Which headers of a message its dead letter carries. What the hop itself says, contract and id always travel. */
+/** Selects the headers copied to a dead letter. Hop headers, contract and message id are always copied. */
 export interface DeadLetterHeaders {
   /**
-   * These and no others, in any case; keys, tenant, correlation and trace count as well.
+   * Allowlist, case-insensitive. Also applies to key, tenant, correlation and trace headers.
    * @defaultValue all but those whose names say that they carry a credential
    */
   readonly only?: readonly string[]
   /**
-   * Not these, in any case. Without `litebus-ordering-key`, the key is not given to the broker either, and whoever
-   * redrives the message has lost its order. @defaultValue none
+   * Denylist, case-insensitive. Listing `litebus-ordering-key` also withholds the key from the broker, so a redriven
+   * message loses its ordering.
+   * @defaultValue none
    */
   readonly without?: readonly string[]
 }
 
-/** Says of a header whether a dead letter carries it. */
+/** Whether a header is copied to a dead letter. */
 export type HeaderRule = (name: string) => boolean
 
-/** Without these nobody could handle the message again, or say what became of it. */
+/** Headers required to reprocess the message or diagnose its failure. */
 const always: ReadonlySet<string> = new Set<string>([
   ...Object.values(hopHeaders),
   wireHeaders.messageId,
@@ -45,12 +46,12 @@ export function headerRuleOf({ only, without = [] }: DeadLetterHeaders = {}): He
   }
 }
 
-/** The rule that holds where nothing else is asked for. */
+/** The default rule: all headers except credentials. */
 export const defaultHeaderRule: HeaderRule = headerRuleOf()
 
 const shape: OptionShape<DeadLetterHeaders> = { only: 'list?', without: 'list?' }
 
-/** Names every fault. */
+/** Adds every fault of the `deadLetterHeaders` option to `checks`. */
 export function checkDeadLetterHeaders(checks: OptionChecks, given: DeadLetterHeaders): void {
   const faults = optionFaults('deadLetterHeaders.', given, { shape })
   checks.faults.push(...faults)
@@ -69,10 +70,10 @@ function lowerCase(names: readonly string[]): ReadonlySet<string> {
   return new Set(names.map((name) => name.toLowerCase()))
 }
 
-/** Says that a header carries a credential, wherever it stands in a word. */
+/** Substrings that mark a credential anywhere in a header name. */
 const anywhere =
   /cookie|jwt|bearer|saml|passw|passphrase|passcode|passkey|pwd|credential|secret|session|signature|connection-?string/
-/** Says so as a whole word: in longer ones these letters mean something else. */
+/** These mark a credential only as whole words; inside longer words they mean something else. */
 const words: ReadonlySet<string> = new Set([
   'dsn',
   'otp',
@@ -84,9 +85,9 @@ const words: ReadonlySet<string> = new Set([
   'cred',
   'creds',
 ])
-/** What else begins with `auth`. */
+/** Harmless words that begin with `auth`. */
 const authors = /^author(?:s|ed|ing|ship|ity|ities)?$/
-/** Keys that identify or order something, by the word before: everything else that is called a key opens something. */
+/** Words before `key` that mark an identifier or sort key. Any other key counts as a credential. */
 const harmlessKeys: ReadonlySet<string> = new Set(
   (
     'ordering order idempotency idempotent partition partitioning routing message dedup deduplication group grouping ' +
@@ -97,7 +98,7 @@ const harmlessKeys: ReadonlySet<string> = new Set(
 /** Keys that are written as one word: `apikey`, but not `monkey`. */
 const joinedKey =
   /(?:api|access|private|subscription|functions?|encryption|decryption|signing|master|account|host|shared|storage|client|consumer|app|service|admin|license)keys?$/
-/** Tokens that are positions, and numbers of tokens, by the word beside. */
+/** Words next to `token` that mark a cursor or a token count, not a credential. */
 const harmlessTokens: ReadonlySet<string> = new Set(
   'page next continuation pagination resume count type limit usage used max total input output prompt completion'.split(
     ' ',
@@ -105,9 +106,9 @@ const harmlessTokens: ReadonlySet<string> = new Set(
 )
 
 /**
- * Whether the name of a header says that it carries a credential, in any spelling: `Ocp-Apim-Subscription-Key`,
- * `x-functions-key`, `accessToken`. A dead-letter place is kept longer and read by more people than its source, so what
- * is in doubt counts as one.
+ * Whether a header name suggests a credential, in any spelling: `Ocp-Apim-Subscription-Key`, `x-functions-key`,
+ * `accessToken`. Doubtful names count as credentials, since dead letters are kept longer and read by more people than
+ * source messages.
  */
 export function isSecretHeader(name: string): boolean {
   const parts = wordsOf(name)

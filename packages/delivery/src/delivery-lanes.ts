@@ -10,13 +10,13 @@ export interface DeliveryLanesOptions {
   readonly capabilities: TransportCapabilities
   /** Most deliveries handled at a time. */
   readonly maxInFlight: number
-  /** Deliveries that the broker may push ahead. */
+  /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
   /** Time. */
   readonly clock: Clock
 }
 
-/** Lanes that keep as much order as the source has. */
+/** Chooses the lane implementation that preserves the source's ordering guarantee. */
 export function createDeliveryLanes({
   capabilities,
   maxInFlight,
@@ -24,19 +24,19 @@ export function createDeliveryLanes({
   clock,
 }: DeliveryLanesOptions): DeliveryLanes {
   const { orderedStream, pausable, perMessageAck, deliveryLimit = Number.POSITIVE_INFINITY } = capabilities
-  // Elsewhere another reader may have what went back, or the transport itself keeps its place.
+  // On other sources, a requeued message may go to another consumer, or the transport preserves its position.
   if (orderedStream && !pausable) {
-    // Pushed beyond what is handled, it comes only when something else has left its place.
+    // If prefetch exceeds `maxInFlight`, a redelivery needs a free slot to be handed out: reserve one.
     const mostWaiting = prefetch > maxInFlight ? maxInFlight - 1 : Number.POSITIVE_INFINITY
     return createOrderedLanes({ deliveryLimit, mostWaiting, clock })
   }
   const sequencer = createKeySequencer()
-  // Where a settlement is a place, what was not told comes again with everything behind it, in order. So the next one
-  // need not wait for an answer, which on Kafka is a commit for many.
+  // With offset commits, a lost ack redelivers the message and all later ones in order. So the next delivery need not
+  // wait for the ack's response, which on Kafka is a batched commit.
   const goesOnUnanswered = orderedStream && !perMessageAck
   return {
     run(key, { deliveryCount = 0 }, { handle, giveBack }) {
-      // The source keeps it no longer if it goes back now: it does not come again, and nothing has to wait for it.
+      // Past the delivery limit a requeued message is not redelivered, so later ones need not wait for it.
       const comesAgain = deliveryCount <= deliveryLimit
       const onReturned = (): void => {
         if (comesAgain) sequencer.cutKey(key)

@@ -44,15 +44,15 @@ export interface DeliveryPipeline {
   readonly intake: Intake
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
-  /** Aborts when the grace of a stop is over: whatever runs has to end now, and may still settle. */
+  /** Aborts when the grace period of a stop ends: running handlers must end now, but may still settle. */
   readonly forcing: AbortSignal
-  /** Aborts when what is held now can be settled no more, and comes again; what comes later gets another one. */
+  /** Aborts when the current deliveries are revoked and will be redelivered. Later deliveries get a new signal. */
   readonly revoked: AbortSignal
   /** Settlement budget, to be passed on. */
   readonly budget: SettlementBudget
-  /** Told what is given up; tells the rest of it when the pipeline has stopped. */
+  /** Logs dead-lettered, discarded and unresolved messages; flushed when the pipeline stops. */
   readonly givenUp: GivenUpLog
-  /** For lines about single deliveries that are not given up: one of a kind within ten seconds, and one for the rest. */
+  /** Rate-limits other per-delivery log lines: one per kind every ten seconds, plus a summary of the rest. */
   readonly lines: BoundedLines
   /** Counts by terminal. */
   counts(): SettlementCounts
@@ -70,20 +70,20 @@ export interface DeliveryPipelineOptions {
   readonly source: string
   /** Most deliveries handled at a time. */
   readonly maxInFlight: number
-  /** Deliveries that the broker may push ahead. */
+  /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
   /**
-   * Handles whole partitions in sequence, and what has no ordering key as if it were of one.
-   * @defaultValue false: one ordering key in sequence, what has none side by side
+   * Handles each partition sequentially; without partitions, deliveries with no ordering key share one lane.
+   * @defaultValue false: sequential per ordering key, concurrent without a key
    */
   readonly preserveOrder?: boolean
   /** How long one settlement may take, in milliseconds. */
   readonly settlementBudgetMs: number
-  /** Pause before a lost subscription is made again, in milliseconds. */
+  /** Delay before resubscribing after a lost subscription, in milliseconds. */
   readonly restartDelayMs: number
   /**
-   * Handles and settles one delivery, which came at `takenAtMs` of the monotonic clock. What it throws is a bug: the
-   * delivery goes back. Deliveries with the same ordering key come one after another.
+   * Handles and settles one delivery, received at monotonic time `takenAtMs`. A throw is treated as a bug and requeues
+   * the delivery. Deliveries with the same ordering key are handled sequentially.
    */
   readonly handle: (delivery: Delivery, takenAtMs: number) => Promise<SettlementTerminal>
   /** Where log lines go. */
@@ -110,7 +110,7 @@ const shape: OptionShape<DeliveryPipelineOptions> = {
 
 class OpenDelivery {
   readonly delivery: Delivery
-  /** The end of its handling. */
+  /** Resolves when handling has ended. */
   handled: Promise<void> | undefined
 
   constructor(delivery: Delivery) {
@@ -119,7 +119,7 @@ class OpenDelivery {
 }
 
 const scope = 'LiteBus.Transport'
-/** At once, the broker would deliver it again at once. */
+/** Delays the return, to avoid a tight redelivery loop. */
 const delayedReturn: ReturnOptions = { delayMs: 1000 }
 
 const defaultBudgetMs = 30_000
@@ -169,10 +169,10 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const giveBack = (delivery: Delivery, how: ReturnOptions = {}): Promise<SettlementTerminal> =>
     settleDelivery(delivery, { act: 'return', options: how }, budget)
   const onBug = (delivery: Delivery, error: unknown): Promise<SettlementTerminal> => {
-    logger.error('handling a delivery failed unexpectedly; it goes back', { source, ...errorFields(error) })
+    logger.error('handling a delivery failed unexpectedly; requeuing it', { source, ...errorFields(error) })
     return giveBack(delivery, delayedReturn)
   }
-  /** Tells how it ended, also where it failed. No async function: this happens thousands of times a second. */
+  /** Runs `work`, requeues if it fails, and passes the terminal to `ended`. Not async, since this is a hot path. */
   const guarded = <T>(
     delivery: Delivery,
     work: () => Promise<SettlementTerminal>,
@@ -180,7 +180,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   ): Promise<T> => {
     const failed = (error: unknown): Promise<T> => onBug(delivery, error).then(ended)
     try {
-      // Code without types may answer no promise.
+      // Untyped code may return a non-promise.
       return Promise.resolve(work()).then(ended, failed)
     } catch (error) {
       return failed(error)
@@ -247,7 +247,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     ),
   ]
   const deadline = createDeadline(clock)
-  /** Handlers whose deliveries are gone already may still run: they are waited for as well, within the deadline. */
+  /** Waits until the deadline for all handlers, including those whose deliveries were revoked. */
   const joined = (): Promise<unknown> =>
     Promise.race([
       Promise.all(open.values().flatMap(({ handled }) => handled ?? [])),
@@ -255,7 +255,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     ])
   const stopIntake = async (budgetMs: number): Promise<{ readonly unsettled: number } | undefined> => {
     const answered = new AbortController()
-    /** Closing may take a while beyond the deadline, but not for ever. */
+    /** Closing may overrun the deadline by at most `answerMs`. */
     const overdue = async (): Promise<never> => {
       await sleep(clock, maxTimerMs, AbortSignal.any([deadline.signal, answered.signal]))
       await sleep(clock, answerMs, answered.signal)
@@ -287,7 +287,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     await joined()
     deadline.end()
     grace.end()
-    // The final abort: authority is revoked by now, and what still runs should know.
+    // All deliveries are revoked by now: abort any handlers that still run.
     forcing.abort()
     for (const stopObserving of unobserve) stopObserving()
     givenUp.close()
@@ -317,7 +317,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     counts: ledger.counts,
     start: () => intake.start(),
     stop({ budgetMs = defaultBudgetMs, graceMs = budgetMs * 0.8 } = {}) {
-      // A second call may bring both forward, and the end of the subscription too.
+      // A second call can shorten the grace period, the deadline and the subscription's stop budget.
       grace.within(Math.min(graceMs, budgetMs))
       deadline.within(budgetMs)
       if (stopped === undefined) stopped = stop(budgetMs)

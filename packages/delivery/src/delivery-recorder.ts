@@ -2,11 +2,11 @@ import { noTelemetry, type Clock, type Telemetry } from '@litebus/core'
 import { readTrace, transportInstruments, type Delivery } from '@litebus/core/adapter'
 import type { SettlementTerminal } from './ledger.ts'
 
-/** A delivery that is recorded. */
+/** The telemetry of one delivery. */
 export interface RecordedDelivery {
   /** Runs its handling within its span. */
   run<T>(work: () => T): T
-  /** It has ended. */
+  /** Ends the span and records the duration. */
   end(terminal: SettlementTerminal): void
 }
 

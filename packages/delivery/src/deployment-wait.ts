@@ -18,26 +18,23 @@ import type { SettlementTerminal } from './ledger.ts'
 import { createQueueEnd, movedAfter } from './queue-end.ts'
 import { settleDelivery, type SettlementBudget } from './settle-delivery.ts'
 
-/** Keeps deliveries whose version is newer than any known here until somebody knows it. */
+/** Defers deliveries whose contract version is too new, until a deployment supports it. */
 export interface DeploymentWait {
-  /**
-   * Gives one back after a pause that grows, or holds it where the source would soon keep it no longer. No attempt is
-   * spent.
-   */
+  /** Requeues a delivery with backoff, or holds it if it is close to the delivery limit. Uses no attempt. */
   wait(delivery: Delivery, arrival: AwaitedArrival): Promise<SettlementTerminal>
 }
 
-/** When and how an awaited delivery came. */
+/** The context in which a deferred delivery was received. */
 export interface AwaitedArrival {
-  /** When it came, by the monotonic clock. */
+  /** Monotonic time of receipt. */
   readonly takenAtMs: number
-  /** Where its message stands in its attempts. @defaultValue at the first one */
+  /** The retry state of the message. @defaultValue first attempt */
   readonly attempt?: Pick<Attempt, 'copies' | 'firstFailureAt'>
-  /** Aborts when what came with it must go back. @defaultValue only a stop does that */
+  /** Aborts when the held deliveries of its subscription must be requeued. @defaultValue only a stop requeues them */
   readonly givenUp?: AbortSignal
 }
 
-/** What it works with. */
+/** Options of {@link createDeploymentWait}. */
 export interface DeploymentWaitOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'publisher'>
@@ -47,21 +44,21 @@ export interface DeploymentWaitOptions {
   readonly maxInFlight: number
   /** How long one delivery may be held. */
   readonly holdLimitMs: number
-  /** Deliveries after which a message is kept no longer, where the source has no limit of its own. */
+  /** Delivery limit to apply if the source has none of its own. */
   readonly maxDeliveries?: number
   /** How long the publish of a copy may take. */
   readonly publishTimeoutMs: number
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
-  /** Says which signal aborts when what comes now is revoked. */
+  /** Returns the signal that aborts when the current deliveries are revoked. */
   readonly revoked: () => AbortSignal
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** Told what is left beside a copy. */
+  /** Logs originals that remain unresolved after their copy was published. */
   readonly givenUp: GivenUpLog
   /** Where log lines go. */
   readonly logger: Logger
-  /** Bounds them. */
+  /** Rate-limits log lines. */
   readonly lines: BoundedLines
   /** Time. */
   readonly clock: Clock
@@ -87,11 +84,11 @@ const shape: OptionShape<DeploymentWaitOptions> = {
 }
 
 const pauses = { initialDelayMs: 1000, multiplier: 2, maxDelayMs: 5 * 60_000, jitter: 'equal' } as const
-/** Returns that are left over for what else may spend them: a crash, a lost channel. */
+/** Redeliveries kept in reserve for crashes and lost channels. */
 const spared = 2
 const failure: Failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' }
 
-/** Starts with nothing awaited. */
+/** Starts with no deferred deliveries. */
 export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWait {
   const options = readOptions('deployment wait', given, { shape, open: true })
   const { transport, source, maxInFlight, stopping, budget, logger, clock, random } = options
@@ -102,7 +99,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   let isMoveRefused = false
 
   const tell = (delivery: Delivery): void => {
-    // Registered here, so that it is no word of a publisher.
+    // Safe to log: the contract name is a registered one, not arbitrary text from a publisher.
     const contract = readLenientText(delivery.message.headers, wireHeaders.contractName)
     options.lines.tell(`awaited ${contract ?? ''}`, (count) => {
       logger.warn(
@@ -111,7 +108,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       )
     })
   }
-  /** Grows with time as well: copies, and brokers that do not count, would begin with the first pause each time. */
+  /** The backoff also grows with elapsed time, since copies reset the delivery count and some brokers have none. */
   const pauseMs = ({ deliveryCount = 1 }: Delivery): number => {
     firstAt ??= clock.monotonic()
     const waitedS = (clock.monotonic() - firstAt) / 1000
@@ -122,7 +119,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
     const { undeclaredDeliveryLimit, deliveryLimit = undeclaredDeliveryLimit } =
       transport.capabilitiesOf(source)
     const limit = deliveryLimit ?? Number.POSITIVE_INFINITY
-    // One that comes more often than `maxDeliveries` is parked before it is looked into.
+    // A message delivered more than `maxDeliveries` times is dead-lettered before it is parsed.
     return Math.min(limit, (options.maxDeliveries ?? Number.POSITIVE_INFINITY) - 1) - (deliveryCount - 1)
   }
   const end = createQueueEnd(options)
@@ -150,7 +147,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       const ends = AbortSignal.any([stopping, revoked, ...(givenUp === undefined ? [] : [givenUp])])
       const left = returnsLeft(delivery)
       if (waiting >= room && mayMoveEarly) {
-        // Where the copy cannot be delayed, this keeps the source from going round as fast as it can.
+        // If the broker cannot delay the copy, wait here to avoid a tight republish loop.
         if (!delayedDelivery) await sleep(clock, pauses.initialDelayMs, ends)
         return ends.aborted
           ? settleDelivery(delivery, { act: 'return' }, budget)
@@ -162,13 +159,13 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       if (mayBeDropped && mayMoveEarly) return moveToEnd(delivery, arrival)
       waiting += 1
       try {
-        // Where a settlement is a place, going back would take everything behind it along: it waits where it is.
+        // With offset commits (no per-message ack), a return would redeliver all later messages too: hold it instead.
         if (left > spared && perMessageAck) {
           const delayMs = Math.min(pauseMs(delivery), options.holdLimitMs)
           return await settleDelivery(delivery, { act: 'return', options: { delayMs } }, budget)
         }
         await sleep(clock, clampTimerMs(takenAtMs + options.holdLimitMs - clock.monotonic()), ends)
-        // One more return would be its last: rather out of order than gone.
+        // Another requeue would exceed the delivery limit: republish, since reordering is better than loss.
         if (left <= 0 && mayMove && !revoked.aborted) return await moveToEnd(delivery, arrival)
         const delayMs = ends.aborted ? 0 : pauses.initialDelayMs
         return await settleDelivery(delivery, { act: 'return', options: { delayMs } }, budget)

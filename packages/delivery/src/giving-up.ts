@@ -1,13 +1,13 @@
 import type { Intake } from './intake.ts'
 
 /**
- * Gives back together what is held: one subscription carries all of it, and what stayed behind would be revoked under
- * its feet.
+ * Held deliveries are returned together, since they share one subscription: suspending it would revoke any that were
+ * still held.
  */
 export interface GivingUp {
-  /** Aborts when the deliveries held now must go back; those of a later subscription get a new one. */
+  /** Aborts when the currently held deliveries must be requeued. A later subscription gets a new signal. */
   readonly signal: AbortSignal
-  /** Ends the subscription; the next one is made when `until` has resolved. */
+  /** Ends the subscription, and resubscribes when `until` resolves. */
   giveUp(until: Parameters<Intake['suspend']>[0]): void
 }
 

@@ -30,20 +30,21 @@ import { untilProbed, type Intake } from './intake.ts'
 /**
  * How a handoff ended.
  *
- * - `confirmed`: the broker has the copy, the source may be settled.
- * - `failed`: the hold limit or a stop came first, the source must go back.
- * - `cancelled`: a stop came while a copy may have been taken: nothing may be done to the source here.
+ * - `confirmed`: the broker has the copy, the original may be settled.
+ * - `failed`: the hold limit or a stop came first, the original must be requeued.
+ * - `cancelled`: a stop came and the broker may have the copy: the original must not be settled.
  * - `unpublishable`: the copy can never be published, not even without its headers, and no part of it was sent.
  */
 export type HandoffResult = 'confirmed' | 'failed' | 'cancelled' | 'unpublishable'
 
-/** Publishes the copy of a hop until the broker has confirmed it, while the source delivery can be held. */
+/** Publishes a retry or dead-letter copy, retrying until it is confirmed or the original's hold limit is reached. */
 export interface Handoff {
   /**
-   * The same copy is published each time, so that a destination that deduplicates takes it once. A copy that can never
-   * be published is held as well, with `whenRefused: 'answer'` it is told. @defaultValue 'hold'
-   * One that is not accepted for its size or headers is published without them, unless `mayStrip` is false: the next
-   * attempt of a handler has to see what the first one saw.
+   * Every retry publishes the same copy, so that the destination can deduplicate it. If the copy can never be
+   * published, `whenRefused: 'hold'` (the default) keeps holding the original, and `'answer'` returns `unpublishable`.
+   *
+   * A copy rejected for its size or headers is republished without application headers, unless `mayStrip` is false: a
+   * retried handler must see the same headers as on its first attempt.
    */
   deliver(
     copy: OutboundMessage,
@@ -56,7 +57,7 @@ export interface Handoff {
 export interface HandoffOptions {
   /** The broker. */
   readonly transport: Transport
-  /** Paused while a handoff fails, suspended when it cannot be held any longer. */
+  /** Paused while a handoff is failing; suspended when the hold limit is reached. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
   /** How long one publish may take. */
   readonly publishTimeoutMs: number
@@ -66,7 +67,7 @@ export interface HandoffOptions {
   readonly forcing: AbortSignal
   /** Where log lines go. */
   readonly logger: Logger
-  /** Bounds them. @defaultValue a line for each copy */
+  /** Rate-limits log lines. @defaultValue a line for each copy */
   readonly lines?: BoundedLines
   /** Where measurements go. */
   readonly telemetry: Telemetry
@@ -92,37 +93,37 @@ const shape: OptionShape<HandoffOptions> = {
 /** Refusals of the message itself, before anything was sent. */
 const refusals: ReadonlySet<string> = new Set(['HEADER_INVALID', 'MESSAGE_TOO_LARGE'])
 const waits = { initialDelayMs: 200, multiplier: 2, maxDelayMs: 30_000, jitter: 'equal' } as const
-/** A publish answers once its signal has aborted; one that does not must not be waited for. */
+/** Extra wait for a publish to return after its signal was aborted. */
 const afterAbortMs = 5000
 const unanswered: PublishOutcome = {
   status: 'ambiguous',
   failure: { category: 'UNKNOWN', code: 'PUBLISH_UNANSWERED' },
 }
 
-/** A copy on its way. */
+/** A handoff in progress. */
 interface OpenHop {
-  /** As it is published now. */
+  /** The copy to publish, possibly stripped. */
   copy: OutboundMessage
-  /** Whether anything may be left out. */
+  /** Whether application headers may be stripped. */
   readonly mayStrip: boolean
-  /** Whether everything that can be left out is left out. */
+  /** Whether application headers have been stripped. */
   stripped: boolean
   /** Until when its original may be held. */
   readonly heldUntil: number
-  /** Aborts when the subscription that the original is from was given up; a later one is none of its business. */
+  /** Aborts when the original's subscription is given up; unaffected by later subscriptions. */
   readonly givenUp: AbortSignal
-  /** Whether there is another place for what can never be published. */
+  /** Whether the caller has a fallback for an unpublishable copy. */
   readonly answersRefusal: boolean
 }
 
 type Unconfirmed = Exclude<PublishOutcome, { readonly status: 'confirmed' }>
 
-/** What a copy without anything that can be left out may be spared. */
+/** Whether stripping the headers might avoid this rejection. */
 function mayFitStripped(outcome: PublishOutcome): boolean {
   return outcome.status === 'rejected' && refusals.has(outcome.failure.code)
 }
 
-/** Refused for its body. Anything else that is refused of a stripped copy is the name of the place, which is no fault of it. */
+/** Whether the body is too large. Other rejections of a stripped copy are due to the destination name. */
 function isUnpublishable(outcome: PublishOutcome): boolean {
   return outcome.status === 'rejected' && isTooLarge(outcome.failure)
 }
@@ -172,7 +173,7 @@ export function createHandoff(given: HandoffOptions): Handoff {
     if (failing > 1) return
     intake.pause('handoff')
     const { category, code } = failure
-    logger.error('handoff failed: intake stands still and the handoff is tried again', {
+    logger.error('handoff failed: intake is paused while the handoff is retried', {
       destination,
       category,
       code,
@@ -187,14 +188,14 @@ export function createHandoff(given: HandoffOptions): Handoff {
   const giveUp = ({ destination, delayMs }: OutboundMessage, lastFailure: Failure): void => {
     if (isTooLarge(lastFailure)) {
       logger.error(
-        'a copy can never be published: deliveries go back, and none is taken until the consumer is started again; raise the size limit of the destination, or give the source a dead-letter place of its own',
+        'a copy can never be published: deliveries are requeued, and intake is suspended until the consumer restarts; raise the size limit of the destination, or give the source its own dead-letter queue',
         { destination, code: lastFailure.code },
       )
-      // To take it again would spend its deliveries, and in the end the broker would drop it.
+      // Do not resubscribe: redeliveries would exhaust the delivery limit, and the broker would drop the message.
       givingUp.giveUp((signal) => sleep(clock, maxTimerMs, signal))
       return
     }
-    logger.error('a handoff failed for as long as deliveries may be held: they go back', { destination })
+    logger.error('a handoff kept failing until the hold limit: deliveries are requeued', { destination })
     givingUp.giveUp(async (signal) => {
       const probe = (): Promise<void> =>
         transport.probe(destination, delayMs === undefined ? {} : { delayMs })
@@ -204,7 +205,7 @@ export function createHandoff(given: HandoffOptions): Handoff {
   const tellStripped = ({ messageId, destination }: OutboundMessage): void => {
     const write = (count: number): void => {
       logger.warn(
-        'a copy is published without the headers of the application: the broker takes it in no other form',
+        'a copy is published without the headers of the application: the broker rejected the full copy',
         {
           messageId,
           destination,
@@ -215,17 +216,17 @@ export function createHandoff(given: HandoffOptions): Handoff {
     if (lines === undefined) write(1)
     else lines.tell(`stripped ${destination}`, write)
   }
-  /** One publish; what the broker refuses for its form is stripped first. */
+  /** Publishes the copy; if it is rejected for its size or headers, strips it (if allowed) and publishes again. */
   const publishAnyForm = async (hop: OpenHop): Promise<PublishOutcome> => {
     const outcome = await publish(hop.copy)
     if (!hop.mayStrip || !mayFitStripped(outcome) || hop.stripped) return outcome
-    // Trying again would not change it, and holding it would stop everything behind it for ever.
+    // An unchanged copy would be rejected again, and holding the original would block later messages forever.
     hop.copy = bareCopy(hop.copy)
     hop.stripped = true
     tellStripped(hop.copy)
     return publish(hop.copy)
   }
-  /** Tries again until it is confirmed, cannot be held any longer, or a stop ends it. */
+  /** Retries until the copy is confirmed, the hold limit is reached, or the consumer stops. */
   const goOn = async (hop: OpenHop, first: Unconfirmed): Promise<HandoffResult> => {
     let last = first
     let mayBeTaken = first.status === 'ambiguous'
@@ -294,8 +295,8 @@ const kept: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The copy of a message that the broker cannot carry as it is: the body, what the hop says and the contract, under an
- * id that fits. The id of the hop takes the place of one that does not, so that a repetition is still recognised.
+ * Strips a copy that the broker rejects down to its body and its hop, contract and id headers. An overlong message id
+ * is replaced by the hop's deduplication id, so that duplicates are still recognised.
  */
 export function bareCopy(copy: OutboundMessage): OutboundMessage {
   const headers = Object.fromEntries(

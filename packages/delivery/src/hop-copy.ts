@@ -20,7 +20,7 @@ export interface Hop {
   readonly kind: 'retry' | 'deadLetter'
   /** Where the copy goes. */
   readonly destination: string
-  /** Why. */
+  /** The failure that caused the hop. */
   readonly failure: Failure
   /** Attempts made so far. */
   readonly attempt: number
@@ -28,11 +28,12 @@ export interface Hop {
   readonly firstFailureAt: Date
   /** This failure. */
   readonly lastFailureAt: Date
-  /** Delay of the copy, for destinations that can. */
+  /** Delay of the copy, if the destination supports delayed delivery. */
   readonly delayMs?: number
   /**
-   * Carries headers that LiteBus lists and no others: for messages whose metadata was refused, because headers over
-   * the bounds could not be published or read again. @defaultValue false
+   * Copies only headers known to LiteBus. For messages whose metadata was rejected, since headers over the limits could
+   * not be published or read again.
+   * @defaultValue false
    */
   readonly sanitized?: boolean
   /** Which headers a dead letter carries. @defaultValue all but credentials */
@@ -49,13 +50,13 @@ const hopHeaderNames: ReadonlySet<string> = new Set([
 const maxListedLength = 2048
 
 /**
- * The copy of a message for one hop: the original body, id and headers, and the reserved headers of the hop, which
- * replace those of the hop before. Never error text; for dead letters no credentials either. Tables, lists and bytes
- * travel as the text that handlers see of them, which every broker can carry.
+ * Builds a retry or dead-letter copy: the original body, id and headers, plus hop headers that replace those of the
+ * previous hop. Never includes error text; dead letters also omit credentials. Table, list and binary headers are
+ * converted to the text that handlers see, which every broker supports.
  */
 export function hopCopy(message: InboundMessage, messageId: string, hop: Hop): OutboundMessage {
   const headers = carriedHeaders(message.headers, hop)
-  // What was redriven and failed again is another hop, and loops of redrives have to be seen.
+  // Keep the redrive id: a failure after a redrive is a distinct hop, and redrive loops must be detectable.
   const redriveId = redriveIdOf(message.headers)
   if (redriveId !== undefined) headers[hopHeaders.redriveId] = redriveId.slice(0, maxListedLength)
   if (hop.kind === 'deadLetter') headers[hopHeaders.deadLetter] = 'true'
@@ -87,24 +88,21 @@ export function hopCopy(message: InboundMessage, messageId: string, hop: Hop): O
   }
 }
 
-/** A dead letter on its way back. */
+/** The redrive of a dead letter. */
 export interface RedriveHop {
   /** Where it goes. */
   readonly destination: string
-  /** Names the redrive, apart from the message: so loops of redrives can be seen. */
+  /** Identifies the redrive independently of the message, so that redrive loops can be detected. */
   readonly redriveId: string
 }
 
-/**
- * Headers in which other programs say why they gave a message up: Spring, MassTransit and Service Bus. Stack traces among them
- * are longer than most receivers take.
- */
+/** Failure headers set by Spring, MassTransit and Service Bus. Their stack traces exceed most receivers' limits. */
 const foreignFailure =
   /^(?:kafka_dlt-|x-exception-|mt-fault-|mt-reason$|deadletter(?:reason|errordescription|source)$)/i
 
 /**
- * The copy of a dead letter that is tried again: body, id and headers of the original, without what was said about its
- * failure but the time of the first one. Its attempts begin anew.
+ * Builds the redrive copy of a dead letter: the original body, id and headers, without failure headers except the time
+ * of the first failure. The attempt count is reset.
  */
 export function redriveCopy(
   message: InboundMessage,
@@ -150,7 +148,7 @@ function fingerprintOf({ destination, headers, body }: InboundMessage, messageId
     .digest('hex')
 }
 
-/** Without its encoding nobody could read the body; the others follow the rule for headers. */
+/** Filters properties by the header rule, but always keeps `content-encoding`, which is needed to read the body. */
 function carriedProperties(properties: BrokerProperties, hop: Hop): BrokerProperties {
   const carries = hop.kind === 'deadLetter' ? (hop.carries ?? defaultHeaderRule) : () => true
   return Object.fromEntries(
@@ -164,8 +162,8 @@ export function isDeadLetter(headers: Headers): boolean {
 }
 
 /**
- * The redrive that brought a message back. One that was moved by hand gets a name of its own, the same for each of its
- * redeliveries: its attempts begin anew, and a place that deduplicates would take its hops for those before.
+ * The redrive id of a message. A dead letter moved back by hand gets a derived id that is stable across redeliveries:
+ * its attempts restart, so a deduplicating destination would otherwise drop its new copies as duplicates.
  */
 function redriveIdOf(headers: Headers): string | undefined {
   return isDeadLetter(headers)
@@ -188,7 +186,7 @@ function copiedHeaders(
   { carries = () => true, sanitized = false }: Pick<Hop, 'carries' | 'sanitized'>,
 ): Record<string, string> {
   const headers: Record<string, string> = {}
-  /** Those that are longer as text than they were. */
+  /** Headers that grew by being converted to text. */
   const converted: string[] = []
   for (const [name, value] of Object.entries(received)) {
     if (value === undefined || isBrokerHeader(name) || hopHeaderNames.has(name.toLowerCase())) continue
@@ -199,7 +197,7 @@ function copiedHeaders(
     if (textOf(value) === undefined) converted.push(name)
     headers[name] = text
   }
-  // The longest first, so that the next attempt sees as much of what this one saw as there is room for.
+  // Drop the longest converted headers until the limits hold, so that the next attempt sees as many as possible.
   converted.sort((one, other) => (headers[one]?.length ?? 0) - (headers[other]?.length ?? 0))
   for (
     let longest = converted.pop();
@@ -215,7 +213,7 @@ function isRouting(name: string, value: unknown): boolean {
   return name === 'CC' && Array.isArray(value)
 }
 
-/** A message must not become unreadable by being tried again. */
+/** Whether the headers are within the limits; otherwise the retry copy would be unreadable. */
 function boundsHold(headers: Headers): boolean {
   try {
     checkHeaderBounds(headers)

@@ -22,7 +22,7 @@ import {
 } from '@litebus/core/adapter'
 import { recordedConsumer } from './recorded-consumer.ts'
 
-/** Why intake stands still. */
+/** Why intake is paused. */
 export type PauseReason = 'store' | 'backlog' | 'handoff' | 'dependency' | 'discards' | 'operator'
 
 /** State of an intake. */
@@ -32,21 +32,21 @@ export type IntakeState = 'idle' | 'consuming' | 'paused' | 'suspended' | 'recov
 export interface Intake {
   /** Current state. */
   readonly state: IntakeState
-  /** Why it stands still now. */
+  /** Current pause reasons. */
   readonly reasons: readonly PauseReason[]
   /**
-   * Subscribes. Resolves when the broker has agreed, or when it cannot be reached: then it goes on trying.
+   * Subscribes. Resolves when the broker confirms, or when it is unreachable; then retries continue in the background.
    *
-   * @throws what the transport says about a source that is missing or wrong.
+   * @throws the transport's error if the source is missing or misconfigured.
    */
   start(): Promise<void>
-  /** Stands still until the reason is taken back. */
+  /** Pauses until `resume` is called with the same reason. */
   pause(reason: PauseReason): void
-  /** Takes a reason back. */
+  /** Clears a pause reason; intake resumes when none is left. */
   resume(reason: PauseReason): void
   /** Cancels the subscription and subscribes again when `until` has resolved. */
   suspend(until: (signal: AbortSignal) => Promise<void>): void
-  /** Stops for good; see `Subscription.stop` of the transport. */
+  /** Stops permanently; see `Subscription.stop` of the transport. */
   stop(budgetMs: number): Promise<StopReport>
 }
 
@@ -58,18 +58,15 @@ export interface IntakeOptions {
   readonly source: string
   /** Most deliveries handed out and not settled. */
   readonly maxInFlight: number
-  /** Deliveries that the broker may push ahead. */
+  /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
-  /** What keeps its order; undefined: everything that the source keeps in order. */
+  /** Returns the key within which order is preserved; undefined: preserve the source's full order. */
   readonly orderOf?: SubscribeOptions['orderOf']
-  /**
-   * Receives each delivery. It is stray when its subscription was still being made when the stop came: nobody waits for
-   * its handler.
-   */
+  /** Receives each delivery. `isStray`: the stop began while subscribing, so it would not wait for a handler. */
   readonly onDelivery: (delivery: Delivery, isStray: boolean) => void
-  /** Called when everything that was handed out and not settled is to be delivered again. */
+  /** Called when all unsettled deliveries are revoked and will be redelivered. */
   readonly onLost: () => void
-  /** Pause before a lost subscription is made again, in milliseconds. */
+  /** Delay before resubscribing after a lost subscription, in milliseconds. */
   readonly restartDelayMs: number
   /** How long a suspended subscription may take to settle what it handed out. */
   readonly suspendBudgetMs: number
@@ -81,10 +78,10 @@ export interface IntakeOptions {
   readonly clock: Clock
 }
 
-/** Longest time for a subscription to be made: connecting, and joining a group. */
+/** Timeout for subscribing, including connecting and joining a group. */
 const subscribeMs = 5 * 60_000
 
-/** Log event: the subscription was lost and is made again. */
+/** Log event: resubscribing after a lost subscription. */
 const eventRestarting = 3002
 
 /** Starts without a subscription. */
@@ -96,16 +93,16 @@ export function createIntake(options: IntakeOptions): Intake {
   let phase: 'idle' | 'subscribed' | 'suspended' | 'recovering' = 'idle'
   let subscription: Subscription | undefined
   let end: (() => void) | undefined
-  /** What has to resolve before the next subscription, all of it. */
+  /** Conditions that must all resolve before resubscribing. */
   const conditions = new Set<SuspendedUntil>()
   let starting: Promise<void> | undefined
   let running: Promise<void> | undefined
   let stopped: Promise<StopReport> | undefined
 
-  /** A call, since it changes during waits, which type checking does not see. */
+  /** A function, so that TypeScript does not narrow a value that changes across awaits. */
   const isStopping = (): boolean => stopping.signal.aborted
 
-  /** One that comes too late is nobody's: it is stopped, not left to deliver beside the next. */
+  /** Subscribes with a timeout. A subscription that arrives late is stopped, so that two never run at once. */
   const subscribedInTime = async (subscribing: Promise<Subscription>): Promise<Subscription> => {
     const onLate = (): Error => {
       void subscribing.then((late) => late.stop({ budgetMs: 0 })).catch(() => undefined)
@@ -133,7 +130,7 @@ export function createIntake(options: IntakeOptions): Intake {
         },
       ),
     )
-    // A stop that came meanwhile could not know of it.
+    // A stop that began while subscribing has missed this subscription.
     if (stopping.signal.aborted) await quietly('stop', () => made.stop({ budgetMs: 0 }))
     else progress.made = true
     subscription = made
@@ -144,12 +141,12 @@ export function createIntake(options: IntakeOptions): Intake {
     if (reasons.size > 0) await quietly('pause', () => within(clock, answerMs, made.pause()))
     return { ended: promise }
   }
-  /** A subscription that cannot do what it is asked is lost or ended, which it says elsewhere. */
+  /** Only logs a failed call: the subscription is then lost or ended, which it reports separately. */
   const quietly = async (what: string, work: () => Promise<unknown> | undefined): Promise<void> => {
     try {
       await work()
     } catch (error) {
-      logger.warn('a subscription did not do what it was asked', { source, what, ...errorFields(error) })
+      logger.warn('a subscription operation failed', { source, what, ...errorFields(error) })
     }
   }
   const recover = async (message: string, fields: LogFields = {}): Promise<void> => {
@@ -207,7 +204,7 @@ export function createIntake(options: IntakeOptions): Intake {
     } catch (error) {
       if (!isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) throw error
       phase = 'recovering'
-      logger.warn('the subscription could not be made at start, trying again', {
+      logger.warn('subscribing failed at start, trying again', {
         eventId: eventRestarting,
         source,
         ...errorFields(error),
@@ -225,7 +222,7 @@ export function createIntake(options: IntakeOptions): Intake {
       if (stopped !== undefined) return 'stopped'
       if (phase !== 'subscribed') return phase
       if (reasons.size > 0) return 'paused'
-      // Made, but between two connections or without its source: nothing comes.
+      // The subscription exists, but may be reconnecting or waiting for a missing source.
       return subscription?.state === 'recovering' ? 'recovering' : 'consuming'
     },
     get reasons() {
@@ -264,15 +261,15 @@ export function createIntake(options: IntakeOptions): Intake {
 
 type SuspendedUntil = (signal: AbortSignal) => Promise<void>
 
-/** A promise within an object: one that a promise resolves to would be awaited with it. */
+/** Wraps the promise, which would be flattened if an async function returned it directly. */
 interface Subscribed {
   readonly ended: Promise<undefined>
 }
 
 /**
- * Resolves while deliveries come, or an operator wants that none do.
+ * Health check: resolves if intake is consuming, or paused only by an operator.
  *
- * @throws TransportUnavailableError when intake stands still for another reason, or there is no subscription.
+ * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
  */
 export function probeIntake(
   { state, reasons }: Pick<Intake, 'state' | 'reasons'>,
@@ -287,11 +284,11 @@ export function probeIntake(
   )
 }
 
-/** How something is asked whether it can be used. */
+/** How to poll a dependency for availability. */
 export interface Probing {
-  /** Resolves when it can. */
+  /** Resolves if the dependency is available. */
   readonly probe: () => Promise<void> | undefined
-  /** Pauses between two questions. */
+  /** Backoff between probes. */
   readonly waits: BackoffOptions
   /** Time. */
   readonly clock: Clock
@@ -299,10 +296,10 @@ export interface Probing {
   readonly random: () => number
 }
 
-/** What never answers must not be waited for as long. */
+/** Timeout for store and broker calls such as probes, and the extra time of a stop beyond its budget. */
 export const answerMs = 30_000
 
-/** Asks until the answer is yes. False: the signal aborted before. */
+/** Probes with backoff until a probe succeeds. Returns false if the signal aborts first. */
 export async function untilProbed(
   { probe, waits, clock, random }: Probing,
   signal: AbortSignal,
@@ -313,7 +310,7 @@ export async function untilProbed(
       await within(clock, answerMs, Promise.resolve(probe()))
       return true
     } catch {
-      // Still out of reach, which was logged when it began.
+      // Still unavailable; the start of the outage was already logged.
     }
   }
   return false

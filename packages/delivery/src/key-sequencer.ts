@@ -1,41 +1,41 @@
 import { wentBack, type SettlementTerminal } from './ledger.ts'
 
-/** What is done with one of a key. */
+/** Callbacks for one delivery of a key. */
 interface KeyedWork {
-  /** Handles it. The next one waits for its end, unless `goOn` is called before. */
+  /** Handles the delivery. The next one starts when this finishes or calls `goOn`. */
   readonly handle: (goOn: () => void) => Promise<SettlementTerminal>
-  /** Gives it back unhandled. */
+  /** Requeues the delivery unhandled. */
   readonly giveBack: () => Promise<SettlementTerminal>
-  /** Whether the broker delivers it again when it goes back. */
+  /** Whether the broker redelivers the message after a requeue. */
   readonly comesAgain: boolean
 }
 
-/** Runs work of one key in sequence and of different keys beside each other. */
+/** Runs deliveries sequentially per key, and different keys concurrently. */
 export interface KeySequencer {
   /**
-   * Runs `handle` when everything earlier of the key has ended. When an earlier one went back to the broker and comes
-   * again, this one goes back too, unhandled: otherwise it would overtake.
+   * Runs `handle` after all earlier deliveries of the key. If one of them will be redelivered, this one is requeued
+   * unhandled, to preserve order.
    */
   run(key: string, work: KeyedWork): Promise<SettlementTerminal>
   /**
-   * One of the key is on its way back: what waits behind it goes back in the same turn, and what comes from now on
-   * begins anew when that has ended. A broker that is faster than the answers would otherwise deliver the first one
-   * behind those that still wait, and it would go back with them, round and round.
+   * Called when a delivery of the key is being returned: returns those queued behind it too. Later arrivals form a new
+   * queue, which starts when the old one has finished. Otherwise a fast redelivery would join the old queue and be
+   * returned with it, endlessly.
    */
   cutKey(key: string): void
-  /** Gives back everything that waits behind another of its key. */
+  /** Requeues all deliveries that wait behind another of their key. */
   cut(): void
-  /** The subscription was lost: what comes from now on waits for what runs, but does not go back with it. */
+  /** The subscription was lost: new deliveries wait for running handlers, but are not requeued with the old ones. */
   lost(): void
 }
 
-/** What is under way of one key, since it began or was cut. */
+/** The unfinished deliveries of one key since the last `cutKey`. */
 interface Lane {
-  /** Decide whether a waiting one may run. */
+  /** One callback per waiting delivery: true runs it, false requeues it. */
   readonly waiting: Set<(mayRun: boolean) => void>
-  /** Ends of those that have not ended. */
+  /** Completion promises of unfinished deliveries. */
   readonly open: Set<Promise<boolean>>
-  /** The last one: resolves with true when the next may run. */
+  /** Completion of the last delivery; resolves with true if the next may run. */
   tail: Promise<boolean> | undefined
 }
 

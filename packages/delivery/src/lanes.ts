@@ -2,46 +2,45 @@ import { wireHeaders } from '@litebus/core'
 import { findHeader, textOf, type Delivery } from '@litebus/core/adapter'
 import type { SettlementTerminal } from './ledger.ts'
 
-/** What a lane is told while one of its deliveries is handled. */
+/** Callbacks that notify a lane of a delivery's settlement. */
 export interface LaneEvents {
-  /** Its return is on its way. */
+  /** The requeue was sent. */
   readonly onReturned: () => void
-  /** Its work is done, and its accept is on its way. */
+  /** Handling is done and the ack was sent. */
   readonly onAccepted: () => void
 }
 
-/** What is done with one delivery of a lane; `onSent` is called once its return is on its way. */
+/** Callbacks for one delivery of a lane; `onSent` is called once its requeue was sent. */
 export interface LaneWork {
-  /** Handles it. */
+  /** Handles the delivery. */
   readonly handle: (events: LaneEvents) => Promise<SettlementTerminal>
-  /** Gives it back unhandled. */
+  /** Requeues the delivery unhandled. */
   readonly giveBack: (onSent: () => void) => Promise<SettlementTerminal>
 }
 
-/** Runs the deliveries of one lane in sequence and those of different lanes beside each other. */
+/** Runs deliveries sequentially per lane, and different lanes concurrently. */
 export interface DeliveryLanes {
-  /** Runs one when its turn comes, or gives it back where it would overtake what went back before it. */
+  /** Runs a delivery in its turn, or requeues it if it would overtake an earlier, requeued one. */
   run(key: string, delivery: Delivery, work: LaneWork): Promise<SettlementTerminal>
-  /** The subscription was lost: what is not settled comes again. */
+  /** The subscription was lost: unsettled deliveries will be redelivered. */
   lost(): void
-  /** Gives back everything that waits. */
+  /** Requeues all waiting deliveries. */
   cut(): void
 }
 
-/** A part of a source whose deliveries are handled in sequence. */
+/** Returns the lane of a delivery; each lane is handled sequentially. */
 export type LaneOf = (delivery: Delivery) => string | undefined
 
 /**
- * The lane where order has to be preserved: a whole partition where the source has them, else the ordering key, and one
- * lane for everything without a key.
+ * The lane under `preserveOrder`: the partition, else the ordering key, else one lane shared by all other deliveries.
  */
 export function strictLaneOf(delivery: Delivery): string {
   return delivery.partition ?? orderingKeyOf(delivery) ?? ''
 }
 
 /**
- * The key whose deliveries are handled in sequence: that of the message, else the key, group or session of the broker.
- * Read before admission, so nothing but plain text counts; what is malformed is refused later.
+ * The ordering key from the header, else the broker's key, group or session. Read before validation, so only plain text
+ * counts; malformed headers are rejected later.
  */
 export function orderingKeyOf({ message }: Pick<Delivery, 'message'>): string | undefined {
   const header = findHeader(message.headers, wireHeaders.orderingKey)

@@ -3,10 +3,10 @@
  *
  * - `acked`: handled and accepted at the broker.
  * - `acked_retry`, `acked_dead_letter`: a copy was confirmed, then the original accepted.
- * - `returned`: given back for redelivery.
+ * - `returned`: requeued for redelivery.
  * - `discarded`: taken off its source without a copy, by policy or by a native dead letter.
  * - `pending_redelivery`: the authority was revoked before anything was sent; the broker delivers it again.
- * - `unresolved`: something was or may have been sent, and nobody here knows what the broker made of it.
+ * - `unresolved`: a settlement or copy may have reached the broker, and the result is unknown.
  */
 export type SettlementTerminal =
   | 'acked'
@@ -32,9 +32,9 @@ export type SettlementCounts = Readonly<Record<SettlementTerminal, number>> & {
   readonly inFlight: number
 }
 
-/** Counts deliveries; it always adds up. */
+/** Counts each delivery exactly once: as in flight, or under its terminal. */
 export interface SettlementLedger {
-  /** A delivery came; the answer records its terminal, once. */
+  /** Counts a new delivery. The returned callback records its terminal, once. */
   open(): (terminal: SettlementTerminal) => void
   /** Counts so far. */
   readonly counts: () => SettlementCounts
@@ -72,7 +72,7 @@ export function createLedger(
   }
 }
 
-/** How a stop may go about it. */
+/** Time limits of a stop. */
 export interface StopOptions {
   /** One absolute deadline for everything, in milliseconds. @defaultValue 30 000 */
   readonly budgetMs?: number | undefined
@@ -80,10 +80,10 @@ export interface StopOptions {
   readonly graceMs?: number | undefined
 }
 
-/** What a stop left behind; written once. */
+/** The result of a stop; created once. */
 export interface DeliveryStopReport {
   /**
-   * `graceful`: everything ended by itself; `forced`: everything ended, something only after it was told to;
+   * `graceful`: everything ended by itself; `forced`: everything ended, some handlers only after an abort;
    * `incomplete`: something did not end within the budget, its authority was revoked and the broker delivers it again;
    * `failed`: the subscription could not be stopped.
    */
@@ -97,8 +97,8 @@ export interface DeliveryStopReport {
   /** Deliveries that were not settled in time; the broker delivers them again. */
   readonly unsettled: number
   /**
-   * Ids of messages, where they have one, whose handling had not ended, or of which the stop left nobody knowing what
-   * became: a handoff that it cancelled while its copy may have been taken, a settlement without an answer.
+   * Ids, where present, of messages still being handled or with an unknown outcome: a cancelled handoff whose copy may
+   * have reached the broker, or a settlement without a response.
    */
   readonly unresolved: readonly string[]
 }

@@ -6,14 +6,14 @@ export interface LossyLimit {
   readonly transport: Pick<Transport, 'capabilitiesOf'>
   /** Queue, topic or subscription. */
   readonly source: string
-  /** Set when that is wanted. */
+  /** Accepts that the broker drops messages at the delivery limit. */
   readonly allowLossyLimit: boolean
 }
 
 /**
- * What is wrong with a source whose broker drops messages by itself, if it does. Every return, lost channel and consumer
- * timeout spends the limit, also for messages that were only prefetched; without a dead-letter target an outage is
- * then a loss.
+ * Returns a fault if the broker drops messages at the source's delivery limit. Every requeue, lost channel and consumer
+ * timeout counts towards the limit, even for prefetched messages, so without a dead-letter target an outage loses
+ * messages.
  */
 export function lossyLimitFaults({ transport, source, allowLossyLimit }: LossyLimit): readonly string[] {
   const {
@@ -27,17 +27,17 @@ export function lossyLimitFaults({ transport, source, allowLossyLimit }: LossyLi
   ]
 }
 
-/** A source, and whether its dead letters go to the place that the broker has for them. */
+/** A source whose dead-letter setup is to be verified. */
 export interface SeenPlaces extends LossyLimit {
-  /** Whether they do. */
+  /** Whether dead letters go to the broker's native dead-letter queue. */
   readonly parks: boolean
 }
 
 /**
- * Looks again once the source is subscribed to: by then the transport has seen whether the dead-letter place exists and
- * is bound, which was only declared before. What is missing stops the subscription.
+ * Rechecks the declared dead-letter queue after subscribing, when the transport knows whether it exists and is bound.
+ * Stops the pipeline if the check fails.
  *
- * @throws TopologyMismatchError when dead letters, or what comes too often, would be lost.
+ * @throws TopologyMismatchError when dead letters, or messages over the delivery limit, would be lost.
  */
 export async function assertSeenPlaces(
   seen: SeenPlaces,

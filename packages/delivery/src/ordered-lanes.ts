@@ -5,31 +5,31 @@ import { wentBack, type SettlementTerminal } from './ledger.ts'
 
 /** What lanes work with. */
 export interface OrderedLanesOptions {
-  /** Redeliveries after which the source keeps a message no longer. */
+  /** Redeliveries after which the broker removes a message from the source. */
   readonly deliveryLimit: number
-  /** Most that may wait: more would take the place of what they wait for. */
+  /** Limit on waiting deliveries, over all lanes: more would use up the slots that the awaited redeliveries need. */
   readonly mostWaiting: number
   /** Time. */
   readonly clock: Clock
 }
 
-/** One that waits for its turn, or runs. */
+/** A waiting or running delivery. */
 interface Taken {
   readonly delivery: Delivery
-  /** Its place among all, from when it first came. */
+  /** Sequence number assigned on first delivery. */
   readonly rank: number
   readonly work: LaneWork
   readonly end: (terminal: SettlementTerminal | Promise<SettlementTerminal>) => void
-  /** Whether it is awaited again already, since its return is on its way or its subscription was lost. */
+  /** Whether its redelivery is already expected, after a requeue or a lost subscription. */
   isAwaited: boolean
 }
 
-/** One that went back and has not come again. */
+/** A requeued message that has not been redelivered yet. */
 interface Awaited {
   readonly id: string | undefined
   readonly count: number | undefined
   readonly rank: number
-  /** When it went back: those of earlier turns come before it. */
+  /** Sequence number of the requeue; messages requeued earlier are redelivered first. */
   readonly turn: number
 }
 
@@ -38,19 +38,18 @@ interface Lane {
   waiting: Taken[]
   running: Taken | undefined
   awaited: readonly Awaited[]
-  /** There while the first one waits for what went back; aborts when it goes on. */
+  /** Set while the head of the lane waits for a redelivery; aborted when the lane continues. */
   patience: AbortController | undefined
 }
 
-/** How long one waits for what went back before it. It comes within a round trip, unless it is gone from the source. */
+/** How long to wait for a redelivery. It takes one round trip, unless the message has left the source. */
 const patienceMs = 1000
-/** Lanes that are remembered; of more, one that only awaits something is forgotten for each. */
+/** Above this many lanes, each new lane evicts one that only awaits a redelivery. */
 const mostLanes = 10_000
 
 /**
- * Runs each lane in the order in which its deliveries first came, from a source that is ordered and cannot be paused.
- * When one goes back, the broker may have sent others of its lane already, which arrive after the return has left: they
- * wait here, unsettled, until it has come again.
+ * Runs each lane in first-delivery order, for ordered sources that cannot be paused. When a delivery is requeued, later
+ * ones of its lane may already be in transit. They are held unsettled until its redelivery arrives.
  */
 export function createOrderedLanes({
   deliveryLimit,
@@ -69,7 +68,7 @@ export function createOrderedLanes({
     if (lanes.size > mostLanes) forgetOneAwaiting()
     return lane
   }
-  /** What it awaits may never come: it is with another reader since, or gone. */
+  /** Evicts a lane that only awaits redeliveries: the messages may be gone, or with another consumer. */
   const forgetOneAwaiting = (): void => {
     for (const [key, { running, waiting, awaited }] of lanes) {
       if (running !== undefined || waiting.length > 0 || awaited.length === 0) continue
@@ -81,7 +80,7 @@ export function createOrderedLanes({
     if (taken.isAwaited) return
     taken.isAwaited = true
     const { delivery, rank } = taken
-    // The source keeps it no longer: nothing has to wait for it.
+    // Past the delivery limit there is no redelivery to wait for.
     if ((delivery.deliveryCount ?? 0) > deliveryLimit) return
     lane.awaited = [...lane.awaited, { id: idOf(delivery), count: delivery.deliveryCount, rank, turn }]
   }
@@ -122,7 +121,7 @@ export function createOrderedLanes({
         onReturned: () => {
           wentBackNow(lane, taken)
         },
-        // Acknowledged on a channel: that is answered as soon as it has left.
+        // No need to continue early: an ack on a channel resolves as soon as it is sent.
         onAccepted: () => undefined,
       })
       if (wentBack.has(terminal)) wentBackNow(lane, taken)
@@ -148,7 +147,10 @@ export function createOrderedLanes({
     lane.waiting.shift()
     first.end(start(key, lane, first))
   }
-  /** Its place from before, if it went back; what should have come before it then is gone from the source. */
+  /**
+   * A redelivery keeps its original rank; a new delivery gets the next one. Messages of a lower rank that were returned
+   * before the redelivered one are presumed gone, and no longer awaited.
+   */
   const rankOf = (lane: Lane, delivery: Delivery): number => {
     const own = ownOf(lane.awaited, delivery)
     if (own === undefined) {
@@ -191,7 +193,7 @@ export function createOrderedLanes({
   }
 }
 
-/** The one that went back and now comes again, by its id and how often it was delivered. */
+/** Matches a redelivery to its awaited entry, by id and delivery count. */
 function ownOf(awaited: readonly Awaited[], delivery: Delivery): Awaited | undefined {
   if (!delivery.redelivered) return undefined
   const { deliveryCount } = delivery

@@ -18,9 +18,9 @@ export interface Parking {
   readonly nativeFirst: boolean
   /** Whether it may be discarded when neither a copy nor the broker keeps it. Otherwise it is returned. */
   readonly mayLose: boolean
-  /** Until when it may be held for its copy, by the monotonic clock. */
+  /** Monotonic time until which the delivery may be held while its copy is published. */
   readonly heldUntil: number
-  /** More for the log line. */
+  /** Extra log fields. */
   readonly fields?: LogFields
 }
 

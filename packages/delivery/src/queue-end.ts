@@ -14,30 +14,27 @@ import type { SettlementTerminal } from './ledger.ts'
 import { reportGivenUp } from './report-given-up.ts'
 import { settleDelivery, type SettlementBudget } from './settle-delivery.ts'
 
-/** The end of a source, where a message is as good as new: the broker counts its deliveries from the beginning. */
+/** Republishes messages to the tail of their source, which resets the broker's delivery count. */
 export interface QueueEnd {
-  /** Publishes a copy there, and accepts the delivery once that is confirmed; otherwise it goes back after its delay. */
+  /** Publishes a copy and acks the original once it is confirmed; otherwise requeues the original with the delay. */
   move(delivery: Delivery, as: MovedAs): Promise<SettlementTerminal>
-  /**
-   * Gives a delivery back after its delay. Where the broker would drop the message for that some day, though nobody declared
-   * a limit, it moves to the end before.
-   */
+  /** Requeues a delivery with the delay, or moves it to the tail if it nears the broker's undeclared delivery limit. */
   giveBack(delivery: Delivery, as: MovedAs): Promise<SettlementTerminal>
 }
 
-/** How a message moves. */
+/** Options for moving or requeuing a message. */
 export interface MovedAs {
   /** Why it could not be handled. */
   readonly failure: Failure
-  /** How long it is to wait, where its source can delay. */
+  /** Delay before the next delivery, if the source supports delays. */
   readonly delayMs: number
-  /** Where its message stands in its attempts. @defaultValue at the first one */
+  /** The retry state of the message. @defaultValue first attempt */
   readonly copies?: Pick<Attempt, 'copies' | 'firstFailureAt'>
-  /** What a broker that does not count deliveries carries along where it goes back. @defaultValue nothing */
+  /** Attempt count to carry across a requeue, for brokers that do not count deliveries. @defaultValue nothing */
   readonly attempt?: number | undefined
 }
 
-/** What it works with. */
+/** Options of {@link createQueueEnd}. */
 export interface QueueEndOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'publisher'>
@@ -47,29 +44,29 @@ export interface QueueEndOptions {
   readonly publishTimeoutMs: number
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** Told what is left beside a copy. */
+  /** Logs originals that remain unresolved after their copy was published. */
   readonly givenUp: GivenUpLog
   /** Where log lines go. */
   readonly logger: Logger
-  /** Bounds them. */
+  /** Rate-limits log lines. */
   readonly lines: BoundedLines
   /** Time. */
   readonly clock: Clock
 }
 
 /**
- * How much of a limit that nobody declared is used up before a message moves: a copy may be refused for a while, and is tried
- * again with each of the deliveries that are left.
+ * Fraction of an undeclared delivery limit at which a message is moved. If its copy is refused, each remaining delivery
+ * retries the move.
  */
 export const movedAfter = 0.5
 const confirmed: Handoff = { deliver: () => Promise.resolve('confirmed') }
-/** A publish answers once its signal has aborted. */
+/** Extra wait for a publish to return after its signal was aborted. */
 const afterAbortMs = 5000
 
-/** The end of one source. */
+/** Creates the {@link QueueEnd} of one source. */
 export function createQueueEnd(options: QueueEndOptions): QueueEnd {
   const { transport, source, budget, clock, givenUp, logger, lines } = options
-  /** One publish: what is not confirmed stays where it is. */
+  /** Publishes once, without retries; true if the broker confirmed the copy. */
   const isPublished = async (copy: OutboundMessage): Promise<boolean> => {
     const late = new AbortController()
     const timer = clock.schedule(options.publishTimeoutMs, () => {
@@ -109,7 +106,7 @@ export function createQueueEnd(options: QueueEndOptions): QueueEnd {
       })
       if (!(await isPublished(copy))) {
         lines.tell('not moved', (count) => {
-          logger.warn('a message could not move to the end of its source; it goes back and is moved later', {
+          logger.warn('a message could not move to the end of its source; it is requeued and moved later', {
             source,
             messageId,
             count,

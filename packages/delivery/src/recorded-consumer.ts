@@ -2,15 +2,12 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Telemetry } from '@litebus/core'
 import { unrecorded, type Delivery, type TransportConsumer } from '@litebus/core/adapter'
 
-/**
- * A consumer whose deliveries get a span each from `telemetry`: what it does at the broker for them is not recorded by
- * instrumentations of its client as well.
- */
+/** Suppresses the broker client's own instrumentation, since `telemetry` already records a span per delivery. */
 export function recordedConsumer(consumer: TransportConsumer, telemetry: Telemetry): TransportConsumer {
   if (telemetry.unrecorded === undefined) return consumer
   return {
     subscribe(request, onDelivery) {
-      // Handlers run in what follows on a delivery, and others record what they do.
+      // Run callbacks in the original async context, so that handlers stay instrumented.
       const outside = AsyncLocalStorage.snapshot()
       const recorded: typeof request = {
         ...request,

@@ -3,7 +3,7 @@ import type { Delivery, GivenUpAs, GivenUpLog } from '@litebus/core/adapter'
 import { nameOf } from './admission.ts'
 import type { SettlementTerminal } from './ledger.ts'
 
-/** How a delivery ended that was not handled with success. */
+/** The outcome of a delivery that was not handled successfully. */
 export interface EndedDelivery {
   /** Its terminal. */
   readonly terminal: SettlementTerminal
@@ -15,13 +15,13 @@ export interface EndedDelivery {
   readonly place: string
   /** Where its copy went, if there was one. */
   readonly destination?: string | undefined
-  /** Whether the broker parks what is discarded. */
+  /** Whether the broker dead-letters discarded messages. */
   readonly parksNatively: boolean
-  /** More for the log line. */
+  /** Extra log fields. */
   readonly fields?: LogFields
 }
 
-/** Reports what goes no further. What was returned or is tried again elsewhere is not given up. */
+/** Reports dead-lettered, discarded and unresolved deliveries, but not requeued or retried ones. */
 export function reportGivenUp(ended: EndedDelivery, givenUp: GivenUpLog): void {
   const { terminal, messageId, failure, place, destination, parksNatively, fields } = ended
   const as = givenUpAs(terminal, parksNatively)
@@ -37,17 +37,17 @@ function givenUpAs(terminal: SettlementTerminal, parksNatively: boolean): GivenU
   return terminal === 'unresolved' ? 'unresolved' : undefined
 }
 
-/** A source, and who is told. */
+/** A source and its log of given-up messages. */
 export interface ReportedSource {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf'>
   /** Queue, topic or subscription. */
   readonly source: string
-  /** Told what is given up. */
+  /** Logs dead-lettered, discarded and unresolved messages. */
   readonly givenUp: GivenUpLog
 }
 
-/** Reports a delivery that went back, by whatever way, beyond the limit of its source, which keeps it no longer. */
+/** Reports a delivery that was requeued or revoked past the delivery limit, so that the broker removes it. */
 export function reportLastReturn(
   delivery: Delivery,
   terminal: SettlementTerminal,
@@ -63,7 +63,7 @@ export function reportLastReturn(
   } = transport.capabilitiesOf(source)
   if (deliveryLimit === undefined || deliveryCount <= deliveryLimit) return
   const isKnown = deliveryLimit !== undeclaredDeliveryLimit
-  // One that comes still more often shows that the broker has no such limit.
+  // A further delivery proves that the broker does not enforce the assumed limit.
   if (!isKnown && deliveryCount > deliveryLimit + 1) return
   const known = parksBeyondLimit ? 'deadLettered' : 'discarded'
   givenUp.report({

@@ -15,13 +15,13 @@ import type { SettlementTerminal } from './ledger.ts'
 
 /** What was decided about a delivery. */
 export type SettlementDecision =
-  /** Its work is done. */
+  /** Ack: handling is done. */
   | { readonly act: 'accept' }
-  /** It goes back for redelivery. */
+  /** Requeue for redelivery. */
   | { readonly act: 'return'; readonly options?: ReturnOptions }
-  /** It leaves its source without success. The reason is a code, never text of an error. */
+  /** Nack without requeue. The reason is a code, never error text. */
   | { readonly act: 'discard'; readonly reason: string }
-  /** A copy takes its place: once that is confirmed, the original is accepted. */
+  /** Publish a copy, and ack the original once the copy is confirmed. */
   | {
       readonly act: 'retry' | 'deadLetter'
       /** The copy. */
@@ -31,18 +31,18 @@ export type SettlementDecision =
       /** Until when the delivery may be held, by the monotonic clock. */
       readonly heldUntil: number
       /**
-       * Whether it may be discarded when its copy can never be published: its source has a dead-letter place of its own,
-       * or discarding was asked for. Otherwise it is held, and in the end goes back. @defaultValue false
+       * Whether to discard the original if its copy can never be published: the source has a native dead-letter queue,
+       * or discarding is configured. Otherwise the original is held and eventually requeued.
+       * @defaultValue false
        */
       readonly mayDiscard?: boolean
-      /** Builds the dead-letter copy that takes the place of a retry copy which can never be published. */
+      /** Builds the dead-letter copy to use if the retry copy can never be published. */
       readonly parked?: (() => OutboundMessage) | undefined
     }
 
 /**
- * Does what was decided, and what follows from each answer, until the delivery has its terminal. After a call that may
- * have reached the broker nothing more is sent: an accept and a return of one delivery close an AMQP channel with
- * everything it holds.
+ * Runs the settlement state machine from a decision to a terminal. Nothing more is sent after a call that may have
+ * reached the broker: acking and requeuing the same delivery closes an AMQP channel, with all its deliveries.
  */
 export function settleDelivery(
   delivery: Delivery,
@@ -53,9 +53,9 @@ export function settleDelivery(
 }
 
 /**
- * Accepts deliveries whose work is done. Those in a row that the transport answers for with one promise, as for the
- * records of one commit, wait for it together: most of what settling one of them costs would be its wait. `ended` is
- * told the terminal of each, now or later; it is rejected where the transport threw.
+ * Acks handled deliveries. Consecutive acks that return the same promise, such as the records of one commit, share one
+ * wait, which is the main cost of settling. `ended` receives each terminal or a promise of it; that promise rejects if
+ * the transport threw.
  */
 export function acceptDeliveries<Entry extends { readonly delivery: Delivery }>(
   entries: readonly Entry[],
@@ -97,7 +97,7 @@ function tellAnswer(
   else budget.tellAnswer(settlement, told)
 }
 
-/** One step and those behind it: a delivery that is plainly accepted, as most are, costs one callback. */
+/** Runs the remaining steps. The common case, a plain ack, costs one callback. */
 function follow(state: SettlementState, settlement: Settlement): Promise<SettlementTerminal> {
   if (state.at === 'ended') return Promise.resolve(state.terminal)
   return performSafely(state, settlement).then((event) => {
@@ -128,8 +128,8 @@ interface Settlement {
 }
 
 /**
- * One call at the broker, or one handoff. A state is only reached from the decision that brings what it needs, which
- * type checking does not see.
+ * Performs one broker call or handoff. Each state is only reached from a decision that has the fields it needs, which
+ * the types do not express.
  */
 function perform(state: OpenState, { delivery, decision, budget }: Settlement): Promise<SettlementEvent> {
   switch (state.at) {
@@ -162,7 +162,7 @@ function handOver(hop: 'retry' | 'deadLetter', decision: SettlementDecision): Pr
   })
 }
 
-/** A copy that cannot be published says why the original was to be parked. */
+/** The discard reason; for an unpublishable copy, the failure code in its headers. */
 function reasonOf(decision: SettlementDecision): string {
   if (decision.act === 'discard') return decision.reason
   return 'copy' in decision ? (decision.copy.headers[hopHeaders.failureCode] ?? '') : ''
@@ -170,14 +170,14 @@ function reasonOf(decision: SettlementDecision): string {
 
 const firstRepeatMs = 50
 
-/** Nothing was sent and the authority is intact: asks again while the budget lasts. */
+/** Retries a settlement with backoff while it returns `notSent` and the budget lasts. */
 async function untilSent(
   settle: () => Promise<SettlementResult>,
   { budgetMs, clock }: Pick<SettlementBudget, 'budgetMs' | 'clock'>,
 ): Promise<SettlementResult> {
   const deadline = clock.monotonic() + budgetMs
   for (let waitMs = firstRepeatMs; ; waitMs *= 2) {
-    // What takes longer may still reach the broker: unknown.
+    // A call that times out may still reach the broker, so its result is `unknown`.
     const left = { clock, limitMs: deadline - clock.monotonic(), otherwise: 'unknown' } as const
     const result = await withinOr(settle(), left)
     if (result !== 'notSent' || clock.monotonic() + waitMs >= deadline) return result
@@ -185,10 +185,10 @@ async function untilSent(
   }
 }
 
-/** Terminals of an accept: of work that is done, or of a copy that is confirmed. */
+/** Terminals of an ack: after successful handling, or after a confirmed copy. */
 type AcceptTerminal = 'acked' | 'acked_retry' | 'acked_dead_letter'
 
-/** Where the settlement of one delivery stands, which is also what is done next. */
+/** The state of a settlement, named after its next action. */
 export type SettlementState =
   | { readonly at: 'accept'; readonly as: AcceptTerminal }
   | { readonly at: 'handOff'; readonly hop: 'retry' | 'deadLetter' }
@@ -199,7 +199,7 @@ export type SettlementState =
 /** What can be decided about a delivery. */
 export type SettlementAct = 'accept' | 'retry' | 'deadLetter' | 'return' | 'discard'
 
-/** What became of what was done: the result of a settlement call, or that of a handoff. */
+/** The result of a settlement call or handoff. */
 export type SettlementEvent = SettlementResult | HandoffResult
 
 type Answers = Readonly<Partial<Record<SettlementEvent, SettlementState>>>
@@ -211,7 +211,7 @@ const giveBack: SettlementState = { at: 'return' }
 const unresolved = ended('unresolved')
 const pendingRedelivery = ended('pending_redelivery')
 
-/** Where the settlement of a delivery begins, by what was decided about it. */
+/** The initial state for each decision. */
 export const settlementStarts: Readonly<Record<SettlementAct, SettlementState>> = {
   accept: accept('acked'),
   retry: { at: 'handOff', hop: 'retry' },
@@ -222,12 +222,12 @@ export const settlementStarts: Readonly<Record<SettlementAct, SettlementState>> 
 
 const afterAccept: Readonly<Record<AcceptTerminal, Answers>> = {
   acked: { settled: ended('acked'), notSent: giveBack, revoked: pendingRedelivery },
-  // Revoked here is no plain redelivery: the confirmed copy stands beside it.
+  // `revoked` ends as `unresolved` here: the original is redelivered in addition to the confirmed copy.
   acked_retry: { settled: ended('acked_retry'), notSent: giveBack },
   acked_dead_letter: { settled: ended('acked_dead_letter'), notSent: giveBack },
 }
 const afterHandOff: Readonly<Record<'retry' | 'deadLetter', Answers>> = {
-  // A copy that can never be published is no retry: it is parked, in the end where the broker itself parks.
+  // An unpublishable retry copy falls back to a dead-letter copy, then to the broker's own dead-lettering.
   retry: {
     confirmed: accept('acked_retry'),
     failed: giveBack,
@@ -239,8 +239,8 @@ const afterReturn: Answers = { settled: ended('returned'), revoked: pendingRedel
 const afterDiscard: Answers = { settled: ended('discarded'), revoked: pendingRedelivery }
 
 /**
- * The next state of a settlement. Total: an answer that says nothing about where the delivery is (`unknown`,
- * `cancelled`, or one that cannot come here) ends it unresolved, so that nothing more is sent. No I/O.
+ * The pure, total transition function. An inconclusive event (`unknown`, `cancelled`, or one that is invalid in this
+ * state) ends the settlement as `unresolved`, so that nothing more is sent.
  */
 export function nextSettlement(state: SettlementState, event: SettlementEvent): SettlementState {
   switch (state.at) {
@@ -258,15 +258,15 @@ export function nextSettlement(state: SettlementState, event: SettlementEvent): 
 }
 
 /**
- * Whether a call that was certainly not sent is made again while the budget lasts, before `notSent` counts. Not the
- * accept of finished work: giving that back once is safe, since redelivery meets what was stored. Everything else is
- * the last that is done to the delivery, or has a copy beside it, and what nobody settles keeps its place for ever.
+ * Whether a `notSent` call is retried within the budget. A plain ack is not: falling back to a requeue is safe, since
+ * the redelivery finds the persisted result. All other calls have no fallback or follow a confirmed copy, and an
+ * unsettled delivery would hold its slot forever.
  */
 export function isAskedAgain(state: SettlementState): boolean {
   return state.at === 'return' || state.at === 'discard' || (state.at === 'accept' && state.as !== 'acked')
 }
 
-/** The same delivery, which tells when its settlement is on its way. */
+/** Wraps a delivery to notify its lane when an ack or requeue is sent. */
 export function tellingSettlements(delivery: Delivery, { onReturned, onAccepted }: LaneEvents): Delivery {
   return {
     ...delivery,
@@ -292,9 +292,9 @@ export interface SettlementBudget {
   readonly budgetMs: number
   /** Time. */
   readonly clock: Clock
-  /** The answer to a settlement; one that takes longer than the budget may still reach the broker: unknown. */
+  /** Awaits a settlement. Resolves with `unknown` after the budget, since the call may still reach the broker. */
   answerTo(settlement: Promise<SettlementResult>): Promise<SettlementResult>
-  /** The same for a callback, which costs a promise less. @defaultValue by `answerTo` */
+  /** Callback form of `answerTo`; saves a promise. @defaultValue by `answerTo` */
   tellAnswer?(settlement: Promise<SettlementResult>, told: (result: SettlementResult) => void): void
 }
 
@@ -306,7 +306,7 @@ export function createSettlementBudget(budgetMs: number, clock: Clock): Settleme
     clock,
     answerTo: (settlement) => limit.within(settlement),
     tellAnswer: (settlement, told) => {
-      // Code without types may answer no promise.
+      // Untyped code may return a non-promise.
       limit.tell<SettlementResult>(Promise.resolve(settlement), told)
     },
   }

@@ -10,17 +10,17 @@ import {
 import { createGivingUp } from './giving-up.ts'
 import { untilProbed, type Intake } from './intake.ts'
 
-/** What all deliveries of one source know about their store: one outage, however many of them meet it. */
+/** Store outage state, shared by all deliveries of one source. */
 export interface StoreOutage {
-  /** Aborts when the deliveries held now must go back; a later subscription gets a new one. */
+  /** Aborts when the currently held deliveries must be requeued. A later subscription gets a new signal. */
   readonly givenUp: AbortSignal
-  /** A delivery found the store unavailable: intake stands still. */
+  /** Reports that the store is unavailable; pauses intake. */
   began(): void
-  /** The store accepted something: intake goes on. */
+  /** Reports a successful store call; resumes intake. */
   ended(): void
-  /** Waits before the next attempt of a held delivery, or until it may not be held any longer. */
+  /** Backs off before the next attempt of a held delivery, at most until its hold limit. */
   wait(hold: HoldStep): Promise<void>
-  /** A delivery was held as long as it may: all go back, and intake waits until the store can be used again. */
+  /** A delivery reached its hold limit: requeues all held deliveries and suspends intake until the store recovers. */
   giveUp(): void
 }
 
@@ -30,7 +30,7 @@ export interface HoldStep {
   readonly attempt: number
   /** Milliseconds for which it may still be held. */
   readonly leftMs: number
-  /** Aborts when it must go back. */
+  /** Aborts when the delivery must be requeued. */
   readonly givenUp: AbortSignal
 }
 
@@ -79,7 +79,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
     if (!active) return
     active = false
     intake.resume('store')
-    logger.info('store is available again: intake goes on', { source })
+    logger.info('store is available again: intake resumes', { source })
   }
   return {
     get givenUp() {
@@ -89,7 +89,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
       if (active) return
       active = true
       intake.pause('store')
-      logger.error('store is unavailable: intake stands still, deliveries are held', { source })
+      logger.error('store is unavailable: intake is paused, deliveries are held', { source })
     },
     ended,
     wait: ({ attempt, leftMs, givenUp }) =>
@@ -99,7 +99,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
         AbortSignal.any([stopping, givenUp]),
       ),
     giveUp() {
-      logger.error('deliveries were held as long as they may: they go back, and intake waits for the store', {
+      logger.error('hold limit reached: deliveries are requeued, and intake waits for the store', {
         source,
       })
       givingUp.giveUp(untilUsable)

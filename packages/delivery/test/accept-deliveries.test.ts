@@ -66,7 +66,7 @@ function deliveriesOf(kinds: readonly Answer[], members: readonly number[]): rea
 }
 
 describe('accepting several deliveries', () => {
-  it('of a transport without types that answers nothing leaves them to redelivery', async () => {
+  it('leaves them to redelivery if an untyped transport returns no result', async () => {
     const [first, second] = deliveriesOf(['settled'], [0, 0])
     const terminals: unknown[] = []
     const silent = [first, second].map((entry) => ({
@@ -81,7 +81,7 @@ describe('accepting several deliveries', () => {
     expect(terminals).toEqual(['unresolved', 'unresolved'])
   })
 
-  it('ends each of them once, as its answer says, whoever shares it; one that throws fails alone', async () => {
+  it('reports each result once, also for shared promises; an ack that throws fails only its own delivery', async () => {
     await fc.assert(
       fc.asyncProperty(groups, async ({ kinds, members }) => {
         const clock = manualClock()

@@ -3,7 +3,7 @@ import { bareCopy } from '../src/handoff.ts'
 
 const contractHeaders = { 'litebus-contract-name': 'order-placed', 'litebus-contract-version': '1' }
 
-describe('the copy of what no broker can carry', () => {
+describe('the stripped copy of a message that brokers reject', () => {
   it('has the body, the hop and the contract, under an id that fits', () => {
     const copy = {
       destination: 'dead',

@@ -67,7 +67,7 @@ describe('a delivery pipeline', () => {
         },
       },
     },
-  ])('takes $name from a handle without types', async ({ answer }) => {
+  ])('accepts $name from an untyped handler', async ({ answer }) => {
     const { calls, counts } = await takeOne((delivery) => {
       void delivery.accept()
       return answer
@@ -84,13 +84,13 @@ describe('a delivery pipeline', () => {
       },
     },
     { name: 'rejects', handle: () => Promise.reject(new Error('bug')) },
-  ])('gives a delivery back whose handle $name', async ({ handle }) => {
+  ])('requeues a delivery whose handler $name', async ({ handle }) => {
     const { calls, counts } = await takeOne(handle)
     expect(calls).toEqual(['return'])
     expect(counts).toMatchObject({ returned: 1, inFlight: 0 })
   })
 
-  it('gives a delivery back whose key cannot be read, and keeps its books', async () => {
+  it('requeues a delivery with an unreadable key and keeps the counts consistent', async () => {
     const { calls, counts } = await takeOne(() => Promise.resolve('acked'), {
       message: undefined as unknown as Delivery['message'],
     })

@@ -132,11 +132,11 @@ async function bench(
 
 const again = (name: string, times = 2): Sent => ({ name, times })
 
-describe('what an ordered source had pushed ahead when one of its key went back', () => {
+describe('a delivery prefetched from an ordered source behind a requeued one of its key', () => {
   it.each([
     { ids: 'with ids', hasId: true },
     { ids: 'without ids', hasId: false },
-  ])('waits here, $ids, and is handled in order when the first has come again', async ({ hasId }) => {
+  ])('is held, $ids, and handled in order after the first is redelivered', async ({ hasId }) => {
     const { pipeline, deliver, done, advance } = await bench()
     deliver({ name: 'first', hasId }, { name: 'second', hasId })
     await advance(1)
@@ -149,7 +149,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
     await pipeline.stop()
   })
 
-  it('waits as often as the first goes back', async () => {
+  it('is held however often the first is requeued', async () => {
     const { pipeline, deliver, done, advance } = await bench({}, { fails: 2 })
     deliver({ name: 'first' }, { name: 'second' })
     await advance(1)
@@ -161,7 +161,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
     await pipeline.stop()
   })
 
-  it('goes back after a second, and is handled when it comes again before the first: that one is gone', async () => {
+  it('is requeued after a second, and handled if redelivered before the first, which is presumed gone', async () => {
     const { pipeline, deliver, done, advance } = await bench()
     deliver({ name: 'first' }, { name: 'second' })
     await advance(999)
@@ -174,7 +174,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
     await pipeline.stop()
   })
 
-  it('goes back at once where it would take the place of what it waits for', async () => {
+  it('is requeued at once if it would use the slot needed by the awaited redelivery', async () => {
     const { pipeline, deliver, done, advance } = await bench({}, { maxInFlight: 2 })
     deliver({ name: 'first' }, { name: 'second' }, { name: 'third' })
     await advance(1)
@@ -185,7 +185,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
     await pipeline.stop()
   })
 
-  it('is handled in order after a lost connection, in whatever order it comes again', async () => {
+  it('is handled in order after a lost connection, whatever the order of redelivery', async () => {
     const { pipeline, deliver, done, advance, lose } = await bench()
     deliver({ name: 'first' }, { name: 'second' })
     await advance(1)
@@ -196,7 +196,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
     await pipeline.stop()
   })
 
-  it('goes back at a stop', async () => {
+  it('is requeued on stop', async () => {
     const { pipeline, deliver, done, advance } = await bench()
     deliver({ name: 'first' }, { name: 'second' })
     await advance(1)
@@ -219,7 +219,7 @@ describe('what an ordered source had pushed ahead when one of its key went back'
   })
 
   it.each([{ deliveryLimit: 3 }, { deliveryLimit: 3, orderedStream: false }])(
-    'does not go back with one that the source keeps no longer: %j',
+    'is not requeued with a message past the delivery limit: %j',
     async (capabilities) => {
       const { pipeline, deliver, done, advance } = await bench(capabilities)
       deliver({ name: 'first', times: 4 }, { name: 'second', times: 4 })

@@ -49,7 +49,7 @@ async function heardOf(telemetry: Telemetry): Promise<Readonly<Record<string, un
   return heard
 }
 
-it('keeps from instrumentations what is done at the broker, and nothing that handlers do', async () => {
+it('suppresses instrumentation of broker calls, but not of handlers', async () => {
   expect(await heardOf(withSpans)).toEqual({
     recorded: true,
     subscribe: 'silent',
@@ -61,7 +61,7 @@ it('keeps from instrumentations what is done at the broker, and nothing that han
   })
 })
 
-it('leaves everything to them where there are no spans', async () => {
+it('suppresses no instrumentation if telemetry records no spans', async () => {
   const heard = await heardOf(noTelemetry)
   expect(heard['recorded']).toBeUndefined()
   expect(Object.values(heard)).not.toContain('silent')

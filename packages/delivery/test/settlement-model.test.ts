@@ -170,7 +170,7 @@ function brokenRules({ act, native }: Script, { terminal, calls, handoffs }: Pla
 }
 
 describe('settling a delivery', () => {
-  it('keeps the rules on every path of answers', async () => {
+  it('keeps its invariants for every sequence of broker responses', async () => {
     await fc.assert(
       fc.asyncProperty(script, async (one) => {
         const clock = manualClock()
@@ -181,7 +181,7 @@ describe('settling a delivery', () => {
     )
   }, 60_000)
 
-  it('keeps the ledger adding up at each step, with exactly one terminal a delivery, however paths overlap', async () => {
+  it('keeps the counts consistent at each step, with one terminal per delivery, however settlements interleave', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(script, { maxLength: 8 }), async (scripts) => {
         const clock = manualClock()

@@ -140,20 +140,20 @@ describe('the settlement path', () => {
     },
   )
 
-  it('ends within four steps, whatever is answered', () => {
+  it('ends within four steps for any responses', () => {
     const longest = (state: SettlementState): number =>
       state.at === 'ended' ? 0 : 1 + Math.max(...events.map((event) => longest(nextSettlement(state, event))))
     expect(Object.values(settlementStarts).map(longest)).toEqual([2, 4, 3, 1, 1])
   })
 
-  it('ends unresolved at an answer that no transport may give', () => {
+  it('ends unresolved on an invalid transport response', () => {
     expect(nextSettlement(settlementStarts.accept, 'acknowledged' as never)).toEqual({
       at: 'ended',
       terminal: 'unresolved',
     })
   })
 
-  it('asks again for everything but the accept of finished work', () => {
+  it('retries every unsent call except the ack of finished work', () => {
     const asked = [...reachable()].filter(([, state]) => isAskedAgain(state)).map(([name]) => name)
     expect(asked.sort()).toEqual(['accept acked_dead_letter', 'accept acked_retry', 'discard', 'return'])
   })

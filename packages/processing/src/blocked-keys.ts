@@ -1,11 +1,11 @@
 import type { Clock, Logger, MessageStore } from '@litebus/core'
 import { within, type Timer } from '@litebus/core/adapter'
 
-/** Says how many ordering keys wait behind dead letters, which nothing else shows until somebody misses a message. */
+/** Logs how many ordering keys are blocked by dead letters, which could otherwise go unnoticed. */
 export interface BlockedKeysLog {
-  /** Something became a dead letter: the store is asked soon, and at most once a minute. */
+  /** Schedules a query for blocked keys after a message was dead-lettered, at most once a minute. */
   deadLettered(): void
-  /** Asks nothing any more. */
+  /** Cancels the scheduled query and stops logging. */
   close(): void
 }
 
@@ -21,12 +21,12 @@ export interface BlockedKeysOptions {
   readonly name: string
 }
 
-/** Statistics of a queue may be ten seconds old: those of then know of the dead letter of now. */
+/** Queue statistics may be 10 s stale: wait until they include the new dead letter. */
 const firstLookMs = 11_000
 const repeatMs = 60_000
 const answerMs = 30_000
 
-/** Starts with no dead letter. */
+/** Creates the log, with no query scheduled. */
 export function createBlockedKeysLog(options: BlockedKeysOptions): BlockedKeysLog {
   const { store, logger, clock, name } = options
   let next: Timer | undefined
@@ -39,12 +39,12 @@ export function createBlockedKeysLog(options: BlockedKeysOptions): BlockedKeysLo
     try {
       const counts = await within(clock, answerMs, store.queueStatistics?.() ?? store.statusCounts())
       if (isClosed || counts === undefined || counts.keysBlocked === 0) return
-      logger.warn('ordering keys wait behind a dead letter each: requeue or purge it, so that they go on', {
+      logger.warn('ordering keys are blocked by dead letters: requeue or purge the dead letters', {
         processor: name,
         keysBlocked: counts.keysBlocked,
       })
     } catch {
-      // What is wrong with the store is told by those who work with it.
+      // Store failures are already logged by the lease, renew and settle calls.
     }
   }
   return {

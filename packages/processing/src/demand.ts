@@ -1,39 +1,39 @@
-/** When the next batch is leased, and what of. */
+/** Decides when to lease the next batch, and how large it is. */
 export interface Demand {
   /**
-   * Whether another batch is wanted and there is room for it: `startable` rows wait for nothing but a worker, `running`
-   * ones are dispatched, and `settling` ones have ended and wait for the store to be told.
+   * Whether to lease another batch. `startable` rows wait only for a slot, `running` rows are being dispatched, and
+   * `settling` rows wait for their outcome to be persisted.
    */
   hasRoom(startable: number, running: number, settling: number): boolean
-  /** Most rows of the batch that is leased now. */
+  /** Row limit for the lease call that starts now. */
   limit(nowMs: number): number
-  /** Tells how many rows came, and whether others were left. */
+  /** Records how many rows were leased, and whether the store has more. */
   leased(rows: number, more: boolean): void
-  /** Most rows of one ordering key in the next batch, while that many are held `behind` others of their keys. */
+  /** Row limit per ordering key for the next batch. `behind`: rows already queued behind another of their key. */
   mostPerKey(behind: number): number
-  /** Tells how long the rows of one pass took. */
+  /** Records the duration of one pass. */
   observe(rows: number, durationMs: number): void
 }
 
 /** How far ahead rows are leased: about the round trip of a lease. */
 const aheadMs = 20
 
-/** Handlers may take that long to start a batch. More would keep it from instances that have time for it. */
+/** Target time for starting all rows of a batch. Larger batches would withhold work from idle instances. */
 const longestBatchMs = 1000
 
-/** Most batches unfinished, and as many finished but not settled: leasing, dispatching and settling go side by side. */
+/** Limit in batches on unfinished rows, and separately on unsettled ones, so lease, dispatch and settle overlap. */
 const batches = 3
 
 /**
- * Leases ahead by the speed of the handlers: fast ones find the next rows waiting, and slow ones leave rows to
- * other instances. Never fewer than one round of workers, never more than a batch. What has ended does not keep the
- * next rows from being leased, as long as the store is told of it: a relay would stand still for each settlement.
+ * Adapts prefetch to handler speed: fast handlers find rows waiting, slow ones leave rows to other instances. Prefetch
+ * is at least `concurrency`, capped at `batchSize`. Finished rows do not block leasing while settles keep up; otherwise
+ * a relay would stall on every settle.
  *
- * Begins with one round of workers. A batch that is full and soon used up doubles the next one; one that lasts too long
- * makes it smaller.
+ * The lease limit starts at `concurrency`, doubles after a full batch is consumed quickly, and shrinks after a slow
+ * one.
  *
- * Rows behind another one of their key wait for that one and not for a worker: they keep nothing else from being leased,
- * or one slow key would stop all others. Where a batch of them is held, only the first row of each key is added.
+ * Rows queued behind another of their key do not block leasing, or one slow key would stall all others. Once
+ * `batchSize` such rows are held, only one row per key is leased.
  */
 export function createDemand({
   concurrency,
@@ -59,7 +59,7 @@ export function createDemand({
       )
     },
     limit(nowMs) {
-      // How long it took says something about the handlers only where rows were waiting all the time.
+      // Elapsed time reflects handler speed only if there was a backlog throughout.
       if (wasFull) {
         const lastedMs = nowMs - lastMs
         const fitting = lastedMs > longestBatchMs ? (limit * longestBatchMs) / lastedMs : 2 * limit
@@ -70,7 +70,7 @@ export function createDemand({
       return limit
     },
     leased(rows, more) {
-      // A store may share its limit between what is due and what is new.
+      // Half counts as full: a store may split the limit between due and new messages.
       wasFull = more && rows >= limit / 2
     },
     mostPerKey: (behind) => (behind < batchSize ? maxPerKey : 1),

@@ -6,26 +6,26 @@ export interface DispatchContext {
   /** Aborts when the lease is lost, the execution budget is used up, or the grace of a stop is over. */
   readonly signal: AbortSignal
   /**
-   * Aborts when nobody waits for the dispatch any longer: it did not end in time after `signal` had aborted. Whatever it
-   * holds should be let go of; what it answers is ignored.
+   * Aborts when the dispatch is abandoned because it did not end in time after `signal` aborted. The dispatcher should
+   * release its resources; its result is ignored.
    */
   readonly givenUp: AbortSignal
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
   /**
-   * Begins the work of a dispatch that first had to wait, for a transaction for example: its execution budget starts
-   * again. False where its lease has run out meanwhile; then others may have the message, and it must not begin.
+   * Restarts the execution budget after a wait, for example for a transaction. Returns false if the lease expired or
+   * the dispatch was aborted meanwhile: the work must not start, since another owner may have the message.
    */
   begin(): boolean
   /**
-   * For a dispatcher that completes the message itself, in a transaction for example: runs the `afterDispatch` hook
-   * before it does. Another answer than `succeeded` means that it must not complete the message, and is its outcome.
+   * Runs the `afterDispatch` hook. A dispatcher that completes the message itself, for example in a transaction, calls
+   * this first. If the result is not `succeeded`, it must return that result without completing the message.
    */
   completing?(): Promise<DispatchOutcome>
 }
 
 /**
- * What became of one dispatch.
+ * The outcome of one dispatch.
  *
  * - `succeeded`: complete the message.
  * - `failed`: spends the attempt; retried after `retryAfterMs` or the backoff while attempts are left.
@@ -47,7 +47,7 @@ export type DispatchOutcome =
   | {
       readonly kind: 'rejected'
       readonly failure: Failure
-      /** The same. */
+      /** The thrown error: its text is stored with the message, for operators. */
       readonly error?: unknown
     }
   | { readonly kind: 'unavailable'; readonly delayMs: number }
@@ -55,7 +55,7 @@ export type DispatchOutcome =
   | { readonly kind: 'leaseLost' }
   | { readonly kind: 'persistFailed' }
 
-/** Does the work of one message. A throw is a failure that the classifier names. */
+/** Processes one message. A thrown error is classified and counts as a failure. */
 export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
@@ -63,11 +63,11 @@ export interface Dispatcher {
   close?(): void
 }
 
-/** Calls around the dispatch of one envelope. */
+/** Hooks around the dispatch of one envelope. */
 export interface DispatchHooks {
   /** Before the dispatch; a throw fails the attempt. */
   readonly beforeDispatch?: (envelope: LeasedEnvelope) => Promise<void> | void
-  /** After a dispatch that succeeded and before its settlement; a throw is met by the hook failure policy. */
+  /** After a successful dispatch, before it is settled; `onHookFailure` applies if this throws. */
   readonly afterDispatch?: (envelope: LeasedEnvelope) => Promise<void> | void
   /** When an envelope will not be completed by this dispatch: it failed, was released, or its lease is lost. */
   readonly abandon?: (envelope: LeasedEnvelope) => Promise<void> | void

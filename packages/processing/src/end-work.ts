@@ -6,13 +6,13 @@ import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { Settler } from './settler.ts'
 import type { TroubleLog } from './trouble-log.ts'
 
-/** What a stop left behind. */
+/** The result of a stop. */
 export interface ProcessorStopReport {
-  /** True when every handler ended within its grace and every outcome was stored or given back. */
+  /** True if every handler ended within the grace period and every message was settled or released. */
   readonly graceful: boolean
   /** Milliseconds that the stop took. */
   readonly elapsedMs: number
-  /** Messages whose handlers did not end, or whose outcome or lease could not be given to the store: it runs out. */
+  /** Messages whose handler did not end, or that could not be settled or released. Their leases will expire. */
   readonly unresolved: readonly { readonly messageId: string; readonly contractName: string }[]
 }
 
@@ -20,23 +20,23 @@ export interface ProcessorStopReport {
 export interface StopPatience {
   /** How long handlers may go on, in milliseconds. */
   readonly graceMs: number
-  /** How long they may take to end after they were told to, in milliseconds. */
+  /** How long handlers may take to end after their signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
 }
 
-/** What a stop ends. */
+/** The parts of a processor that a stop shuts down. */
 export interface EndWorkOptions {
   /** Rows held. */
   readonly held: HeldLeases
-  /** Rows that are done and that the store could not be told of since the stop began. */
-  readonly untold: readonly HeldWork[]
+  /** Rows whose settle or release has failed since the stop began. */
+  readonly unpersisted: readonly HeldWork[]
   /** Resolves when nothing is held and nothing is being leased any more. */
   readonly finished: Promise<unknown>
-  /** Tells the store of outcomes. */
+  /** Persists outcomes. */
   readonly settler: Settler
-  /** Renews what is held. */
+  /** Renews held leases. */
   readonly heartbeat: Heartbeat
-  /** Ends what does not end by itself. */
+  /** Enforces the execution budget. */
   readonly watch: ExecutionWatch
   /** Where it is logged what was left behind. */
   readonly trouble: TroubleLog
@@ -45,14 +45,14 @@ export interface EndWorkOptions {
 }
 
 /**
- * How long rows that nobody has started are given back while the store cannot take them: their leases run out, and nothing
- * is lost but time. Outcomes of handlers are told for as long as the grace lasts.
+ * How long a stop retries failed releases. Giving up only costs time, since the leases expire. Handler outcomes are
+ * retried for the whole grace period.
  */
 const giveBackMs = 3000
 
-/** Waits for what is held; then tells it to end, and at last gives it up. Nothing is held afterwards. */
+/** Waits for held work, aborts it after the grace period, and finally abandons it. Nothing is held afterwards. */
 export async function endWork(
-  { held, untold, finished, settler, heartbeat, watch, trouble, clock }: EndWorkOptions,
+  { held, unpersisted, finished, settler, heartbeat, watch, trouble, clock }: EndWorkOptions,
   { graceMs, abortWaitMs }: StopPatience,
 ): Promise<ProcessorStopReport> {
   const startedAt = clock.monotonic()
@@ -65,11 +65,11 @@ export async function endWork(
     graceful = await wait(graceMs - patienceMs)
   }
   if (!graceful) {
-    // What does not end now is reported, not failed.
+    // From here on, a dispatch that hangs is reported as unresolved instead of failing its attempt.
     watch.stop()
     const works = held.all()
     for (const work of works) work.abort()
-    // Without a handler, what is left is what the store could not take.
+    // If no handler is running, only store writes are pending: use the shorter wait.
     const isRunning = graceMs === 0 || works.some(({ stage }) => stage === 'running')
     const limitMs = isRunning ? abortWaitMs : Math.min(abortWaitMs, giveBackMs)
     graceful = (await wait(limitMs)) && graceMs === 0
@@ -79,7 +79,7 @@ export async function endWork(
   heartbeat.stop()
   const left = held.all()
   for (const work of left) {
-    // Its transaction must not keep a connection, and what it answers late settles nothing.
+    // Abandon the dispatch, so that its transaction frees the connection and a late result is ignored.
     const isRunning = work.stage === 'running'
     work.stage = 'done'
     held.remove(work)
@@ -88,7 +88,7 @@ export async function endWork(
     trouble.unsettled(work.envelope.message, cause)
     work.giveUp()
   }
-  const unresolved = [...untold, ...left]
+  const unresolved = [...unpersisted, ...left]
   return {
     graceful: graceful && unresolved.length === 0,
     elapsedMs: clock.monotonic() - startedAt,

@@ -2,9 +2,9 @@ import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 
-/** Ends dispatches that do not end by themselves. */
+/** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
 export interface ExecutionWatch {
-  /** Watches while anything is held. */
+  /** Starts the timer if any rows are held. */
   ensureWatching(): void
   /** Ends the watch. */
   stop(): void
@@ -12,27 +12,27 @@ export interface ExecutionWatch {
 
 /** What a watch works with. */
 export interface ExecutionWatchOptions {
-  /** What is held. */
+  /** Held leases. */
   readonly held: HeldLeases
   /** How long a dispatch may take, in milliseconds. */
   readonly executionBudgetMs: number
-  /** How long it may take to end after it was told to, in milliseconds. */
+  /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
-  /** Longest interval between two looks, in milliseconds. */
+  /** Longest interval between checks, in milliseconds. */
   readonly heartbeatMs: number
   /** Time. */
   readonly clock: Clock
   /** Most dispatches at a time. */
   readonly concurrency: number
-  /** Called at most every ten minutes while no dispatch has ended for five, and none can be started. */
+  /** Called when every slot has run the same dispatch for over five minutes; at most every ten minutes. */
   readonly onStandstill: () => void
-  /** Called for a dispatch that did not end although it was told to. */
+  /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
   readonly onGivenUp: (work: HeldWork) => void
 }
 
 const standstillMs = 300_000
 
-/** One timer for everything that runs: it is set to the next end of a budget, and a message costs none of its own. */
+/** Uses one timer, set to the earliest deadline, instead of one per message. */
 export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionWatch {
   const { held, clock, executionBudgetMs, abortWaitMs, heartbeatMs, onGivenUp } = options
   const longestMs = Math.min(heartbeatMs, executionBudgetMs)
@@ -40,7 +40,7 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
   let stopped = false
   let standstillToldAt = Number.NEGATIVE_INFINITY
 
-  /** Long handlers may be meant; an operator who looks for the reason of a backlog finds this line. */
+  /** Long handlers may be intended, but the warning helps an operator to explain a backlog. */
   const tellStandstill = (now: number): void => {
     if (now - standstillToldAt < 2 * standstillMs) return
     const old = held

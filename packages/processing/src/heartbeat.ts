@@ -4,17 +4,16 @@ import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { TroubleLog } from './trouble-log.ts'
 
-/** Renews what is held and finds out what is lost. */
+/** Renews held leases and detects lost ones. */
 export interface Heartbeat {
-  /** Beats while anything is held. */
+  /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Renews what has expired here while its dispatch went on, also that of other processors of the same store: after a blocked
-   * event loop or an outage nobody else may have it, and the next lease would run it a second time beside itself. Rejects
-   * where the store cannot renew.
+   * Renews leases if that of a running dispatch has expired locally, for all processors that share this store object.
+   * Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
    */
   renewExpired(): Promise<void>
-  /** Ends all beats. */
+  /** Stops the heartbeat. */
   stop(): void
 }
 
@@ -22,7 +21,7 @@ export interface Heartbeat {
 export interface HeartbeatOptions {
   /** The store. */
   readonly store: Pick<MessageStore, 'renew'>
-  /** What is held. */
+  /** Held leases. */
   readonly held: HeldLeases
   /** Lease calls under way. */
   readonly leaseCalls: LeaseCalls
@@ -38,10 +37,10 @@ export interface HeartbeatOptions {
   readonly onLost: (work: HeldWork) => void
 }
 
-/** What renews the expired leases of each processor of this process, by its store. */
+/** Per store, each local processor's callback for renewing its expired leases. */
 const renewals = new WeakMap<object, Set<() => Promise<void>>>()
 
-/** One statement renews every held lease, those of queued rows included; a stalled one delays no verdict. */
+/** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, trouble, onLost } = options
   let timer: Timer | undefined
@@ -51,13 +50,13 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
 
   const beat = (): void => {
     timer = undefined
-    // A beat that comes late says that this process stood still, and not that the store is out of reach: it is asked first.
+    // A late heartbeat means that this process stalled: try to renew before expiring leases locally.
     const stoodStill = clock.monotonic() - dueAt > heartbeatMs
     if (!stoodStill) expireLocally()
     if (!renewing) void renew().catch(() => undefined)
     ensureBeating()
   }
-  /** The store may be out of reach: what cannot be renewed in time is lost without its word. */
+  /** Local lease expiry: a lease that was not renewed in time counts as lost, even if the store is unreachable. */
   const expireLocally = (): void => {
     const now = clock.monotonic()
     for (const work of held.all()) if (!work.expiredHere && work.deadline <= now) lose(work)
@@ -80,7 +79,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
           work.expiredHere = false
         } else if (results[index] === 'lost') {
           leaseCalls.afterwards(() => {
-            // Lost to a newer lease of this process.
+            // Ignore the loss if this processor has leased the message again meanwhile.
             if (work.envelope.lease.generation !== leases[index]?.generation) return
             work.lostInStore = true
             lose(work)
@@ -95,11 +94,11 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       forgetPastTrouble()
     }
   }
-  /** Where nothing is held, nothing has to be renewed, and no success will tell of the end of an outage. */
+  /** Clears the renewal failure when no leases are held, since no successful renewal will follow to clear it. */
   const forgetPastTrouble = (): void => {
     if (held.size === 0) trouble.forget('renewal')
   }
-  /** A row that is being settled disappears under the renewal; the settle has the last word about it. */
+  /** Marks a lease as lost, unless it is being settled: the settle itself may have removed the row. */
   const lose = (work: HeldWork): void => {
     if (work.expiredHere || work.stage === 'settling' || work.stage === 'done') return
     work.expiredHere = true

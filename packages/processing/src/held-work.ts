@@ -6,7 +6,7 @@ import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 export interface WorkTerms {
   /** Time. */
   readonly clock: Clock
-  /** How long a dispatch may take before it is told to end, in milliseconds. */
+  /** How long a dispatch may run before its signal is aborted, in milliseconds. */
   readonly executionBudgetMs: number
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
@@ -15,8 +15,8 @@ export interface WorkTerms {
 }
 
 /**
- * One leased row in this process, from the lease to the last word of the store. A class, since there is one for each
- * message: getters of an object literal cost more than the rest of it.
+ * The local state of one row, from lease to settlement. A class, since there is one per message and getters on an
+ * object literal would dominate its cost.
  */
 export class HeldWork {
   /** The row. */
@@ -25,21 +25,21 @@ export class HeldWork {
   readonly pass: Pass
   /** Local expiry of the lease, by the monotonic clock. */
   deadline: number
-  /** Where it stands in this process. */
+  /** Current processing stage. */
   stage: 'queued' | 'running' | 'settling' | 'done' = 'queued'
-  /** True while the lease is over by the clock of this process, whether or not another owner has the row. */
+  /** True while the lease counts as expired locally, whether or not another owner has the row. */
   expiredHere = false
   /** True once the store has said that the lease is lost. */
   lostInStore = false
-  /** True once its dispatch completes it by itself: then nobody else can tell what became of it. */
+  /** True once the dispatcher starts to complete the message itself; from then on only it knows the outcome. */
   isCompleting = false
-  /** True once the store has given the row to this process again, while it was still here. */
+  /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
   /** True once it is on its way back to the queue, released or for a retry: its next lease is new work. */
   isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0
-  /** Monotonic time at which a running dispatch is told to end, and once it was told, at which it is given up. */
+  /** Monotonic time at which the dispatch is aborted or, if already aborted, abandoned. */
   endsAt = 0
   /** True once the dispatch had used up its execution budget. */
   overdue = false
@@ -61,8 +61,8 @@ export class HeldWork {
   }
 
   /**
-   * Goes on under a newer lease of the same row: the store took the first one for over while this process stood still. In the
-   * same object, since whoever completes the message by it has it already.
+   * Adopts a newer lease of the same message, after the store ended the previous one. Mutates the lease object, since a
+   * dispatcher that completes the message itself already holds a reference to it.
    */
   goOnUnder(lease: Lease, deadline: number): void {
     Object.assign(this.envelope.lease, lease)
@@ -77,7 +77,7 @@ export class HeldWork {
     return this.#context
   }
 
-  /** True once the dispatch was told to end. */
+  /** True once the dispatch was aborted. */
   get cancelled(): boolean {
     return this.#context.isEnding
   }
@@ -87,7 +87,7 @@ export class HeldWork {
     return this.#terms.stopping
   }
 
-  /** Starts its budget, unless its lease is over or it was told to end. */
+  /** Starts the execution budget. Returns false if the lease has expired or the dispatch was aborted. */
   begin(nowMs: number = this.#terms.clock.monotonic()): boolean {
     if (this.cancelled || this.deadline <= nowMs) return false
     this.endsAt = nowMs + this.#terms.executionBudgetMs
@@ -105,17 +105,14 @@ export class HeldWork {
     this.#context.ending.abort()
   }
 
-  /** Tells the dispatch that nobody waits for it any longer. */
+  /** Abandons the dispatch: aborts both `signal` and `givenUp`. */
   giveUp(): void {
     this.#context.ending.abort()
     this.#context.nobodyWaits.abort()
   }
 }
 
-/**
- * Its signals are made only when somebody asks for them: handlers that do not, and the store that completes messages
- * in a transaction, which asks for one.
- */
+/** Creates its signals lazily: many handlers read neither, and transactional completion reads only one. */
 class WorkContext implements DispatchContext {
   readonly #work: HeldWork
   #ending: LazySignal | undefined
@@ -171,8 +168,8 @@ export interface HeldLeases {
 }
 
 /**
- * Starts with nothing held. An array in which the last row takes the place of one that goes, and not a set: each table
- * that a set has outgrown points to the next one, and so keeps every message alive until the whole heap is collected.
+ * Uses an array with swap-remove instead of a `Set`: the outgrown hash tables of a `Set` link to their successors,
+ * which keeps every message alive until a full garbage collection.
  */
 export function createHeldLeases(): HeldLeases {
   const held: HeldWork[] = []
@@ -194,7 +191,7 @@ export function createHeldLeases(): HeldLeases {
   }
 }
 
-/** What one pass did: leased rows and what became of each. */
+/** The rows of one pass, counted by outcome. */
 export interface PassSummary {
   /** Messages leased. */
   readonly leased: number
@@ -202,21 +199,21 @@ export interface PassSummary {
   readonly succeeded: number
   /** Failed, another attempt is scheduled. */
   readonly failed: number
-  /** Parked, those included that the lease call parked. */
+  /** Dead-lettered, including by the lease call itself. */
   readonly deadLettered: number
-  /** Given back with their attempt: stopped, not started, or destination unavailable. */
+  /** Released without using an attempt: stopped, not started, or destination unavailable. */
   readonly released: number
   /** Left to a new owner. */
   readonly leaseLost: number
   /** Those of `leaseLost` whose dispatch had ended, so that its outcome was not stored. */
   readonly outcomeLost: number
-  /** Done, but the store could not be told; the lease runs out and the message is dispatched again. */
+  /** The outcome could not be persisted; the lease expires and the message is dispatched again. */
   readonly persistFailed: number
-  /** Still running when a stop gave them up; their leases run out. */
+  /** Still running when a stop abandoned them; their leases expire. */
   readonly unfinished: number
 }
 
-/** Counts what becomes of the rows of one lease and tells when the last one is done. */
+/** Counts the outcomes of one leased batch and signals when its last row is done. */
 export interface Pass {
   /** Counts so far. */
   readonly counts: { -readonly [K in keyof PassSummary]: PassSummary[K] }
@@ -253,7 +250,7 @@ export function startPass(leased: number, parked: number): Pass {
   }
 }
 
-/** An abort signal that is made only when somebody asks for it: one for each message is not free. */
+/** An abort signal that is created on first use, to avoid the cost of one per message. */
 class LazySignal {
   #controller: AbortController | undefined
   #aborted = false
@@ -270,7 +267,7 @@ class LazySignal {
     return this.#controller.signal
   }
 
-  /** Aborts it, also when nobody has asked for it yet. */
+  /** Aborts the signal, even if it has not been created yet. */
   abort(): void {
     this.#aborted = true
     this.#controller?.abort()

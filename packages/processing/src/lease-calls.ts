@@ -1,14 +1,14 @@
-/** Lease calls that have not answered yet. Each may bring a row again that this process still has. */
+/** Lease calls in flight. Each may return a row that this processor still holds. */
 export interface LeaseCalls {
   /** How many there are. */
   readonly size: number
-  /** Makes a call. */
+  /** Runs and tracks a call. */
   run<T>(call: () => Promise<T>): Promise<T>
-  /** Calls back once those that are under way have answered, at once where there are none. */
+  /** Calls back when the calls now in flight have finished, or immediately if there are none. */
   afterwards(then: () => void): void
 }
 
-/** Starts with none. */
+/** Creates an empty tracker. */
 export function createLeaseCalls(): LeaseCalls {
   const calls = new Set<Promise<unknown>>()
   return {

@@ -12,11 +12,11 @@ import { HeldWork, startPass, type HeldLeases, type WorkTerms, type Pass } from 
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
 
-/** A pass that began, with what the store said. */
+/** A started pass and its batch. */
 export interface LeasedPass {
   /** Counts its rows. */
   readonly pass: Pass
-  /** What the store said. */
+  /** The result of the lease call. */
   readonly batch: LeaseBatch
 }
 
@@ -32,13 +32,13 @@ export interface LeasePassOptions<TTransaction> {
   readonly held: HeldLeases
   /** Rows to run. */
   readonly queue: RunQueue
-  /** Renews what is held. */
+  /** Renews held leases. */
   readonly heartbeat: Heartbeat
-  /** Ends what does not end by itself. */
+  /** Enforces the execution budget. */
   readonly watch: ExecutionWatch
-  /** Tells how much of one key is leased, and hears whether more is there. */
+  /** Supplies the per-key limit and records the size of each batch. */
   readonly demand: Demand
-  /** Called for what became a dead letter. */
+  /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
 }
 
@@ -83,7 +83,7 @@ export async function leasePass<TTransaction>(
   heartbeat.ensureBeating()
   watch.ensureWatching()
   demand.leased(batch.envelopes.length, batch.more)
-  // Under `park` some may stand behind a dead letter of their key instead.
+  // With `park`, the cause may also be an earlier dead letter of the same key.
   const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
   const { parkedMessages = [] } = batch
   for (const { id, contractName, category, code } of parkedMessages) {
@@ -93,13 +93,13 @@ export async function leasePass<TTransaction>(
   return { pass, batch }
 }
 
-/** Leaves out what this process still has: that goes on under its newer lease, and is not run beside itself. */
+/** Filters out messages that this processor still holds: they adopt the new lease instead of running twice. */
 function withoutOwn(
   held: HeldLeases,
   envelopes: readonly LeasedEnvelope[],
   deadline: number,
 ): readonly LeasedEnvelope[] {
-  // Whatever was leased before has an attempt behind it.
+  // A message on its first attempt cannot be held already.
   if (held.size === 0 || envelopes.every(({ attempt }) => attempt === 1)) return envelopes
   const staying = held.all().filter(({ isReturning }) => !isReturning)
   const own = new Map(staying.map((work) => [work.envelope.lease.sequence, work]))
@@ -113,7 +113,7 @@ function withoutOwn(
 
 const leaseExpiredOrKeyParked = { category: 'UNKNOWN', code: 'LEASE_EXPIRED_OR_KEY_PARKED' } as const
 
-/** Counted from before the call: the lease can only have begun later by the clock of the store. */
+/** Computed before the lease call, so that the lease never expires later locally than in the store. */
 function localDeadline(clock: Clock, leaseMs: number): number {
   return clock.monotonic() + leaseMs
 }

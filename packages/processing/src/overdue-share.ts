@@ -1,11 +1,11 @@
 /**
- * Keeps messages whose dispatch did not end in time from taking every slot again: a handler that waits for ever holds its
- * slot for the whole execution budget, and its retry comes back sooner than that.
+ * Limits the slots used by messages that previously exceeded their execution budget. A hung handler holds its slot for
+ * the whole budget, which is longer than the backoff, so retries could otherwise fill every slot.
  */
 export interface OverdueShare {
-  /** Takes a place for a message; false: others like it have their share already. */
+  /** Admits a message. Returns false if it timed out before and such messages already use their share of slots. */
   enter(messageId: string): boolean
-  /** Its dispatch has ended; `overdue`: not within its budget. */
+  /** Records the end of a dispatch; `overdue`: it exceeded its budget. */
   leave(messageId: string, overdue: boolean): void
 }
 

@@ -11,15 +11,15 @@ export interface ProcessorLoopOptions {
   readonly hasRoom: () => boolean
   /** Whether nothing is held and nothing is being leased. */
   readonly isIdle: () => boolean
-  /** Ends waits. */
+  /** Interrupts the loop's waits. */
   readonly wakeUp: WakeUp
   /** Where trouble is logged. */
   readonly trouble: TroubleLog
-  /** Tells when to look. */
+  /** Signals when to poll. */
   readonly store: WorkSignal
   /** Time. */
   readonly clock: Clock
-  /** Longest wait between two looks. */
+  /** Longest wait between polls. */
   readonly pollMs: number
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
@@ -35,12 +35,15 @@ export interface ProcessorLoopOptions {
   readonly onDrained: () => void
 }
 
-/** Leases while there is room and work; otherwise waits for either. A fault delays it and never ends it. */
+/**
+ * The main loop: leases while there is capacity and work, and backs off after errors. It does not await handlers:
+ * `lease` (processor.ts) queues each batch, runner.ts dispatches the messages, and settler.ts stores their outcomes.
+ */
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   const { lease, hasRoom, isIdle, drains, wakeUp, trouble, store, clock, pollMs, stopping } = options
   let faults = 0
-  /** Looks in a row that brought nothing although there should be more. */
-  let vain = 0
+  /** Consecutive polls that returned no message although the store reported `more`. */
+  let emptyPolls = 0
   while (!stopping.aborted) {
     if (options.isPaused() || !hasRoom()) {
       if (options.isPaused()) trouble.forget('lease')
@@ -54,18 +57,18 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       const tookMs = clock.monotonic() - startedAt
       trouble.recovered('lease')
       faults = 0
-      vain = batch.more && batch.envelopes.length === 0 ? vain + 1 : 0
-      if (batch.more && vain < looksAtOnce) continue
+      emptyPolls = batch.more && batch.envelopes.length === 0 ? emptyPolls + 1 : 0
+      if (batch.more && emptyPolls < maxImmediatePolls) continue
       if (drain !== 0 && drain === drains.latest && isEmpty(batch) && isIdle()) {
         options.onDrained()
         continue
       }
       if (batch.envelopes.length === 0 && !batch.more && !isIdle() && tookMs > 0) {
-        const restMs = Math.min(vainLookRest * tookMs, pollMs)
-        // Not ended by a wake, which is kept for the wait that follows.
+        const restMs = Math.min(emptyPollBackoff * tookMs, pollMs)
+        // A wake-up does not interrupt this sleep; it stays pending for the next wait.
         await sleep(clock, restMs, stopping)
       }
-      const waitMs = Math.min(pollMs, batch.more ? breathMs : (batch.nextDueInMs ?? pollMs))
+      const waitMs = Math.min(pollMs, batch.more ? emptyPollDelayMs : (batch.nextDueInMs ?? pollMs))
       await wakeUp.during(stopping, (ended) => store.waitForWork(ended, waitMs))
     } catch (error) {
       faults += 1
@@ -77,17 +80,17 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   }
 }
 
-/** A store may have to look at much that it cannot give; after so many looks in vain there is a breath between them. */
-const looksAtOnce = 20
-const breathMs = 10
+/** After 20 consecutive empty polls that report `more`, the loop waits up to 10 ms between polls. */
+const maxImmediatePolls = 20
+const emptyPollDelayMs = 10
 
 /**
- * Each message that ends is a reason to lease again, since it may free a key. If a lease call returns nothing while messages
- * are running, the next one waits this many times as long as it took: short messages of one key would mean a call for each.
+ * Every finished message may unblock a key and trigger a poll. After an empty poll while messages are held, the loop
+ * waits this multiple of the poll's duration; otherwise fast messages of one key would cost a poll each.
  */
-const vainLookRest = 3
+const emptyPollBackoff = 3
 
-/** Whether nothing was due; a store that lets a suspect run alone only does not say what is. */
+/** Whether nothing was due. A batch withheld by the suspect gate does not count: messages may still be due. */
 function isEmpty({ envelopes, more, withheld }: LeaseBatch): boolean {
   return envelopes.length === 0 && !more && withheld !== true
 }
@@ -97,26 +100,26 @@ function faultBackoff(pollMs: number): { initialDelayMs: number; maxDelayMs: num
   return { initialDelayMs: Math.min(100, pollMs), maxDelayMs: Math.max(5000, pollMs), jitter: 'equal' }
 }
 
-/** Wakes one waiting loop; a wake that comes while nobody waits is kept for the next wait. */
+/** Wakes the loop. If the loop is not waiting, the wake-up stays pending for its next wait. */
 export interface WakeUp {
   /** Ends the current wait, or the next one at once. */
   wake(): void
   /** Resolves on a wake, or when the signal aborts. */
   wait(signal: AbortSignal): Promise<void>
-  /** A signal for the wait of something else: it aborts on a wake, or with the given signal. */
+  /** Runs `wait` with a signal that aborts on a wake-up or when `signal` aborts. */
   during<T>(signal: AbortSignal, wait: (signal: AbortSignal) => Promise<T>): Promise<T>
 }
 
-/** One for all of them: an abort without a reason builds an error with its stack. */
+/** Shared abort reason: without one, every abort would create an error with a stack trace. */
 const woken = new DOMException('something else is to be done', 'AbortError')
 
-/** Starts asleep. */
+/** Starts with no wake-up pending. */
 export function createWakeUp(): WakeUp {
   let kept = false
   let onWake: (() => void) | undefined
   const during: WakeUp['during'] = async (signal, wait) => {
     const controller = new AbortController()
-    // Once: many rows may end before the wait does.
+    // Aborts only once, although many rows may finish before the wait returns.
     const end = (): void => {
       kept = false
       if (!controller.signal.aborted) controller.abort(woken)
@@ -156,15 +159,15 @@ export function createWakeUp(): WakeUp {
   }
 }
 
-/** Waits for a condition that others announce. */
+/** Waits for conditions that are rechecked on each `release`. */
 export interface IdleWaiters {
-  /** Resolves as soon as the condition holds at a release, at once when it holds now. */
+  /** Resolves immediately if the condition holds, otherwise at the first `release` at which it does. */
   wait(condition: () => boolean): Promise<void>
-  /** Lets everybody look at their conditions. */
+  /** Resolves the waiters whose condition holds. */
   release(): void
 }
 
-/** Starts with nobody waiting. */
+/** Starts with no waiters. */
 export function createIdleWaiters(): IdleWaiters {
   let waiters: { readonly condition: () => boolean; readonly resolve: () => void }[] = []
   return {
@@ -183,17 +186,17 @@ export function createIdleWaiters(): IdleWaiters {
   }
 }
 
-/** The drains that were asked for. They end together, and each of them hears how. */
+/** Pending drain requests. They all resolve together, with the same result. */
 export interface Drains {
-  /** Number of the last one that has not ended, 0 without one: what the store said before it proves nothing to it. */
+  /** Number of the latest pending drain, or 0. Only a poll that began after that request can complete it. */
   readonly latest: number
-  /** Asks for one; resolves with whether nothing was left. */
+  /** Requests a drain; resolves with true if no work was left. */
   ask(): Promise<boolean>
-  /** Ends all of them. */
+  /** Resolves all pending drains. */
   end(nothingLeft: boolean): void
 }
 
-/** Starts without any. */
+/** Starts with no drain pending. */
 export function createDrains(): Drains {
   let count = 0
   let waiting: ((nothingLeft: boolean) => void)[] = []

@@ -40,15 +40,15 @@ export interface ProcessorTuning {
   readonly leaseMs?: number
   /** Interval of renewals in milliseconds, at most half of the lease. @defaultValue a quarter of it, at most 15 000 */
   readonly heartbeatMs?: number
-  /** Longest wait between two looks at the store in milliseconds. @defaultValue 1000 */
+  /** Longest wait between polls, in milliseconds. @defaultValue 1000 */
   readonly pollMs?: number
   /** Attempts before a message is parked, the first one included. @defaultValue 10 */
   readonly maxAttempts?: number
   /** Delay between attempts. */
   readonly backoff?: BackoffOptions
   /**
-   * How many messages may be parked for failures of category `TIMEOUT` or `DEPENDENCY`. Beyond that the last attempt is
-   * given back: a service that does not answer must not turn all messages into dead letters. `false`: no limit.
+   * How many messages may be dead-lettered for `TIMEOUT` or `DEPENDENCY` failures. Beyond that, the last attempt is not
+   * counted, so that a dependency outage cannot dead-letter every message. `false`: no limit.
    * @defaultValue 10, one more with each success and every 5 minutes
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
@@ -65,9 +65,9 @@ export interface ProcessorTuning {
    * header of a broker. @defaultValue true
    */
   readonly keepErrorText?: boolean
-  /** Hears of each error that is thrown for a message, for Sentry and the like. */
+  /** Called with each error thrown for a message, for example to report it to Sentry. */
   readonly onError?: ErrorListener
-  /** Calls around each dispatch. */
+  /** Hooks around each dispatch. */
   readonly hooks?: DispatchHooks
   /** What a failing `afterDispatch` does. @defaultValue 'deadLetter' */
   readonly onHookFailure?: HookFailurePolicy
@@ -76,9 +76,9 @@ export interface ProcessorTuning {
   /** How long handlers may go on after a stop was asked for, in milliseconds. @defaultValue 30 000 */
   readonly graceMs?: number
   /**
-   * How long a dispatch may take, in milliseconds. Then its signal is aborted; when it has not ended `abortWaitMs` later
-   * it is given up: its slot is free, the attempt has failed with `EXECUTION_BUDGET_EXCEEDED`, and what it does late is
-   * refused. JavaScript cannot end it, so code that never looks at its signal runs on beside the next attempt.
+   * How long a dispatch may run before its signal is aborted, in milliseconds. If it still runs `abortWaitMs` later, it
+   * is abandoned: its slot is freed, the attempt fails with `EXECUTION_BUDGET_EXCEEDED`, and a late result is refused.
+   * JavaScript cannot kill it, so code that ignores the signal may overlap with the next attempt.
    * @defaultValue 900 000
    */
   readonly executionBudgetMs?: number
@@ -88,11 +88,12 @@ export interface ProcessorTuning {
    */
   readonly abortWaitMs?: number
   /**
-   * Deletes what has succeeded, in small batches beside the work: payloads after 7 days, identities and keys after 30, or as
-   * the object says. `false` where another service does it, or nothing is to be deleted. @defaultValue false, with a warning
+   * Deletes succeeded messages in small background batches: payloads after 7 days, identities and keys after 30, or as
+   * configured. Use `false` if another service does this, or to keep everything.
+   * @defaultValue false, with a warning
    */
   readonly retention?: boolean | Pick<RetentionRequest, 'retentionMs' | 'dedupRetentionMs'>
-  /** Names failures before the default classifier does. */
+  /** Classifies failures; takes precedence over the default classifier. */
   readonly classifier?: FailureClassifier
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
@@ -108,7 +109,7 @@ export interface ProcessorTuning {
 export interface ProcessorOptions<TTransaction> extends ProcessorTuning {
   /** Where messages are leased. */
   readonly store: MessageStore<TTransaction>
-  /** What is done with them. */
+  /** Processes each leased message. */
   readonly dispatcher: Dispatcher
 }
 
@@ -122,7 +123,7 @@ export const processorDefaults: {
   readonly leaseMs: 60_000
   /** Interval of renewals. */
   readonly heartbeatMs: 15_000
-  /** Longest wait between two looks. */
+  /** Longest wait between polls. */
   readonly pollMs: 1000
   /** Attempts before parking. */
   readonly maxAttempts: 10
@@ -147,7 +148,7 @@ export const processorDefaults: {
   abortWaitMs: 30_000,
 })
 
-/** What the options that every processor takes must be. */
+/** Validation rules for the options that every processor takes. */
 export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
   batchSize: optional.integer(100, { min: 1, max: 10_000 }),

@@ -19,14 +19,14 @@ import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
 import { createTroubleLog } from './trouble-log.ts'
 
-/** Leases messages, dispatches them and settles what became of them. */
+/** Leases messages, dispatches them and persists their outcomes. */
 export interface Processor extends AsyncDisposable {
   /** Label of this processor. */
   readonly name: string
   /** Current state. */
   readonly state: ProcessorState
   /**
-   * Resolves while it can do its work, for health checks.
+   * Health check: resolves if the processor is healthy.
    *
    * @throws StoreUnavailableError when leasing, renewing or settling fails, InvalidOperationError after a stop.
    */
@@ -39,24 +39,22 @@ export interface Processor extends AsyncDisposable {
    * @throws InvalidOperationError while the loop runs, and after a stop.
    */
   processPending(): Promise<PassSummary>
-  /**
-   * Leases nothing any more and resolves when everything that is held is done, or when a resume, a drain or a stop has
-   * ended the pause before.
-   */
+  /** Stops leasing. Resolves when all held messages are done, or earlier if a resume, drain or stop ends the pause. */
   pause(): Promise<void>
   /** Leases again. */
   resume(): void
   /**
-   * Works off what is due, then leases nothing any more. Resolves with true when nothing was left, and with false when
-   * `timeoutMs` was not enough, or a stop, a pause or a resume came in between. @defaultValue 30 000
+   * Processes all due messages, then pauses. Resolves with true if none were left, and with false if `timeoutMs`
+   * elapsed or a stop, pause or resume interrupted the drain.
+   * @defaultValue 30 000
    */
   drain(timeoutMs?: number): Promise<boolean>
-  /** Stops: gives back what was not started, lets handlers finish within `graceMs`, then aborts them. Idempotent. */
+  /** Stops: releases unstarted messages, lets handlers finish within `graceMs`, then aborts them. Idempotent. */
   stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
 }
 
 /**
- * Builds the one processor of both axes.
+ * Creates a processor for an inbox or an outbox.
  *
  * @throws OptionsError naming every fault of the options.
  */
@@ -87,7 +85,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const leaseCalls = createLeaseCalls()
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
-  /** True once a stop has ended: a lease call that hangs is waited for no longer. */
+  /** True once the stop has finished; a hung lease call is no longer awaited. */
   let hasEnded = false
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[state])
   const gauges = createQueueGauges(options)
@@ -103,13 +101,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     completing: (work) => afterSuccess(work, { ...options, trouble }),
   }
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
-  /** True while the loop waits for room: where it waits for work, a dispatch that ends is no reason to look. */
+  /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
   let awaitsRoom = false
   const hasRoom = (): boolean => {
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
-  const untold: HeldWork[] = []
+  const unpersisted: HeldWork[] = []
   const runner = createRunner({
     ...options,
     classifier: options.classifier,
@@ -121,8 +119,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     settler,
     metrics,
     onDeadLetters,
-    onUntold: (work) => {
-      if (stopping.signal.aborted) untold.push(work)
+    onPersistFailed: (work) => {
+      if (stopping.signal.aborted) unpersisted.push(work)
     },
     onDone: (keyed) => {
       if (isIdle()) idle.release()
@@ -157,9 +155,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         demand.observe(summary.leased, clock.monotonic() - startedAt)
         if (summary.leased > 0 || summary.deadLettered > 0) metrics.passed(summary)
       })
-      // A stop that came during the call has already given back what was queued then.
+      // A stop during the lease call released only the rows queued at that time: release this batch too.
       if (stopping.signal.aborted) runner.releaseQueued()
-      // The loop asks for more first, so that the store works while these are handled.
+      // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) setImmediate(runner.pump)
       else runner.pump()
       return leased
@@ -167,7 +165,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (isIdle()) idle.release()
     }
   }
-  /** What was asked for before ends with it. */
+  /** Changes state, ending any pending pause or drain that the new state supersedes. */
   const enter = (next: ProcessorState): void => {
     state = next
     if (next !== 'draining') drains.end(false)
@@ -184,7 +182,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     runner.releaseQueued()
     const finished = Promise.all([loop, idle.wait(isIdle)])
     const report = await endWork(
-      { held, untold, finished, settler, heartbeat, watch, trouble, clock },
+      { held, unpersisted, finished, settler, heartbeat, watch, trouble, clock },
       patience,
     )
     hasEnded = true
@@ -279,7 +277,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
     stop({ graceMs = options.graceMs, abortWaitMs = options.abortWaitMs } = {}) {
       if (stopped !== undefined) return stopped
-      // Before anything is told of it: who hears of a stop may ask for one.
+      // Set `stopped` first: an abort listener may call stop() again.
       const { promise, resolve, reject } = Promise.withResolvers<ProcessorStopReport>()
       stopped = promise
       stop({ graceMs, abortWaitMs }).then(resolve, reject)

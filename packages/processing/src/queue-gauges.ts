@@ -1,14 +1,14 @@
 import { noTelemetry, type Clock, type MessageStore, type StatusCounts, type Telemetry } from '@litebus/core'
 import { axisInstruments, statusOf, within, type MessageState } from '@litebus/core/adapter'
 
-/** What shows the queue of a store. */
+/** Options for the queue gauges of a store. */
 export interface QueueGaugesOptions {
   /** The store. */
   readonly store: Pick<
     MessageStore<never>,
     'axis' | 'queueStatistics' | 'statusCounts' | 'isWorkSignalDegraded'
   >
-  /** Where the gauges go; nothing is asked without it. */
+  /** Receives the gauges. With `noTelemetry` the store is never queried. */
   readonly telemetry: Telemetry
   /** Time. */
   readonly clock: Clock
@@ -16,22 +16,22 @@ export interface QueueGaugesOptions {
 
 /** Gauges of a queue. */
 export interface QueueGauges {
-  /** Asks for the first answer, so that the first collection shows something. */
+  /** Runs the first query, so that the first collection has values. */
   readonly start: () => void
-  /** Shows nothing any more. */
+  /** Unregisters the gauges. */
   readonly close: () => void
 }
 
-/** An answer serves all collections within this time. */
+/** How long query results are cached. */
 const freshMs = 10_000
-/** A store that does not answer for longer has no known state. */
+/** Counts older than this are not reported. */
 const knownMs = 60_000
-/** Longest wait for one answer. */
+/** Query timeout. */
 const answerMs = 30_000
 
 const shown = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const satisfies readonly MessageState[]
 
-/** Registers the gauges. A collection never waits for the store: it gets the last answer and has the next one asked for. */
+/** Registers the gauges. A collection reads cached counts and refreshes stale ones in the background. */
 export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOptions): QueueGauges {
   if (telemetry === noTelemetry) return { start: () => undefined, close: () => undefined }
   const { axis } = store

@@ -2,7 +2,7 @@ import { runRetentionLoop } from '@litebus/core/adapter'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { TroubleLog } from './trouble-log.ts'
 
-/** Deletes what has succeeded for as long as a processor runs, or says that nothing does. */
+/** Deletes old succeeded messages while the processor runs, or warns that retention is not configured. */
 export function retain<TTransaction>(
   options: ResolvedProcessorOptions<TTransaction>,
   { trouble, signal }: { readonly trouble: TroubleLog; readonly signal: AbortSignal },
@@ -14,7 +14,7 @@ export function retain<TTransaction>(
     signal,
     warn() {
       logger.warn(
-        'nothing deletes what has succeeded, so that the store grows: set retention to true, or to false where another service does it',
+        'retention is not configured, so the store keeps growing: set retention to true, or to false if another service runs it',
         { processor: name },
       )
     },

@@ -13,19 +13,20 @@ import type { TroubleLog } from './trouble-log.ts'
 export interface DispatchOptions {
   /** Does the work. */
   readonly dispatcher: Dispatcher
-  /** Calls around it. */
+  /** Hooks around the dispatch. */
   readonly hooks: DispatchHooks
   /** What a failing `afterDispatch` does. */
   readonly onHookFailure: HookFailurePolicy
-  /** Names failures. */
+  /** Classifies failures. */
   readonly classifier: FailureClassifier | undefined
   /** Where a failing hook is logged. */
   readonly trouble: TroubleLog
 }
 
 /**
- * Builds what runs hooks and dispatcher for one row and tells its outcome once, never before it returns: whatever is
- * thrown is an outcome. Without hooks it waits for one promise, since a relay has many thousands of dispatches a second.
+ * Creates the function that runs hooks and dispatcher for one row. It calls `dispatched` once, always asynchronously;
+ * thrown errors become outcomes. Without hooks it awaits only one promise, since a relay runs thousands of dispatches a
+ * second.
  */
 export function createDispatch(
   options: DispatchOptions,
@@ -46,7 +47,7 @@ export function createDispatch(
     failure: classifyHandlerFailure(error, classifier),
     error,
   })
-  /** An answer of untyped code can throw when it is looked at. */
+  /** Reading a result from untyped code can throw. */
   const outcomeOf = (answer: DispatchOutcome): DispatchOutcome => {
     try {
       return soundOutcome(answer)
@@ -95,7 +96,7 @@ async function ended(
   options: DispatchOptions,
 ): Promise<DispatchOutcome> {
   let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
-  // Given up: what it answers now is ignored, and it was abandoned then.
+  // Already abandoned: the result is ignored, so skip the `abandon` hook here.
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
@@ -114,7 +115,7 @@ export const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> =
   ),
 }
 
-/** Runs the `afterDispatch` hook; its failure is met by the policy for it. */
+/** Runs the `afterDispatch` hook and applies `onHookFailure` if it throws. */
 export async function afterSuccess(
   work: HeldWork,
   { hooks, onHookFailure, trouble }: Pick<DispatchOptions, 'hooks' | 'onHookFailure' | 'trouble'>,
@@ -129,13 +130,13 @@ export async function afterSuccess(
   }
 }
 
-/** Work that ends early because of a stop has not failed: its attempt is given back. */
+/** A dispatch cancelled by a stop is not a failure and uses no attempt. */
 function cancelledByStop(work: HeldWork, outcome: DispatchOutcome): boolean {
   if (outcome.kind !== 'failed' || !work.context.stopping.aborted) return false
   return work.cancelled || outcome.failure.category === 'CANCELLED'
 }
 
-/** Tells the hook that this dispatch completes nothing. Never rejects. */
+/** Runs the `abandon` hook. Never rejects. */
 export async function abandon(
   work: HeldWork,
   { hooks, trouble }: Pick<DispatchOptions, 'hooks' | 'trouble'>,
@@ -158,8 +159,8 @@ const kinds: ReadonlySet<unknown> = new Set<DispatchOutcome['kind']>([
 ])
 
 /**
- * What a dispatcher answered, made safe to store: untyped code can answer anything, and one outcome that the store
- * refuses would fail every message that is settled with it. An answer that is none is a mistake of the dispatcher.
+ * Sanitizes a dispatcher's result: untyped code can return anything, and one outcome that the store refuses would fail
+ * the whole settle statement. An invalid result is rejected as a dispatcher bug.
  */
 function soundOutcome(answer: DispatchOutcome): DispatchOutcome {
   const given: unknown = answer

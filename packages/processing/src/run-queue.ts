@@ -6,15 +6,15 @@ export interface RunQueue {
   readonly startable: number
   /** Rows that wait for another one of their key. */
   readonly behind: number
-  /** Adds a row behind the others of its key; a suspect before those of other keys, since others wait for it elsewhere. */
+  /** Queues a row behind the others of its key. Suspects go ahead of other keys, since they block other leasing. */
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
-  /** The row is done and its key goes on. */
+  /** Makes the next row of this row's key startable. */
   goOn(work: HeldWork): void
-  /** Whether its key has nothing left here: others may be leased now. */
+  /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
   hasFreed(work: HeldWork): boolean
-  /** The row did not succeed: takes everything behind it out, in order. */
+  /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
   cutKey(work: HeldWork): HeldWork[]
   /** Takes everything out. */
   drain(): HeldWork[]
@@ -83,7 +83,7 @@ export function createRunQueue(): RunQueue {
         const lane = laneOf(work)
         taken.push(work, ...(lane === undefined ? [] : cut(lane)))
       }
-      // What is left has a message that runs: the next ones of its key wait for it.
+      // The remaining lanes each have a running row: empty them but keep them, so that later rows still wait.
       for (const behind of lanes.values()) taken.push(...behind.splice(0))
       waitingInLanes = 0
       return taken

@@ -8,20 +8,20 @@ import { createOverdueShare } from './overdue-share.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
 import { settlementOf, type SettlementPolicy } from './settlement-of.ts'
-import type { ReleaseTold, Settler, SettlementTold } from './settler.ts'
+import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './run-dispatch.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
 export interface Runner {
   /** Rows being dispatched. */
   readonly running: number
-  /** Starts what may run. */
+  /** Starts queued rows while slots are free. */
   readonly pump: () => void
-  /** Gives back what was not started. */
+  /** Releases all unstarted rows. */
   readonly releaseQueued: () => void
   /** A lease is lost: ends its dispatch, leaves the row to its new owner. */
   readonly leaseLost: (work: HeldWork) => void
-  /** A dispatch does not end: frees its slot and fails the attempt; what it answers late is ignored. */
+  /** Abandons a hung dispatch: frees its slot, fails the attempt and ignores a late result. */
   readonly giveUp: (work: HeldWork) => void
 }
 
@@ -29,9 +29,9 @@ export interface Runner {
 export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
   /** Most dispatches at a time. */
   readonly concurrency: number
-  /** How long it may take to end then, in milliseconds. */
+  /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
-  /** How many messages an outage of what handlers depend on may park; undefined: any number. */
+  /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /** Rows to run. */
   readonly queue: RunQueue
@@ -45,19 +45,19 @@ export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
   readonly clock: Clock
   /** Measurements. */
   readonly metrics: ProcessorMetrics
-  /** Hears of errors; never throws. */
+  /** Error callback; never throws. */
   readonly onError: (error: unknown, context: ErrorContext) => void
-  /** Called for what became a dead letter. */
+  /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
-  /** Called for a row that is done and that the store could not be told of. */
-  readonly onUntold: (work: HeldWork) => void
-  /** Called whenever a row is done, with true when a key has nothing left here. */
+  /** Called for a row whose outcome or release could not be persisted. */
+  readonly onPersistFailed: (work: HeldWork) => void
+  /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
   readonly onDone: (keyFreed: boolean) => void
-  /** Called when a dispatch has ended and those that could have started: there may be room for more rows. */
+  /** Called after free slots were filled from the queue: there may be capacity to lease more. */
   readonly onRoom: () => void
 }
 
-/** How long a message waits whose dispatch was overdue before, while others like it have their share of the slots. */
+/** Release delay for a message that timed out before, when such messages already use their share of slots. */
 const overdueRestMs = 5000
 
 /** Starts with nothing running. */
@@ -71,7 +71,7 @@ export function createRunner(options: RunnerOptions): Runner {
 
   const done = (work: HeldWork, result: Parameters<Pass['done']>[0]): void => {
     if (work.stage === 'done') return
-    if (result === 'persistFailed') options.onUntold(work)
+    if (result === 'persistFailed') options.onPersistFailed(work)
     if (result === 'persistFailed' || result === 'leaseLost')
       options.trouble.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
@@ -81,7 +81,7 @@ export function createRunner(options: RunnerOptions): Runner {
     work.pass.done(result)
     onDone(queue.hasFreed(work))
   }
-  const givenBack: ReleaseTold = (work, answer) => {
+  const givenBack: ReleaseCallback = (work, answer) => {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')
   }
   const giveBack = (work: HeldWork, delayMs: number): void => {
@@ -92,7 +92,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const giveBackRestOfKey = (work: HeldWork, delayMs: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
-  /** To another owner; or to a newer lease of this process, under which the outcome still counts. */
+  /** Handles a settle refused as `leaseLost`: repeats it if this processor has leased the message again. */
   const lostTo = (work: HeldWork, settled: SettleOutcome): void => {
     if (work.stage !== 'settling') return
     if (!work.leasedAgain) {
@@ -100,9 +100,9 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     work.leasedAgain = false
-    settler.settle(work, settled, told)
+    settler.settle(work, settled, onAnswer)
   }
-  const told: SettlementTold = (work, settled, answer) => {
+  const onAnswer: SettleCallback = (work, settled, answer) => {
     if (answer === 'failed') done(work, 'persistFailed')
     else if (answer === 'leaseLost') {
       options.leaseCalls.afterwards(() => {
@@ -165,7 +165,7 @@ export function createRunner(options: RunnerOptions): Runner {
     }
     const { outcome: settled } = settlement
     if (settled.kind === 'succeeded') timeouts?.succeeded()
-    // What is rejected is parked in any case: waiting does not change it.
+    // Rejected messages bypass the timeout budget: a retry would not help.
     const isLastAttempt = settled.kind === 'deadLettered' && outcome.kind === 'failed'
     if (isLastAttempt && timeouts?.applies(settled.category) === true && !timeouts.take()) {
       options.trouble.keptAlive(settled.code)
@@ -180,7 +180,7 @@ export function createRunner(options: RunnerOptions): Runner {
     }
     work.stage = 'settling'
     work.isReturning = settled.kind === 'retry'
-    settler.settle(work, settled, told)
+    settler.settle(work, settled, onAnswer)
     if (settled.kind === 'succeeded') queue.goOn(work)
     else giveBackRestOfKey(work, 0)
   }
@@ -244,7 +244,7 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     giveUp(work) {
       work.giveUp()
-      options.trouble.report('a dispatch that was told to end', new DOMException('', 'TimeoutError'))
+      options.trouble.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)
       void abandon(work, options)
     },
@@ -252,8 +252,8 @@ export function createRunner(options: RunnerOptions): Runner {
 }
 
 /**
- * Most messages that are started in one go, before those that were started get to run. Starting a whole batch at once would
- * hold all of its parsed bodies at a time, which costs more than parsing them.
+ * Limit on dispatches started per tick. Starting a whole batch at once would keep all its parsed bodies in memory
+ * together, which costs more than parsing them.
  */
 const startsAtOnce = 16
 

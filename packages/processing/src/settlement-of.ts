@@ -9,7 +9,7 @@ import {
 } from '@litebus/core/adapter'
 import type { DispatchOutcome } from './dispatcher.ts'
 
-/** What is written for an envelope: an outcome, the lease given back, or nothing. */
+/** The store write for an envelope: a settle, a release, or none. */
 export type Settlement =
   | { readonly kind: 'settle'; readonly outcome: SettleOutcome }
   | { readonly kind: 'release'; readonly delayMs: number }
@@ -27,7 +27,7 @@ export interface SettlementPolicy {
   readonly random: () => number
 }
 
-/** Turns the outcome of a dispatch into what the store is told. */
+/** Maps a dispatch outcome to a store write. */
 export function settlementOf(
   envelope: LeasedEnvelope,
   outcome: DispatchOutcome,
@@ -71,7 +71,7 @@ function failureOf(
   return text === undefined ? failure : { ...failure, text }
 }
 
-/** The delay that was asked for, as far as a store takes it; the backoff where none was, or `NaN` of a header. */
+/** The requested delay, clamped to the store's range; the backoff if it is missing or `NaN` (from a bad header). */
 function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
   if (typeof askedMs === 'number' && !Number.isNaN(askedMs)) return boundedDelayMs(askedMs)
   return backoffDelayMs(attempt, backoff, random)

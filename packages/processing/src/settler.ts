@@ -4,29 +4,29 @@ import type { HeldWork } from './held-work.ts'
 import type { TroubleLog, StoreOperation } from './trouble-log.ts'
 
 /**
- * What became of a settlement. `failed`: the outcome was not stored, since the store refused it, or was out of reach until the
- * lease expired or a stop gave up.
+ * The result of a settle. `failed`: the outcome was not persisted, because the store refused it or was unreachable
+ * until the lease expired or a stop gave up.
  */
 type SettleAnswer = SettleResult | 'failed'
 
-/** Hears what became of a settlement; one function for all of them, and not one for each message. */
-export type SettlementTold = (work: HeldWork, outcome: SettleOutcome, answer: SettleAnswer) => void
+/** Callback for the result of a settle; shared by all messages, to avoid a closure for each. */
+export type SettleCallback = (work: HeldWork, outcome: SettleOutcome, answer: SettleAnswer) => void
 
-/** Hears whether a lease was given back. */
-export type ReleaseTold = (work: HeldWork, answer: 'released' | 'failed') => void
+/** Callback for the result of a release. */
+export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') => void
 
 /**
- * Tells the store what became of rows. Successes, failures and leases given back are statements of their own, side by
- * side: what the store cannot take of one kind does not hold up the others.
+ * Persists outcomes. Successes, failures and releases use separate, concurrent statements, so that a failing write of
+ * one kind does not block the others.
  */
 export interface Settler {
-  /** Settles one row; `told` hears what became of it. */
-  settle(work: HeldWork, outcome: SettleOutcome, told: SettlementTold): void
-  /** Gives one row back, due after a delay; `told` hears what became of it. */
-  release(work: HeldWork, delayMs: number, told: ReleaseTold): void
+  /** Settles one row and calls `onAnswer` with the result. */
+  settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
+  /** Releases one row, due again after `delayMs`, and calls `onAnswer` with the result. */
+  release(work: HeldWork, delayMs: number, onAnswer: ReleaseCallback): void
   /** From now on each release is tried once; failed ones are not repeated. */
   giveUpReleases(): void
-  /** Ends retries of statements that the store could not take. */
+  /** Stops retrying failed settles and releases. */
   giveUp(): void
 }
 
@@ -38,20 +38,20 @@ export interface SettlerOptions {
   readonly clock: Clock
   /** Where trouble is logged. */
   readonly trouble: TroubleLog
-  /** Passed to terminal settles when the processor honours a shutdown there. */
+  /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
 }
 
 interface Settling {
   readonly work: HeldWork
   readonly outcome: SettleOutcome
-  readonly told: SettlementTold
+  readonly onAnswer: SettleCallback
 }
 
 interface Releasing {
   readonly work: HeldWork
   readonly delayMs: number
-  readonly told: ReleaseTold
+  readonly onAnswer: ReleaseCallback
 }
 
 /** Starts with nothing to settle. */
@@ -69,9 +69,9 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
           entries.map(({ outcome }) => outcome),
           settleOptions,
         ),
-      told({ work, outcome, told }, answer, isRepeated) {
+      onAnswer({ work, outcome, onAnswer }, answer, isRepeated) {
         // We still hold the lease, so `leaseLost` on a repeat means that the first settle worked and its answer was lost.
-        told(work, outcome, isRepeated && answer === 'leaseLost' ? 'applied' : answer)
+        onAnswer(work, outcome, isRepeated && answer === 'leaseLost' ? 'applied' : answer)
       },
     })
   const successes = settling('settle')
@@ -84,17 +84,17 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
       for (const [delayMs, leases] of byDelay(entries)) await store.release(leases, { delayMs })
       return entries.map(() => 'released')
     },
-    told({ work, told }, answer) {
-      told(work, answer)
+    onAnswer({ work, onAnswer }, answer) {
+      onAnswer(work, answer)
     },
   })
   return {
-    settle(work, outcome, told) {
+    settle(work, outcome, onAnswer) {
       const group = outcome.kind === 'succeeded' ? successes : failures
-      group.add({ work, outcome, told })
+      group.add({ work, outcome, onAnswer })
     },
-    release(work, delayMs, told) {
-      releases.add({ work, delayMs, told })
+    release(work, delayMs, onAnswer) {
+      releases.add({ work, delayMs, onAnswer })
     },
     giveUpReleases() {
       releasing.abort()
@@ -118,8 +118,8 @@ function byDelay(entries: readonly Releasing[]): ReadonlyMap<number, readonly Le
 }
 
 /**
- * What finished since the last statement goes with the next one, so that the store hears of a message no later than one
- * round trip after it finished, and many of them cost one statement.
+ * Batches all entries added since the last statement into the next one, so that each waits at most one round trip to be
+ * sent.
  */
 interface GroupCommit<T> {
   /** Adds an entry. */
@@ -130,31 +130,31 @@ interface GroupCommit<T> {
 interface GroupCommitOptions<T, A> {
   /** Its name in log lines and for health. */
   readonly operation: StoreOperation
-  /** Tells the store of all of them; answers slot by slot. Telling it again does no harm: leases are fenced. */
+  /** Writes the entries and returns one result each, in order. Safe to retry, since leases are fenced. */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
   /**
-   * Hears once what became of each; `failed`: the store could not be told while the lease stood. After a repetition the
-   * store may have done at the first time what it answers to now.
+   * Called once per entry with its result; `failed`: the write was refused or given up. `isRepeated`: an earlier try
+   * got no answer, and may have been applied.
    */
-  readonly told: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
+  readonly onAnswer: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
   /** Time. */
   readonly clock: Clock
   /** Where trouble is logged. */
   readonly trouble: TroubleLog
-  /** Aborts when nobody waits any longer for what the store cannot take now. */
+  /** Aborts when failed writes should no longer be retried. */
   readonly ending: AbortSignal
 }
 
 const firstRetryMs = 50
 const longestRetryMs = 2000
 
-/** Starts with nothing to tell. */
+/** Starts with no entries. */
 function createGroupCommit<T extends { readonly work: HeldWork }, A>(
   options: GroupCommitOptions<T, A>,
 ): GroupCommit<T> {
-  const { operation, commit, told, clock, trouble, ending } = options
+  const { operation, commit, onAnswer, clock, trouble, ending } = options
   let waiting: T[] = []
-  /** Entries that the store was told of without an answer. */
+  /** Entries whose write got no response, and may have been applied. */
   const unanswered = new Set<T>()
   let busy = false
 
@@ -175,7 +175,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     trouble.forget(operation)
     busy = false
   }
-  /** Answers those that the store could not take now. */
+  /** Writes the entries; returns those to retry because the store was unavailable. */
   const tell = async (entries: readonly T[]): Promise<readonly T[]> => {
     let answers: readonly A[]
     try {
@@ -187,16 +187,16 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
         return entries
       }
       trouble.report(operation, error)
-      return tellApart(entries)
+      return commitOneByOne(entries)
     }
     trouble.recovered(operation)
     entries.forEach((entry, index) => {
-      told(entry, answers[index] ?? 'failed', unanswered.delete(entry))
+      onAnswer(entry, answers[index] ?? 'failed', unanswered.delete(entry))
     })
     return []
   }
-  /** Something in the group is refused: alone, the others are not hurt by it. */
-  const tellApart = async (entries: readonly T[]): Promise<readonly T[]> => {
+  /** Retries a refused batch entry by entry, so that one bad entry does not fail the others. */
+  const commitOneByOne = async (entries: readonly T[]): Promise<readonly T[]> => {
     if (entries.length === 1) {
       failAll(entries)
       return []
@@ -205,7 +205,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     for (const entry of entries) left.push(...(await tell([entry])))
     return left
   }
-  /** The store can be told again as long as the lease may stand. */
+  /** Returns the entries to retry, and fails the rest: their lease has expired, or retries were stopped. */
   const stillHeld = (entries: readonly T[]): readonly T[] => {
     const now = clock.monotonic()
     const stands = ({ work }: T): boolean => !ending.aborted && work.deadline > now
@@ -213,14 +213,14 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     return entries.filter(stands)
   }
   const failAll = (entries: readonly T[]): void => {
-    for (const entry of entries) told(entry, 'failed', unanswered.delete(entry))
+    for (const entry of entries) onAnswer(entry, 'failed', unanswered.delete(entry))
   }
   return {
     add(entry) {
       waiting.push(entry)
       if (busy) return
       busy = true
-      // The next turn of the event loop, so that everything that finishes in this one goes with it.
+      // Defer to the next turn of the event loop, to batch everything that finishes in this one.
       setImmediate(() => void run())
     },
   }

@@ -1,27 +1,27 @@
 import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
 
-/** What a processor asks of its store. */
+/** The store operations of a processor. */
 export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release'
 
 /**
- * Logs trouble that comes again and again, the same at most every 10 s, and knows which operations of the store fail
- * now: without them a processor cannot do its work. Faults of the application's code say nothing about that.
+ * Logs recurring errors, each kind at most every 10 s, and tracks failing store operations for the health check. Errors
+ * in application code do not affect health.
  */
 export interface TroubleLog {
-  /** The store could not do it; the kind of error is logged, never its text. */
+  /** Marks an operation as failing. Logs the kind of error, never its text. */
   failed(operation: StoreOperation, error: unknown): void
-  /** It works again. */
+  /** Marks an operation as healthy again. */
   recovered(operation: StoreOperation): void
-  /** Nothing waits for it any longer, so that nobody can tell whether it works. */
+  /** Clears the failure of an operation that has no pending calls, since its recovery could not be observed. */
   forget(operation: StoreOperation): void
-  /** A message was not parked, since what its handler depends on seems to be out of reach. */
+  /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
   keptAlive(code: string): void
-  /** A message has failed and is tried again. The kind of failure is logged; the text of the error is for `onError` and the store. */
+  /** Logs a retry with the kind of failure. The error text goes only to `onError` and the store. */
   triedAgain(message: RetriedMessage): void
   /** A message leaves this processor without a stored outcome. */
   unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
-  /** Something else went wrong: it is logged, and the processor is as healthy as before. */
+  /** Logs an error that does not affect health. */
   report(what: string, error: unknown): void
   /** Operations that fail now. */
   readonly current: readonly StoreOperation[]
@@ -45,13 +45,13 @@ const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
 }
 
 const repeatMs = 10_000
-/** Kinds of trouble that are remembered: codes may come from handlers, so that there can be many. */
+/** Limit on tracked kinds of error, since handlers can supply any number of codes. */
 const maxKinds = 1000
 
 /** Starts without trouble. */
 export function createTroubleLog(logger: Logger, clock: Clock, processor: string): TroubleLog {
   const loggedAt = new Map<string, number>()
-  /** With whether this trouble was logged: only then is its end. */
+  /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()
 
   const isDue = (what: string): boolean => {

@@ -10,12 +10,12 @@ const rejected = {
 function keyWarnings() {
   const seen: (LogFields | undefined)[] = []
   const warn: Logger['warn'] = (text, fields) => {
-    if (text.startsWith('ordering keys wait')) seen.push(fields)
+    if (text.startsWith('ordering keys are blocked')) seen.push(fields)
   }
   return { seen, logger: { ...silentLogger, warn } }
 }
 
-it('says how many ordering keys wait behind dead letters, at most once a minute', async () => {
+it('logs how many ordering keys are blocked by dead letters, at most once a minute', async () => {
   const { add, clock, processor } = bench()
   const { seen, logger } = keyWarnings()
   const rejects = processor(() => rejected, { logger })
@@ -35,7 +35,7 @@ it('says how many ordering keys wait behind dead letters, at most once a minute'
 it.each([
   ['dead letters have no key', undefined, 'block'],
   ['later messages go on without them', 'ann', 'skip'],
-] as const)('says nothing where %s', async (_, key, onKeyDeadLetter) => {
+] as const)('logs nothing when %s', async (_, key, onKeyDeadLetter) => {
   const { add, clock, processor } = bench()
   const { seen, logger } = keyWarnings()
   const rejects = processor(() => rejected, { logger, onKeyDeadLetter })
@@ -46,7 +46,7 @@ it.each([
   expect(seen).toEqual([])
 })
 
-it('asks nothing after a stop', async () => {
+it('does not query the store after a stop', async () => {
   const { add, clock, processor, storage } = bench()
   const { seen, logger } = keyWarnings()
   const rejects = processor(() => rejected, { logger, store: storage.inbox })

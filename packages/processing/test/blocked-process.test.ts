@@ -27,7 +27,7 @@ describe('a handler that blocks its process for longer than its lease', () => {
 })
 
 describe('a handler that outlives its lease while the store is out of reach', () => {
-  it('is not run beside itself once the store is back, and its success counts', async () => {
+  it('is not started a second time when the store recovers, and its success counts', async () => {
     const { add, clock, processor, seen, stateOf, storage } = bench()
     const [id = ''] = await add(undefined)
     let isDown = false
@@ -62,7 +62,7 @@ describe('a handler that outlives its lease while the store is out of reach', ()
   })
 })
 
-describe('a message that the store gives again to the process that still runs it', () => {
+describe('a message leased again by the process that still runs it', () => {
   it.each([
     ['before the handler has ended', 'answered'],
     ['while its success is being stored', 'under way'],

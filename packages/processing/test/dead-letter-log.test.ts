@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import type { Logger } from '@litebus/core'
 import { bench } from './arrange.ts'
 
-it('tells of each dead letter where it is and why, and nothing of what is in it', async () => {
+it('logs the location and cause of each dead letter, but not its content', async () => {
   const { add, clock, processor, storage } = bench()
   const lines: unknown[] = []
   const silent = (): void => undefined

@@ -19,7 +19,7 @@ describe('the demand for another batch', () => {
     expect(demand.hasRoom(1, 1000, 0)).toBe(false)
   })
 
-  it('lets as many wait as fast handlers take in the time of a lease, at most a batch', () => {
+  it('prefetches as many rows as fast handlers finish during a lease call, at most a batch', () => {
     const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 100 })
     demand.observe(100, 40)
     expect([demand.hasRoom(50, 8, 0), demand.hasRoom(51, 8, 0)]).toEqual([true, false])
@@ -27,7 +27,7 @@ describe('the demand for another batch', () => {
     expect([demand.hasRoom(100, 8, 0), demand.hasRoom(101, 8, 0)]).toEqual([true, false])
   })
 
-  it('leases one round of workers at first, and more as long as a batch is soon used up', () => {
+  it('leases one row per slot at first, and more while batches are consumed quickly', () => {
     const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 100 })
     const limits = (everyMs: number, more: boolean): number[] =>
       Array.from({ length: 6 }, () => {
@@ -49,7 +49,7 @@ describe('the demand for another batch', () => {
     expect([demand.limit((nowMs += 10)), demand.limit((nowMs += 10))]).toEqual([16, 16])
   })
 
-  it('takes whole runs of keys until a batch waits behind others, then the next row of each', () => {
+  it('leases many rows per key until a batch of them is blocked, then one row per key', () => {
     const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 20 })
     expect([0, 99, 100, 1000].map((behind) => demand.mostPerKey(behind))).toEqual([20, 20, 1, 1])
   })

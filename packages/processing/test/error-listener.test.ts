@@ -7,7 +7,7 @@ const fail = (): never => {
   throw fault
 }
 
-it('tells of each error with what it was about and what comes next', async () => {
+it('reports each error with its message context and the next action', async () => {
   const { add, clock, processor } = bench()
   const [id = ''] = await add(undefined)
   const heard: [unknown, ErrorContext][] = []

@@ -17,7 +17,7 @@ it('keeps the text of what a handler throws with the message, for each attempt',
   expect(await storage.inbox.get(id)).toMatchObject({ state: 'parked', failures: [failure, failure] })
 })
 
-it('keeps none where that is switched off', async () => {
+it('stores no error text if keepErrorText is false', async () => {
   const { add, processor, storage } = bench()
   const [id = ''] = await add(undefined)
   const subject = processor(fail, { maxAttempts: 1, keepErrorText: false })

@@ -5,7 +5,7 @@ const budget = { executionBudgetMs: 1000, abortWaitMs: 500, leaseMs: 2000, heart
 const forever = (): Promise<never> => new Promise(() => undefined)
 
 describe('the execution budget', () => {
-  it('tells a dispatch to end, and takes its success when it ends in time after that', async () => {
+  it('aborts an overdue dispatch, and accepts its success within abortWaitMs', async () => {
     const { add, clock, processor, stateOf } = bench()
     const [id = ''] = await add(undefined)
     const pass = processor(
@@ -23,7 +23,7 @@ describe('the execution budget', () => {
     expect((await pass).succeeded).toBe(1)
   })
 
-  it('counts what a dispatch throws when it was told to end as a timeout', async () => {
+  it('counts an error thrown after the abort as a timeout', async () => {
     const { add, clock, processor, storage } = bench()
     const [id = ''] = await add(undefined)
     const pass = processor(
@@ -66,10 +66,10 @@ describe('the execution budget', () => {
       failures: [{ category: 'TIMEOUT', code: 'EXECUTION_BUDGET_EXCEEDED' }],
     })
     expect((await storage.inbox.get(other))?.state).toBe('succeeded')
-    expect(logged).toContain('a dispatch that was told to end failed')
+    expect(logged).toContain('aborting a dispatch failed')
   })
 
-  it('ignores what a dispatch answers after it was given up', async () => {
+  it('ignores the result of an abandoned dispatch', async () => {
     const { add, clock, processor, storage } = bench()
     const [id = ''] = await add(undefined)
     const late = gate()
@@ -83,7 +83,7 @@ describe('the execution budget', () => {
     expect((await subject.stop()).graceful).toBe(true)
   })
 
-  it('keeps messages that never end from taking every slot again, and tells when nothing else runs', async () => {
+  it('keeps retries of hung messages from filling every slot, and warns when all slots are stuck', async () => {
     const { add, clock, logged, processor, seen } = bench()
     const stuck = new Set(await add(...Array.from({ length: 8 }, () => undefined)))
     const subject = processor(({ message }) => (stuck.has(message.id) ? forever() : succeed()), {
@@ -107,7 +107,7 @@ describe('the execution budget', () => {
     await stopped
   })
 
-  it('parks at last a message whose handler never ends', async () => {
+  it('eventually dead-letters a message whose handler never ends', async () => {
     const { add, clock, processor, stateOf } = bench()
     const [id = ''] = await add(undefined)
     const subject = processor(forever, { ...budget, maxAttempts: 3, pollMs: 100 })
@@ -153,7 +153,7 @@ describe('the execution budget', () => {
     await stopped
   })
 
-  it('is not spent by a stop: what does not end then is reported', async () => {
+  it('is not enforced after a stop aborts a dispatch, which is reported as unresolved', async () => {
     const { add, clock, processor, stateOf } = bench()
     const [id = ''] = await add(undefined)
     let givenUp = false

@@ -88,7 +88,7 @@ describe('code of the application around a dispatch', () => {
     ['a kind that is none', { kind: 'done' }, { deadLettered: 1 }],
     ['a failure without a category', { kind: 'failed' }, { failed: 1 }],
     ['an unknown category', { kind: 'failed', failure: { category: 'X', code: 'Y' } }, { failed: 1 }],
-  ])('a dispatcher that answers %s hurts only its own message', async (_what, answer, expected) => {
+  ])('a dispatcher that returns %s fails only its own message', async (_what, answer, expected) => {
     const { add, clock, processor } = bench()
     const [bad] = await add(undefined, undefined, undefined)
     const pass = processor(({ message }) =>
@@ -109,7 +109,7 @@ describe('code of the application around a dispatch', () => {
 })
 
 describe('a group of settlements', () => {
-  it('is told apart when the store refuses one of them, so that the others are not hurt', async () => {
+  it('is retried entry by entry when the store refuses one, so that the others succeed', async () => {
     const { add, clock, processor, storage } = bench()
     const [bad = ''] = await add(undefined, undefined, undefined)
     const store: typeof storage.inbox = {

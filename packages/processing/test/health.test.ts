@@ -30,7 +30,7 @@ describe('the health of a processor', () => {
     ['renew', 'renewal'],
     ['release', 'release'],
     ['settle', 'settle'],
-  ])('says that %s fails while something waits for it, and no longer', async (operation, named) => {
+  ])('reports %s as failing only while calls are pending', async (operation, named) => {
     const { add, clock, processor, storage } = bench()
     const broken = failing(storage.inbox, operation)
     const answers: DispatchOutcome[] = [{ kind: 'unavailable', delayMs: 1 }]
@@ -61,7 +61,7 @@ describe('the health of a processor', () => {
       { kind: 'rejected', failure: { category: 'REJECTED', code: 'NO' } },
     ],
   ])(
-    'is not that of the application: a failing %s hook is logged every ten seconds at most',
+    'is unaffected by a failing %s hook, which is logged at most every ten seconds',
     async (_which, hooks, outcome) => {
       const { add, clock, logged, processor } = bench()
       const subject = processor(() => outcome, { hooks })
@@ -76,7 +76,7 @@ describe('the health of a processor', () => {
     },
   )
 
-  it('is not that of a dispatch that does not end', async () => {
+  it('is unaffected by a hung dispatch', async () => {
     const { add, clock, logged, processor } = bench()
     await add(undefined)
     const subject = processor(() => new Promise(() => undefined), {
@@ -86,12 +86,12 @@ describe('the health of a processor', () => {
     })
     subject.start()
     for (let round = 0; round < 5; round += 1) await clock.advance(100)
-    expect(logged).toEqual(['a dispatch that was told to end failed', 'messages became dead letters'])
+    expect(logged).toEqual(['aborting a dispatch failed', 'messages became dead letters'])
     await expect(subject.probe()).resolves.toBeUndefined()
     await subject.stop()
   })
 
-  it('is logged every ten seconds at most where an operation works and fails in turns', async () => {
+  it('is logged at most every ten seconds when an operation is flapping', async () => {
     const { add, clock, logged, processor, storage } = bench()
     let calls = 0
     const store: Store = {

@@ -25,7 +25,7 @@ describe('messages behind a running one of their ordering key', () => {
     await stopped
   })
 
-  it('do not pile up: beyond a batch of them no more than the next one of each key is taken', async () => {
+  it('do not pile up: once a batch of them is held, only one per key is leased', async () => {
     const { add, clock, processor, storage } = bench()
     for (let key = 0; key < 30; key += 1) await add(...times(50, `key-${String(key)}`))
     const subject = processor(
@@ -43,7 +43,7 @@ describe('messages behind a running one of their ordering key', () => {
     await stopped
   })
 
-  it('are looked for as soon as their key is free, also after looks that brought nothing', async () => {
+  it('are polled for as soon as their key is free, even after empty polls', async () => {
     const { add, clock, processor, seen, storage } = bench()
     await add('key', 'key', undefined)
     const store: typeof storage.inbox = {

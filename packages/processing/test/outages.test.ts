@@ -3,7 +3,7 @@ import { bench, succeed } from './arrange.ts'
 
 const away = { kind: 'failed', failure: { category: 'DEPENDENCY', code: 'ECONNREFUSED' } } as const
 
-describe('while a service that handlers call is away', () => {
+describe('during an outage of a handler dependency', () => {
   it('no more than ten messages are parked, and all others run once it is back', async () => {
     const { add, clock, logged, processor, storage } = bench()
     await add(...Array.from({ length: 100 }, () => undefined))
@@ -19,7 +19,7 @@ describe('while a service that handlers call is away', () => {
     expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, retryScheduled: 0, parked: 10 })
   })
 
-  it('every message is parked after its attempts where that is asked for', async () => {
+  it('every message is dead-lettered after its last attempt if the timeout budget is off', async () => {
     const { add, clock, processor, storage } = bench()
     await add(...Array.from({ length: 20 }, () => undefined))
     const subject = processor(() => away, { timeoutBudget: false, maxAttempts: 2 })

@@ -86,7 +86,7 @@ describe('settling', () => {
     expect(seen.map(({ attempt }) => attempt)).toEqual([1, 2])
   })
 
-  it('tells an unavailable store again while the lease may stand', async () => {
+  it('retries while the store is unavailable and the lease has not expired', async () => {
     const { add, clock, processor, storage, stateOf } = bench()
     const [id = ''] = await add(undefined)
     let faults = 3
@@ -103,7 +103,7 @@ describe('settling', () => {
     expect(await stateOf(id)).toBe('succeeded')
   })
 
-  it('asks for the next batch before it handles one, so that the store works meanwhile', async () => {
+  it('starts the next lease call before handling a batch, so that the two overlap', async () => {
     const { add, processor, storage, clock } = bench()
     await add(...Array.from({ length: 12 }, () => undefined))
     const steps: string[] = []
@@ -141,7 +141,7 @@ describe('settling', () => {
     expect(sizes).toEqual([50])
   })
 
-  it('of what has ended is not waited for: a dispatch that ends makes room for the next rows by itself', async () => {
+  it('is not awaited: a finished dispatch frees capacity for the next rows at once', async () => {
     const { add, clock, processor, seen, storage } = bench()
     await add(...Array.from({ length: 40 }, () => undefined))
     const goOn = gate()
@@ -168,7 +168,7 @@ describe('settling', () => {
     await subject.stop()
   })
 
-  it('of what has ended does not keep the next rows from being leased, up to three batches', async () => {
+  it('does not block leasing until three batches are unsettled', async () => {
     const { add, clock, processor, seen, storage } = bench()
     const ids = await add(...Array.from({ length: 40 }, () => undefined))
     const slowOnes = new Set(ids.slice(0, 4))

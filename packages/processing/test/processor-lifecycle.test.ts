@@ -7,7 +7,7 @@ import { bench, gate, succeed } from './arrange.ts'
 const none = (count: number): undefined[] => Array.from({ length: count }, () => undefined)
 
 describe('the loop', () => {
-  it('works off everything that is due and then what arrives', async () => {
+  it('processes all due messages, then new arrivals', async () => {
     const { add, clock, processor, seen } = bench()
     await add(...none(250))
     const subject = processor(succeed, { batchSize: 50 })
@@ -20,7 +20,7 @@ describe('the loop', () => {
     await subject.stop()
   })
 
-  it('goes on after faults of the store, logs each change of state once and the same trouble every ten seconds', async () => {
+  it('survives store errors, logs each state change once and a repeated error every ten seconds', async () => {
     const { add, clock, logged, processor, seen, storage } = bench()
     await add(undefined)
     let down = true
@@ -42,7 +42,7 @@ describe('the loop', () => {
     await subject.stop()
   })
 
-  it('looks again as soon as a scheduled message is due', async () => {
+  it('polls again as soon as a scheduled message is due', async () => {
     const { clock, processor, seen, storage } = bench()
     await storage.inbox.append([
       {
@@ -62,7 +62,7 @@ describe('the loop', () => {
     await subject.stop()
   })
 
-  it('does not spin when the store says again and again that there is more, and brings nothing', async () => {
+  it('does not spin when empty polls keep reporting more', async () => {
     const { clock, processor, storage } = bench()
     let looks = 0
     const store: typeof storage.inbox = {
@@ -102,7 +102,7 @@ describe('the loop', () => {
 })
 
 describe('control', () => {
-  it('pause waits for what is held and leases nothing until resume', async () => {
+  it('pause waits for held messages and leases nothing until resume', async () => {
     const { add, clock, processor, seen } = bench()
     await add(undefined)
     const end = gate()
@@ -129,7 +129,7 @@ describe('control', () => {
     await subject.stop()
   })
 
-  it('drain works off what is due and then leases nothing', async () => {
+  it('drain processes all due messages, then stops leasing', async () => {
     const { add, clock, processor, seen } = bench()
     await add(...none(30))
     const subject = processor(succeed, { batchSize: 10 })
@@ -144,7 +144,7 @@ describe('control', () => {
     await subject.stop()
   })
 
-  it('drain says when the time was not enough', async () => {
+  it('drain resolves with false on timeout', async () => {
     const { add, clock, processor } = bench()
     await add(undefined)
     const end = gate()
@@ -170,7 +170,7 @@ describe('control', () => {
         subject.resume()
       },
     ],
-  ])('drain says at once that a %s came in between', async (_what, interrupt) => {
+  ])('drain resolves with false at once when interrupted by a %s', async (_what, interrupt) => {
     const { add, clock, processor } = bench()
     await add(undefined)
     const end = gate()
@@ -184,7 +184,7 @@ describe('control', () => {
     await subject.stop()
   })
 
-  it('drain says that a stop came in between also when nothing is held', async () => {
+  it('drain resolves with false when interrupted by a stop, even if nothing is held', async () => {
     const { clock, processor, storage } = bench()
     const looking = gate()
     const store: typeof storage.inbox = {

@@ -30,7 +30,7 @@ function slowLook({ storage }: Bench): {
 }
 
 describe('drain', () => {
-  it('does not take a store that lets a suspect run alone for an empty one', async () => {
+  it('does not mistake a batch withheld by the suspect gate for an empty store', async () => {
     const { add, clock, processor, storage, stateOf } = bench()
     await storage.outbox.append([
       {
@@ -56,7 +56,7 @@ describe('drain', () => {
     await subject.stop()
   })
 
-  it('looks again when the store looked before it was asked for', async () => {
+  it('polls again if the last poll began before the drain request', async () => {
     const setup = bench()
     const { add, clock, processor, stateOf } = setup
     const { store, looked, answer } = slowLook(setup)
@@ -72,7 +72,7 @@ describe('drain', () => {
     await subject.stop()
   })
 
-  it('that has ended stays true when somebody resumes in the same moment', async () => {
+  it('still resolves with true if a resume coincides with its completion', async () => {
     const { clock, processor } = bench()
     const subject = processor(succeed)
     subject.start()
@@ -86,7 +86,7 @@ describe('drain', () => {
 })
 
 describe('pause', () => {
-  it('settles when a stop gives up the handler that it waits for', async () => {
+  it('resolves when a stop abandons the running handler', async () => {
     const { add, clock, processor } = bench()
     await add(undefined)
     const subject = processor(() => new Promise(() => undefined))
@@ -99,7 +99,7 @@ describe('pause', () => {
     await expect(paused).resolves.toBeUndefined()
   })
 
-  it('settles when a stop does not wait any longer for a lease call that hangs', async () => {
+  it('resolves when a stop abandons a hung lease call', async () => {
     const setup = bench()
     const { clock, processor } = setup
     const { store, looked } = slowLook(setup)
@@ -113,7 +113,7 @@ describe('pause', () => {
     await expect(paused).resolves.toBeUndefined()
   })
 
-  it('settles when it is ended by a resume, however busy the processor is then', async () => {
+  it('resolves on resume, however busy the processor is', async () => {
     const { add, clock, processor } = bench()
     await add(undefined)
     const end = gate()
@@ -129,7 +129,7 @@ describe('pause', () => {
 })
 
 describe('stop', () => {
-  it('is one also when a handler that hears of it asks for another', async () => {
+  it('runs once even if a handler calls stop again from its abort listener', async () => {
     const { add, clock, processor } = bench()
     await add(undefined)
     const again = gate<unknown>()
@@ -149,7 +149,7 @@ describe('stop', () => {
     expect(await again.promise).toBe(await stopped)
   })
 
-  it('gives back what a lease call brings after it has ended', async () => {
+  it('releases rows that a lease call returns after the stop has finished', async () => {
     const setup = bench()
     const { add, clock, processor, seen, stateOf } = setup
     const [id = ''] = await add(undefined)

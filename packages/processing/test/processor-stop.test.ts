@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { bench, gate, succeed } from './arrange.ts'
 
 describe('stop', () => {
-  it('lets running handlers finish, stores their outcome, and gives back what was not started with its attempt', async () => {
+  it('lets running handlers finish, persists their outcomes, and releases unstarted rows without using an attempt', async () => {
     const { add, clock, processor, storage, stateOf } = bench()
     const ids = await add(undefined, undefined, undefined)
     const end = gate()
@@ -34,7 +34,7 @@ describe('stop', () => {
     expect(await stateOf(ids[0] ?? '')).toBe('succeeded')
   })
 
-  it('aborts handlers after the grace and gives their work back instead of failing it', async () => {
+  it('aborts handlers after the grace period and releases their messages instead of failing them', async () => {
     const { add, clock, processor, storage } = bench()
     const [id = ''] = await add(undefined)
     const subject = processor(
@@ -118,7 +118,7 @@ describe('stop', () => {
     })
   })
 
-  it('gives back rows whose lease call was under way when it came', async () => {
+  it('releases the rows of a lease call that was in flight when the stop began', async () => {
     const { add, clock, processor, seen, storage, stateOf } = bench()
     const [id = ''] = await add(undefined)
     const inLease = gate()

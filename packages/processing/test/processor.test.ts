@@ -83,7 +83,7 @@ describe('a pass', () => {
     expect(summary).toMatchObject({ succeeded: 1, failed: 1 })
   })
 
-  it('gives the attempt back when the destination is unavailable', async () => {
+  it('uses no attempt when the destination is unavailable', async () => {
     const { add, clock, processor, seen } = bench()
     await add(undefined)
     const subject = processor(() => (seen.length < 3 ? { kind: 'unavailable', delayMs: 500 } : succeed()))
@@ -94,7 +94,7 @@ describe('a pass', () => {
     expect(seen.map(({ attempt }) => attempt)).toEqual([1, 1, 1])
   })
 
-  it('dispatches at most as many at a time as it may', async () => {
+  it('never exceeds its concurrency limit', async () => {
     const { add, processor } = bench()
     await add(...Array.from({ length: 20 }, () => undefined))
     let running = 0
@@ -114,7 +114,7 @@ describe('a pass', () => {
 })
 
 describe('ordering keys', () => {
-  it('runs the messages of one key one after another and those of others beside them', async () => {
+  it('runs messages sequentially per key, and different keys concurrently', async () => {
     const { add, processor, seen } = bench()
     const ids = await add('a', 'a', 'b', 'a')
     const first = gate()
@@ -132,7 +132,7 @@ describe('ordering keys', () => {
     expect(seen.map(({ message }) => message.id)).toEqual([ids[0], ids[2], ids[1], ids[3]])
   })
 
-  it('gives back everything behind a message that failed, without spending attempts', async () => {
+  it('releases the messages behind a failed one without using attempts', async () => {
     const { add, clock, processor, seen } = bench()
     const ids = await add('a', 'a', 'a')
     const subject = processor(
@@ -158,7 +158,7 @@ describe('hooks', () => {
   it.each([
     ['deadLetter', 'parked'],
     ['completeDespiteHookFailure', 'succeeded'],
-  ] as const)('meet a failing afterDispatch by policy %s: %s', async (onHookFailure, state) => {
+  ] as const)('handle a failing afterDispatch by policy %s: %s', async (onHookFailure, state) => {
     const { add, processor, stateOf } = bench()
     const [id = ''] = await add(undefined)
     const hooks = {
@@ -185,7 +185,7 @@ describe('hooks', () => {
 })
 
 describe('options', () => {
-  it('renew a short lease in time without being told how often', async () => {
+  it('renew a short lease in time without an explicit heartbeatMs', async () => {
     const { add, clock, processor, stateOf } = bench()
     const [id = ''] = await add(undefined)
     const pass = processor(() => sleep(clock, 5000).then(succeed), { leaseMs: 1000 }).processPending()
@@ -194,7 +194,7 @@ describe('options', () => {
   })
 
   it.each([[[]], [[{ name: 'order-placed' }]], [['a\0b']], [undefined]])(
-    'refuse contracts that are no names: %j',
+    'refuse invalid contract names: %j',
     (contracts) => {
       const { processor } = bench()
       expect(() => processor(succeed, { contracts: contracts as never })).toThrow(/expected contracts/)

@@ -6,7 +6,7 @@ import { bench, succeed } from './arrange.ts'
 const allMs = 13_000
 
 it.each(['inbox', 'outbox'] as const)(
-  'works off what a dead process held at full speed once its leases are over (%s)',
+  'processes the messages of a dead process at full speed once its leases end (%s)',
   async (axis) => {
     const { clock, processor, seen, storage } = bench()
     const store = storage[axis]

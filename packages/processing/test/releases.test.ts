@@ -4,8 +4,8 @@ import { bench, gate, succeed } from './arrange.ts'
 
 const none = (count: number): undefined[] => Array.from({ length: count }, () => undefined)
 
-describe('giving messages back', () => {
-  it('is repeated while the leases may stand, so that an outage of store and destination spends no attempt', async () => {
+describe('releasing messages', () => {
+  it('is retried until the leases expire, so that an outage of store and destination uses no attempt', async () => {
     const { add, clock, processor, seen, storage } = bench()
     await add(...none(20))
     let faults = 3
@@ -27,7 +27,7 @@ describe('giving messages back', () => {
     await subject.stop()
   })
 
-  it('is repeated by a stop, and reported when the store could not be told', async () => {
+  it('is retried during a stop, and reported if it keeps failing', async () => {
     const { add, clock, processor, storage, stateOf } = bench()
     const [first = '', second = ''] = await add(undefined, undefined)
     const end = gate()
@@ -49,7 +49,7 @@ describe('giving messages back', () => {
     expect([await stateOf(first), await stateOf(second)]).toEqual(['succeeded', 'awaiting'])
   })
 
-  it('keeps a stop no longer than a moment when the store cannot take anything and no handler runs', async () => {
+  it('delays a stop only briefly when the store is unavailable and no handler runs', async () => {
     const { add, clock, processor, storage } = bench()
     await add(...none(10))
     const end = gate()
@@ -69,7 +69,7 @@ describe('giving messages back', () => {
     expect(unresolved).toHaveLength(2)
   })
 
-  it('keeps a stop hardly longer than its grace when the store cannot be told of what has ended', async () => {
+  it('delays a stop barely beyond its grace period when outcomes cannot be persisted', async () => {
     const { add, clock, processor, storage } = bench()
     await add(undefined)
     const store: typeof storage.inbox = {
@@ -84,7 +84,7 @@ describe('giving messages back', () => {
     expect((await stopped).elapsedMs).toBeLessThanOrEqual(14_000)
   })
 
-  it('waits for no settlement that the store cannot take, nor does a later success', async () => {
+  it('is not blocked by a failing settle, nor is a later success', async () => {
     const { add, clock, processor, storage, stateOf } = bench()
     const [failing = '', unavailable = ''] = await add(undefined, undefined)
     const store: typeof storage.inbox = {
@@ -112,9 +112,9 @@ describe('giving messages back', () => {
   })
 })
 
-describe('a delay that is no number', () => {
+describe('an invalid delay', () => {
   it.each([Number.NaN, '5' as never, -1, Number.POSITIVE_INFINITY])(
-    'is bounded before the store hears of it: %p',
+    'is clamped before it reaches the store: %p',
     async (delay) => {
       const { add, clock, processor, storage } = bench()
       await add(undefined, undefined)

@@ -43,8 +43,8 @@ function loopOver(answers: readonly (number | Error)[]): {
   }
 }
 
-describe('the loop that deletes what is old', () => {
-  it('looks once a minute, and again at once while there is more', async () => {
+describe('the retention loop', () => {
+  it('runs once a minute, and again at once while there is more to delete', async () => {
     const { clock, calls, stop } = loopOver([1000, 1000, 12])
     await clock.advance(29_999)
     expect(calls).toEqual([])

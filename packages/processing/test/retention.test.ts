@@ -33,8 +33,8 @@ function bench(isVolatile: boolean): Bench {
   }
 }
 
-describe('retention beside a processor', () => {
-  it('deletes payloads after a week and identities after a month, nothing that waits', async () => {
+describe('background retention of a processor', () => {
+  it('deletes payloads after a week and identities after a month, but no pending messages', async () => {
     const { clock, store, start } = bench(false)
     const [done, waiting] = [uuidV7(), uuidV7()]
     const body = Buffer.from('{}')
@@ -54,7 +54,7 @@ describe('retention beside a processor', () => {
     await processor.stop()
   })
 
-  it('is missed once at the start, unless it was declined or the store ends with the process', async () => {
+  it('warns once at start if not configured, unless it is disabled or the store is not durable', async () => {
     const { start, warnings } = bench(false)
     await start(false).stop()
     expect(warnings).toEqual([])

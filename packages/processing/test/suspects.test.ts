@@ -62,7 +62,7 @@ describe('a message of a dead worker', () => {
     },
   )
 
-  it('does not wait for the batch of a processor of the other axis that has no reason to look', async () => {
+  it('does not wait for the batch of a processor of the other axis that has no reason to poll', async () => {
     const subject = bench()
     const { clock, processor, seen, storage } = subject
     const messages = none(100).map((_, index): NewMessage => ({
@@ -84,7 +84,7 @@ describe('a message of a dead worker', () => {
 })
 
 describe('while a suspect waits', () => {
-  it('quick messages go on beside one that takes an hour', async () => {
+  it('fast messages keep running alongside one that takes an hour', async () => {
     const subject = bench()
     const { add, clock, processor, seen } = subject
     const [long = ''] = await add(undefined)
@@ -111,7 +111,7 @@ describe('while a suspect waits', () => {
     await stop(subject, busy)
   })
 
-  it('handlers with little time leave to others what they could not begin soon', async () => {
+  it('a busy processor leaves messages that it cannot start soon to other processors', async () => {
     const subject = bench()
     const { add, clock, processor, seen } = subject
     await add(...none(300))

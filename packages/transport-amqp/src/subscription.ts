@@ -13,10 +13,10 @@ import { createSpareRoom } from './spare-room.ts'
 import type { SubscriptionSetup } from './subscription-setup.ts'
 import { isSingleActiveConsumer, keepsItsOrder, needsConsumer } from './topology/topology.ts'
 
-/** Deliveries that may wait here for their return beside each one that is handled. */
+/** Delayed requeues that may be held per `maxInFlight` slot. */
 const waitingReturnsPerSlot = 8
 
-/** The protocol has 16 bits for it, and 0 means no limit there. */
+/** AMQP's prefetch count has 16 bits; 0 would mean unlimited. */
 const maxPrefetch = 65_535
 
 /** Subscribes, and from then on consumes again after every loss, close and cancel. */
@@ -26,16 +26,17 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   const { source, prefetch = Math.min(request.maxInFlight, maxPrefetch) } = request
   const declared = options.topology.queues?.find(({ name }) => name === source)
   /**
-   * As soon as the consumer of such a source ends, the broker sends what follows to the next one. So it ends together with
-   * its deliveries, by the end of their channel, and not before them. What is not declared may be such a source.
+   * With a single active consumer, the broker fails over as soon as the consumer is cancelled. To keep order, close the
+   * channel instead, which ends the consumer and requeues its deliveries together. An undeclared queue may be of this
+   * kind.
    */
   const keepsOrder = declared === undefined || isSingleActiveConsumer(declared)
-  /** The queue would not outlast a pause without its consumer. */
+  /** The broker would delete the queue if a pause cancelled its consumer. */
   const keepsQueue = declared !== undefined && needsConsumer(declared)
   const checkOrder = declared !== undefined && keepsItsOrder(declared) ? undefined : createOrderCheck(setup)
   let open: OpenConnection | undefined
   let channel: ConsumeChannel | undefined
-  /** The broker ended the consumers of the present channel. */
+  /** The broker cancelled the consumers of the current channel. */
   let cancelled = false
   let pausedHold: Timer | undefined
 
@@ -45,7 +46,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   }
 
   const onCancelled = (on: ConsumeChannel): void => {
-    // Each of its consumers is cancelled with the queue.
+    // The broker cancels every consumer of the queue: react only once per channel.
     if (on !== channel || cancelled) return
     cancelled = true
     logger.warn('the broker cancelled a consumer; it subscribes again', { source })
@@ -70,7 +71,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     cancelled = false
     return channel
   }
-  /** A queue that still exists has given everything back, and sends it again: what is held here settles nothing any more. */
+  /** After a cancel, a queue that still exists has requeued all deliveries, so those held here are revoked. */
   const dropCancelledChannel = async (): Promise<void> => {
     const on = channel
     channel = undefined
@@ -79,7 +80,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   }
 
   const attach = async (signal: AbortSignal): Promise<void> => {
-    // The next attempt has another one.
+    // Capture the connection: the next attempt may replace `open`.
     const on = open
     if (on === undefined) return
     const harm = setup.topology.harmOf(source)
@@ -93,13 +94,13 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     try {
       if (receiving.consumers === 0) await receiving.consume(source, prefetch)
     } catch (error) {
-      // Whatever is asked next would wait behind what was not answered; and the consumer may be there after all.
+      // Later calls on this channel would block behind the unanswered one, and the consumer may exist after all.
       await receiving.close()
       throw error
     }
   }
 
-  /** Held too long, the broker would close the channel, and everything on it would count as delivered once more. */
+  /** Limits the hold during a pause: a consumer timeout would close the channel and raise all its delivery counts. */
   const holdWhilePaused = (): void => {
     pausedHold = clock.schedule(Math.min(options.pausedHoldMs, declaredHoldMs(declared)), () => {
       if (isOver()) return
@@ -108,7 +109,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         return
       }
       release(subscription.takeUnstarted())
-      // With its consumer still there, it comes back at once and is held anew.
+      // The consumer is still attached, so the messages are redelivered at once: restart the timer.
       if (keepsQueue) holdWhilePaused()
     })
   }
@@ -126,7 +127,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       detach: () => channel?.cancel(),
       close: () => channel?.close(),
       giveBack(held) {
-        // In an ordered queue it goes back with the channel, together with what is handed out.
+        // On an ordered queue, closing the channel requeues these together with the in-flight deliveries.
         if (!keepsOrder) release(held)
       },
       explain: (error) => attachFailure(source, error),
@@ -136,7 +137,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       },
       ...createSettlements({ ...setup, declared, keepsOrder, isOver }),
     },
-    // In an ordered queue the others have to wait with it.
+    // On an ordered queue a delayed requeue keeps its slot, since later messages must wait for it.
     maxWaitingReturns: keepsOrder ? 0 : waitingReturnsPerSlot * request.maxInFlight,
     onWaitingReturns: () => {
       makeRoom()

@@ -24,20 +24,20 @@ export interface MemorySubscriptionSetup {
   readonly options: ResolvedMemoryOptions
   /** Its connection. */
   readonly connection: MemoryConnection
-  /** What was asked for. */
+  /** The subscriber's options. */
   readonly request: SubscribeOptions
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }
 
-/** Starts a subscription; it consumes again after every cut and every cancel. */
+/** Starts a subscription that resubscribes after every connection loss and consumer cancel. */
 export async function createMemorySubscription(
   setup: MemorySubscriptionSetup,
 ): Promise<ManagedSubscription<Held>> {
   const { options, connection, request } = setup
   const { internals } = options.broker
   const prefetch = request.prefetch ?? request.maxInFlight
-  /** Names this subscription for its queue, also after a pause. */
+  /** Identifies this subscription to its queue, across pauses. */
   const owner = {}
   const held = new Set<Held>()
   let detach: (() => void) | undefined
@@ -57,10 +57,10 @@ export async function createMemorySubscription(
       internals.giveBack(ref.queue, ref.stored)
     }
   }
-  /** What was pushed ahead would otherwise be handed out before what went back. */
+  /** Requeues prefetched deliveries, which would otherwise overtake a requeued one. */
   const giveBackUnstarted = (): void => {
     const refs = subscription.takeUnstarted()
-    // Nobody saw it: behind one that goes back again and again, its own limit of deliveries must not be spent.
+    // No handler saw these: repeated requeues of an earlier message must not use up their delivery limit.
     for (const { stored } of refs) stored.deliveries -= 1
     giveBack(refs)
   }
@@ -68,7 +68,7 @@ export async function createMemorySubscription(
     detach?.()
     detach = undefined
   }
-  /** The channel is gone: what it delivered comes back. */
+  /** Closes the channel and requeues its unsettled deliveries. */
   const endChannel = (): void => {
     stopReceiving()
     giveBack([...held])

@@ -6,21 +6,21 @@ import { createLinkedList, type ListEntry } from './linked-list.ts'
 import { createSettlementAuthority, type SettlementAuthority } from './settlement-authority.ts'
 import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
 
-/** What a delivery says about itself; the ledger adds the settlement calls. */
+/** The data of a delivery; the ledger adds the settlement methods. */
 export type DeliveryFacts = Omit<Delivery, 'accept' | 'returnToQueue' | 'discard' | 'extend'>
 
-/** What a driver made of one settlement; `revoked` where a single delivery was lost and the others were not. */
+/** A driver's result for one settlement; `revoked` if this delivery alone was lost. */
 export type SendResult = SettlementResult
 
 /** How an adapter settles; `Ref` is what its broker needs to find the delivery again. */
 export interface SettlementDriver<Ref> {
-  /** Takes the message off its source. */
+  /** Acks the message, removing it from its source. */
   accept(ref: Ref): Promise<SendResult>
-  /** Gives it back now, or with a delay of its own where `nativeReturnDelay` is set. */
+  /** Requeues the message: immediately, or with the requested delay if `nativeReturnDelay` is set. */
   returnToQueue(ref: Ref, options: ReturnOptions): Promise<SendResult>
-  /** Takes it off its source without success. */
+  /** Removes the message from its source as failed (nack without requeue). */
   discard(ref: Ref, reason: string): Promise<SendResult>
-  /** Extends the time for which it may be held. */
+  /** Extends the time for which the delivery may stay unsettled. */
   extend?(ref: Ref, holdMs: number): Promise<void>
 }
 
@@ -30,22 +30,22 @@ export interface DeliveryLedgerOptions<Ref> {
   readonly maxInFlight: number
   /** Settles at the broker; a rejection counts as `unknown`. */
   readonly driver: SettlementDriver<Ref>
-  /** Receives each delivery; what it throws goes to `onFault` and the delivery is given back. */
+  /** Receives each delivery. If it throws, the error goes to `onFault` and the delivery is requeued. */
   readonly onDelivery: (delivery: Delivery) => void
   /** Receives what `onDelivery` threw. */
   readonly onFault: (error: unknown) => void
   /** Called whenever deliveries are revoked: `onRevoked` of the subscription, passed on. */
   readonly onRevoked?: (() => void) | undefined
-  /** Holds back returns with a delay. */
+  /** Schedules delayed requeues. */
   readonly clock: Clock
   /** The broker delays returns itself, so that the ledger does not hold them. @defaultValue false */
   readonly nativeReturnDelay?: boolean
   /**
-   * Most returns that wait for their delay without one of the `maxInFlight` places, so that others are handed out meanwhile.
-   * Only for sources that keep no order. @defaultValue 0
+   * Limit on delayed requeues that free their `maxInFlight` slot while they wait. Only for unordered sources.
+   * @defaultValue 0
    */
   readonly maxWaitingReturns?: number
-  /** Called when the number of those has changed, other than by `revokeAll`. */
+  /** Called when `waitingReturns` changes, except by `revokeAll`. */
   readonly onWaitingReturns?: () => void
 }
 
@@ -62,14 +62,14 @@ const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
 }
 
 /**
- * Deliveries between the broker and the handlers: hands out at most `maxInFlight`, buffers the rest in order, gives
- * each delivery its one-shot authority, and takes all of them away at once when their channel, session or
- * assignment is gone. No I/O: adapters bring a driver.
+ * Tracks deliveries between broker and handlers: hands out at most `maxInFlight`, buffers the rest in order, lets each
+ * be settled once, and revokes all of them when their channel, session or assignment is lost. All I/O is in the
+ * adapter's driver.
  */
 export interface DeliveryLedger<Ref> {
   /** Handed out and not settled. */
   readonly inFlight: number
-  /** Those of them that wait for their return and leave their place to others. */
+  /** In-flight deliveries that wait for a delayed requeue without using a slot. */
   readonly waitingReturns: number
   /** Received and not handed out. */
   readonly buffered: number
@@ -79,13 +79,13 @@ export interface DeliveryLedger<Ref> {
   pause(): void
   /** Hands out again, the buffer first. */
   resume(): void
-  /** Stops handing out for good, sends held returns at once, and returns what nobody started, in order. */
+  /** Stops handing out permanently, sends delayed requeues now, and returns the unstarted deliveries in order. */
   close(): readonly Ref[]
-  /** Takes what nobody started out of the buffer, in order. */
+  /** Removes and returns the buffered deliveries, in order. */
   takeUnstarted(): readonly Ref[]
   /** Revokes every delivery handed out and forgets the buffer; returns how many were handed out and unsettled. */
   revokeAll(): number
-  /** Resolves when nothing is in flight and no settlement is on its way, or when the signal aborts. */
+  /** Resolves when no delivery is in flight and no settlement is pending, or when the signal aborts. */
   settled(signal: AbortSignal): Promise<void>
 }
 
@@ -93,9 +93,9 @@ export interface DeliveryLedger<Ref> {
 class Entry<Ref> {
   readonly ref: Ref
   readonly authority = createSettlementAuthority()
-  /** Its position among the deliveries in flight, or among the settlements on their way. */
+  /** Its node in `inFlight` or `onTheirWay`. */
   listed: ListEntry | undefined
-  /** Ends the wait of a return; only there while one is being held, as most deliveries never are. */
+  /** Cuts the delay of a requeue short. Created on demand, since most deliveries never need it. */
   hold: AbortController | undefined
 
   constructor(ref: Ref) {
@@ -103,30 +103,30 @@ class Entry<Ref> {
   }
 }
 
-/** Settlements with one answer. */
+/** Settlements that share one driver promise. */
 interface SentTogether<Ref> {
   readonly sending: Promise<SendResult>
-  /** Those behind the first; few brokers have any. */
+  /** The entries after the first; undefined for most brokers. */
   others: Entry<Ref>[] | undefined
   readonly answer: Promise<SettlementResult>
 }
 
 const revoked: Promise<SettlementResult> = Promise.resolve('revoked')
 
-/** How long a delivery is held when its receiver threw, so that a broken receiver does not loop hot. */
+/** Requeue delay after `onDelivery` threw, to avoid a tight redelivery loop. */
 const faultReturnDelayMs = 1000
 
-/** An empty ledger that hands out. */
+/** Creates an empty, unpaused ledger. */
 export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
   const options = readOptions('delivery ledger', given, { shape: ledgerShape })
   const { driver, maxWaitingReturns = 0 } = options
   const buffer: { readonly ref: Ref; readonly facts: DeliveryFacts }[] = []
   const inFlight = createLinkedList<Entry<Ref>>()
-  /** A part of them. */
+  /** The subset of `inFlight` that waits for a delayed requeue without using a slot. */
   const waitingReturns = new Set<Entry<Ref>>()
-  /** Sent and not answered. */
+  /** Settlements that await the broker's response. */
   const onTheirWay = createLinkedList<Entry<Ref>>()
-  /** The latest ones that the driver answers for with one promise. */
+  /** The latest group of settlements that share one driver promise. */
   let together: SentTogether<Ref> | undefined
   const waiting = new Set<() => void>()
   let paused = false
@@ -156,16 +156,16 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       report(error)
     }
   }
-  /** What throws while it reports must not keep the next delivery from its receiver. */
+  /** A throwing `onFault` must not block the next delivery. */
   const report = (error: unknown): void => {
     try {
       options.onFault(error)
     } catch {
-      // There is nobody left to tell.
+      // The error callback itself failed: there is nowhere to report that.
     }
   }
 
-  /** Callbacks and no async functions on the way of a delivery: it is taken thousands of times a second. */
+  /** Uses callbacks instead of async functions, since this is a hot path. */
   const sendNow = (
     entry: Entry<Ref>,
     send: () => Promise<SendResult>,
@@ -181,11 +181,11 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       pump()
       return answerTo(sending, entry)
     } catch {
-      // A driver that throws may have sent: the authority is spent, redelivery decides.
+      // The driver may have sent before it threw: never settle again, and rely on redelivery.
       return Promise.resolve(answered(entry, 'unknown'))
     }
   }
-  /** What was sent with the same request has the same answer, and one callback for all of it. */
+  /** Settlements sent in one request share one result and one callback. */
   const answerTo = (sending: Promise<SendResult>, entry: Entry<Ref>): Promise<SettlementResult> => {
     if (together?.sending === sending) {
       together.others ??= []
@@ -285,7 +285,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
         entry.authority.revoke()
         entry.hold?.abort()
       }
-      // What is on its way keeps its answer, but a refusal gives no authority back.
+      // Pending settlements still get their result, but `notSent` no longer allows a retry.
       for (const entry of onTheirWay.values()) entry.authority.revoke()
       inFlight.clear()
       waitingReturns.clear()

@@ -1,20 +1,20 @@
-/** Where the right to settle one delivery stands. */
+/** The state of the right to settle one delivery. */
 export type SettlementAuthorityState = 'held' | 'taken' | 'spent' | 'revoked'
 
 /**
- * The one-shot right to settle one delivery, apart from any I/O, for transport adapters. A call takes it before it
- * sends; what may have reached the broker spends it for good, what certainly did not gives it back.
+ * The one-shot right to settle a delivery, for transport adapters; no I/O. Call `take` before sending, then `spend` if
+ * the call may have reached the broker, or `giveBack` if it certainly did not.
  */
 export interface SettlementAuthority {
-  /** `held`: nobody settles yet; `taken`: a call holds it; `spent` and `revoked` are final. */
+  /** `held`: available; `taken`: a settlement is in progress; `spent` and `revoked` are final. */
   readonly state: SettlementAuthorityState
-  /** Takes it for one call; false when it is taken, spent or revoked, and then nothing may be sent. */
+  /** Acquires the authority. Returns false if it is taken, spent or revoked; then nothing may be sent. */
   take(): boolean
-  /** What was sent may have reached the broker: final. */
+  /** The settlement may have reached the broker: moves to `spent`. */
   spend(): void
-  /** Nothing was sent: it is held again, unless it was revoked meanwhile. */
+  /** Nothing was sent: moves back to `held`, unless revoked meanwhile. */
   giveBack(): void
-  /** Ends it because its channel, session or assignment is gone. */
+  /** Revokes the authority because its channel, session or assignment was lost. */
   revoke(): void
 }
 

@@ -18,31 +18,32 @@ import {
   type SettlementDriver,
 } from './delivery-ledger.ts'
 
-/** What an adapter does for a subscription; everything else about its life is here. */
+/** The broker-specific part of a subscription; {@link createSubscription} manages the lifecycle. */
 export interface SubscriptionDriver<Ref> extends SettlementDriver<Ref> {
   /**
-   * Waits for an open connection, however long that takes, before each `attach`. Its result aborts when the connection is
-   * lost: then no answer to that `attach` is awaited any more, and the next connection is. @defaultValue `attach` connects
+   * Called before each `attach`; waits for an open connection, without a timeout. The returned signal aborts when that
+   * connection is lost, which abandons the pending `attach` and waits for the next connection.
+   * @defaultValue `attach` connects
    */
   connect?(signal: AbortSignal): Promise<AbortSignal> | AbortSignal
   /**
-   * Begins to receive and resolves once the broker has agreed; waits for a connection where there is none. It is called
-   * again after every loss, cancel and pause, and after a failure with a growing pause, so it leaves alone what receives
-   * already. A `TopologyMismatchError` means that the source is missing or another one than declared. The signal aborts
-   * when the subscription stops or fails, and when the attempt is given up.
+   * Starts consuming and resolves when the broker confirms; waits for a connection if necessary. Must be idempotent: it
+   * is called again after each loss, cancel and pause, and with backoff after a failure. A `TopologyMismatchError`
+   * means that the source is missing or differs from its declaration. The signal aborts when the subscription stops or
+   * fails, or the attempt is abandoned.
    */
   attach(signal: AbortSignal): Promise<void> | void
-  /** Receives no more; deliveries handed out can still be settled. */
+  /** Stops consuming; in-flight deliveries can still be settled. */
   detach(): Promise<void> | void
-  /** Gives back at once what nobody has started. */
+  /** Requeues unstarted deliveries immediately. */
   giveBack(refs: readonly Ref[]): void
   /** Ends the channel, session or client: nothing can be settled after it. */
   close?(): Promise<void> | void
-  /** Whether it still receives. Some clients fall silent: what answers false or nothing is attached again. */
+  /** Liveness check, for clients that stop consuming silently. False, an error or a timeout triggers recovery. */
   isAlive?(): Promise<boolean> | boolean
-  /** What a failure of `attach` means. @defaultValue `missing` for a `TopologyMismatchError`, otherwise worth another try */
+  /** Classifies an `attach` error. @defaultValue `missing` for a `TopologyMismatchError`, otherwise retryable */
   explain?(error: unknown): AttachFailure
-  /** Told of each change of its state, before the subscriber is. */
+  /** Called on each state change, before the subscriber is notified. */
   onState?(state: SubscriptionState): void
 }
 
@@ -54,7 +55,7 @@ export interface AttachFailure {
   readonly reason?: string
   /** The source does not exist; it may come back within `missingSourceGraceMs`. */
   readonly missing: boolean
-  /** No other attempt would do better. @defaultValue false */
+  /** The failure is not retryable. @defaultValue false */
   readonly final?: boolean
 }
 
@@ -63,36 +64,37 @@ export interface ManagedSubscriptionOptions<Ref> extends Pick<
   DeliveryLedgerOptions<Ref>,
   'nativeReturnDelay' | 'maxWaitingReturns'
 > {
-  /** What was asked for. */
+  /** The subscriber's options. */
   readonly request: SubscribeOptions
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
   /** The adapter's part. */
   readonly driver: SubscriptionDriver<Ref>
-  /** Called with the number of returns that wait without a place, whenever it has changed. */
+  /** Called when the number of delayed requeues that use no slot changes. */
   readonly onWaitingReturns?: (count: number) => void
-  /** Pause between attempts to attach. @defaultValue 100 ms × 2, at most 30 s, full jitter */
+  /** Backoff between attempts to attach. @defaultValue 100 ms × 2, at most 30 s, full jitter */
   readonly reconnect?: BackoffOptions
-  /** How long a source that is missing is looked for before the subscription fails, in milliseconds. @defaultValue 0 */
+  /** How long to retry a missing source before the subscription fails, in milliseconds. @defaultValue 0 */
   readonly missingSourceGraceMs?: number
   /** How long one `attach` may take, in milliseconds. @defaultValue 60 000 */
   readonly attachTimeoutMs?: number
   /** How long `detach`, `close` and `isAlive` may take, in milliseconds. @defaultValue 5000 */
   readonly answerTimeoutMs?: number
-  /** Interval of the questions whether it is alive, in milliseconds. @defaultValue 30 000 */
+  /** Interval between `isAlive` checks, in milliseconds. @defaultValue 30 000 */
   readonly watchMs?: number
-  /** True: receives during a pause too, so that the broker gives nothing to others meanwhile. @defaultValue false */
+  /** Stays attached while paused, so that the broker does not fail over to another consumer. @defaultValue false */
   readonly keepsAttachedWhilePaused?: boolean
-  /** True: receives until the last delivery is settled during a stop too. @defaultValue `keepsAttachedWhilePaused` */
+  /** Stays attached during a stop, until the last delivery is settled. @defaultValue `keepsAttachedWhilePaused` */
   readonly keepsAttachedWhileStopping?: boolean
   /**
-   * True: the client begins to receive again by itself after a loss. `attach` is called only once, and the adapter says
-   * when it receives again, see {@link ManagedSubscription.recovered}. @defaultValue false
+   * The client resubscribes by itself after a loss. `attach` is called only once, and the adapter reports each recovery
+   * with {@link ManagedSubscription.recovered}.
+   * @defaultValue false
    */
   readonly recoversByItself?: boolean
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** What each log line names beside the source. @defaultValue nothing */
+  /** Fields added to each log line, besides the source. @defaultValue nothing */
   readonly logFields?: LogFields
   /** Time. @defaultValue the clock of the machine */
   readonly clock?: Clock
@@ -100,15 +102,15 @@ export interface ManagedSubscriptionOptions<Ref> extends Pick<
   readonly random?: () => number
 }
 
-/** A subscription with what its adapter tells it. */
+/** A subscription, plus the methods by which its adapter reports events. */
 export interface ManagedSubscription<Ref> extends Subscription {
   /** Deliveries handed out and not settled. */
   readonly inFlight: number
-  /** Those of them that wait for their return and leave their place to others. */
+  /** In-flight deliveries that wait for a delayed requeue without using a slot. */
   readonly waitingReturns: number
-  /** Aborts when a stop begins, or when it has failed. */
+  /** Aborts when the subscription begins to stop, or fails. */
   readonly ending: AbortSignal
-  /** Aborts when it has stopped or failed. */
+  /** Aborts when the subscription has stopped or failed. */
   readonly ended: AbortSignal
   /**
    * Attaches for the first time.
@@ -116,33 +118,33 @@ export interface ManagedSubscription<Ref> extends Subscription {
    * @throws what `attach` throws; the subscription has ended then.
    */
   start(): Promise<void>
-  /** A delivery came. */
+  /** Adds a delivery received from the broker. */
   add(ref: Ref, facts: DeliveryFacts): void
-  /** Takes back what nobody has started, in order. */
+  /** Removes and returns the buffered deliveries, in order. */
   takeUnstarted(): readonly Ref[]
-  /** What was delivered so far can be settled no more, and comes again: attaches anew. Answers how many were at work. */
+  /** Reports a lost connection: revokes unsettled deliveries and starts recovery. Returns how many were in flight. */
   lost(): number
-  /** What was delivered so far can be settled no more, and comes again to what is attached. Answers how many were at work. */
+  /** Revokes unsettled deliveries without attaching again. Returns how many were in flight. */
   revoke(): number
-  /** A client that recovers by itself receives again. */
+  /** Reports that a client with `recoversByItself` is consuming again. */
   recovered(): void
-  /** The broker ended the intake; what it delivered can still be settled. */
+  /** Reports that the broker cancelled the consumer; its deliveries can still be settled. */
   cancelled(): void
-  /** It cannot go on. */
+  /** Fails the subscription permanently. */
   fail(error: Error): void
 }
 
 const defaultReconnect: BackoffOptions = { initialDelayMs: 100, maxDelayMs: 30_000 }
 
-/** Without the word of an adapter. */
+/** Classifies an attach error when the driver has no `explain`. */
 function defaultFailure(error: unknown): AttachFailure {
   return { error: error as Error, missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH') }
 }
 
 /**
- * The life of a subscription, the same for every broker: its state, pauses, recovery with growing pauses, a stop with one
- * absolute deadline and its report, and a watchdog. Deliveries are kept by a ledger, see {@link createDeliveryLedger}.
- * Every wait for an answer of a client ends here: with its connection, or after a time.
+ * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
+ * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
+ * a client's response are bounded here, by connection loss or a timeout.
  */
 export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { request, driver, clock = systemClock, logger = consoleLogger, random = Math.random } = setup
@@ -158,9 +160,9 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
   let state: SubscriptionState = 'recovering'
   let paused = false
   let attached = false
-  /** Attaches, or tries to: it does so once at a time. */
+  /** True while attaching or retrying; prevents concurrent attach loops. */
   let maintaining = false
-  /** Grows with each end of the intake: the answer to an attach that began before says nothing. */
+  /** Incremented on each detach, loss or cancel, so that stale results of `attach` and `isAlive` are ignored. */
   let generation = 0
   let transition: Promise<void> = Promise.resolve()
   let stopping: Promise<StopReport> | undefined
@@ -185,15 +187,15 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
     onDelivery: setup.onDelivery,
     onRevoked: subscriber.onRevoked,
     onFault: () => {
-      logger.error('a receiver of deliveries threw; the delivery is given back', place)
+      logger.error('the delivery callback threw; the delivery is requeued', place)
     },
     driver,
   })
-  /** A client that does not answer, or throws, has ended as far as anybody can tell. */
+  /** Runs `detach` or `close`, treating an error or a timeout as done. */
   const quietly = (work: () => Promise<void> | void): Promise<unknown> =>
     withinOr(Promise.resolve().then(work), { clock, limitMs, otherwise: undefined })
 
-  /** One attempt, which ends with its connection, or after a time. */
+  /** One attach attempt; rejects on connection loss or timeout. */
   const askToAttach = async (lost: AbortSignal | undefined): Promise<void> => {
     const attempt = new AbortController()
     const onLate = (): Error =>
@@ -201,7 +203,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
         `expected ${request.source} to be subscribed to within ${String(attachTimeoutMs)} ms, found no answer`,
       )
     const asked = driver.attach(AbortSignal.any([over.signal, attempt.signal]))
-    // Deliveries may have come with the call, and their loss may be next.
+    // Do not wait for a synchronous attach: it may have delivered already, and a connection loss may follow at once.
     if (!(asked instanceof Promise)) return
     try {
       await inTime(untilAborted(asked, lost), { clock, limitMs: attachTimeoutMs, onLate })
@@ -215,7 +217,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
     await askToAttach(lost)
     if (isOver()) {
       if (!keepsAttachedWhileStopping) await detach()
-      // What was closed meanwhile is what was there before.
+      // An earlier close() did not cover what this late attach opened: close again.
       if (closed) await quietly(() => driver.close?.())
       return
     }
@@ -245,7 +247,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
         if (!isWanted()) break
       } catch (error) {
         if (isOver()) break
-        // What its connection took with it says nothing about the source.
+        // An attach that failed because its connection was lost is retried without classifying the error.
         if (lost?.aborted !== true) {
           const { error: reported, reason, missing, final = false } = explain(error)
           missingSince = missing ? (missingSince ?? clock.monotonic()) : undefined
@@ -276,7 +278,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
         if (!attached || isOver() || generation !== began) return
         if (alive) keepWatch()
         else {
-          logger.warn('a consumer fell silent; it subscribes again', place)
+          logger.warn('a consumer failed its liveness check; it subscribes again', place)
           lost()
         }
       })
@@ -308,7 +310,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
     if (isOver()) return
     over.abort()
     move('failed')
-    logger.error('a consumer ended for good', { ...place, reason: error.message })
+    logger.error('a consumer failed permanently', { ...place, reason: error.message })
     ledger.revokeAll()
     void close()
     subscriber.onFailure(error)
@@ -326,7 +328,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
     move('stopped')
     return { unsettled }
   }
-  /** Pauses and resumes follow each other, however they are called. */
+  /** Serializes pause and resume calls. */
   const inTurn = (work: () => Promise<void>): Promise<void> => (transition = transition.then(work))
 
   return {

@@ -4,29 +4,29 @@ import type { Delivery } from '../ports/delivery.ts'
 import type { SubscribeOptions, TransportConsumer } from '../ports/transport.ts'
 import type { ManagedSubscription } from './subscription.ts'
 
-/** The consuming side of a transport, which ends with it. */
+/** The consuming side of a transport; closed with the transport. */
 export interface ManagedConsumer extends TransportConsumer {
   /** True once it was closed. */
   readonly closed: boolean
-  /** Ends all subscriptions at once, also those that are still being made. */
+  /** Stops all subscriptions immediately, including those still starting. */
   close(): Promise<void>
 }
 
-/** Makes a subscription, and rejects where the source cannot be subscribed to. */
+/** Creates a subscription; rejects if the source cannot be subscribed to. */
 export type Subscribe = (
   request: SubscribeOptions,
   onDelivery: (delivery: Delivery) => void,
 ) => Promise<Pick<ManagedSubscription<never>, 'ended' | 'state' | 'pause' | 'resume' | 'stop'>>
 
-/** What a request may ask for, beside what holds for every broker. */
+/** Broker-specific limits on subscribe requests. */
 export interface ConsumerLimits {
-  /** Most that `prefetch` may be. @defaultValue 65 535 */
+  /** Maximum `prefetch`. @defaultValue 65 535 */
   readonly maxPrefetch?: number
-  /** Adds what else is wrong with a request. @defaultValue nothing */
+  /** Additional validation of a request. @defaultValue nothing */
   readonly check?: (request: SubscribeOptions, checks: OptionChecks) => void
 }
 
-/** Checks requests, keeps what is subscribed, and ends it with the transport. `system` names the broker in errors. */
+/** Validates requests, tracks subscriptions, and stops them on close. `system` names the broker in errors. */
 export function createTransportConsumer(
   system: string,
   subscribe: Subscribe,

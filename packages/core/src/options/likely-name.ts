@@ -1,4 +1,4 @@
-/** The name among `known` that somebody most likely meant; undefined where none is near. */
+/** The closest name in `known`, or undefined if none is close. */
 function likelyName(found: string, known: readonly string[]): string | undefined {
   const wanted = plain(found)
   const near = known
@@ -9,7 +9,7 @@ function likelyName(found: string, known: readonly string[]): string | undefined
     : undefined
 }
 
-/** Case, dashes and underscores are matters of taste. */
+/** Normalizes a name: ignores case, dashes, underscores and spaces. */
 function plain(name: string): string {
   return name.slice(0, 40).toLowerCase().replaceAll(/[-_ ]/g, '')
 }
@@ -28,7 +28,7 @@ function editsBetween(a: string, b: string): number {
   return previous.at(-1) ?? 0
 }
 
-/** Says what is wrong with a name that does not exist; `what` ends before the name, `option batch.` for example. */
+/** Builds the fault text for an unknown name. `what` is the prefix of the name, for example `option batch.`. */
 export function unknownName(what: string, found: string, known: readonly string[]): string {
   const likely = likelyName(found, known)
   return likely === undefined

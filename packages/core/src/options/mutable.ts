@@ -1,2 +1,2 @@
-/** While it is being built, before anyone else sees it: fields set one by one cost a third of those spread in. */
+/** Removes `readonly` while an object is being built: assigning fields costs a third of spreading them. */
 export type Mutable<T> = { -readonly [K in keyof T]: T[K] }

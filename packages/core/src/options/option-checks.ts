@@ -2,7 +2,7 @@ import { isStorableText } from '../stores/storable.ts'
 
 /** Collects every fault of a set of options, so that all of them are reported at once. */
 export interface OptionChecks {
-  /** What is wrong so far. */
+  /** The faults found so far. */
   readonly faults: string[]
   /** Checks an integer. */
   integer(name: string, value: number, range: { readonly min: number; readonly max?: number }): void
@@ -10,7 +10,7 @@ export interface OptionChecks {
   duration(name: string, value: number, range?: { readonly min?: number; readonly max?: number }): void
   /** Checks that text is not blank. */
   text(name: string, value: unknown): void
-  /** Checks a list of texts, where there is one: none of them would mean that nothing is ever found. */
+  /** Checks an optional list of strings. An empty list is a fault, since it would match nothing. */
   texts(name: string, values: readonly unknown[] | undefined): void
   /** Adds a fault when a condition does not hold. */
   that(condition: boolean, fault: string): void

@@ -6,44 +6,44 @@ import { systemClock } from '../time/system-clock.ts'
 import { definedOptions } from './defined-options.ts'
 import { checkOptions, type OptionChecks } from './option-checks.ts'
 
-/** A port that an option must be: an object, or function, with these members. */
+/** Requires an option to be an object or function with the given members. */
 export interface PortRule {
-  /** Names of members that are asked for. */
+  /** Names of the required members. */
   readonly members: readonly string[]
   /** Whether it may be left out. @defaultValue false */
   readonly optional?: boolean
 }
 
 /**
- * What kind of value an option must be; with a question mark it may be left out. `any`: it is checked elsewhere. `filter`: a
- * list without which everything is meant, so that it may not be given as `undefined`.
+ * The required type of an option; `?` marks it as optional. `any`: validated elsewhere. `filter`: a list whose omission
+ * matches everything, so an explicit `undefined` is rejected.
  */
 type OptionKind =
   'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
 
-/** The whole of an option: kind, range and default, from which checks and defaults follow. Made by {@link optional}. */
+/** Declares the kind, range and default of an option. Created by {@link optional}. */
 export interface DefaultedRule {
   /** What kind of value it must be. */
   readonly kind: OptionKind
-  /** Of a number: an integer, or milliseconds. */
+  /** For numbers: an integer, or a duration in milliseconds. */
   readonly number?: 'integer' | 'duration'
   /** Least value of a number. */
   readonly min?: number
   /** Greatest value of a number. */
   readonly max?: number
-  /** What it is when it is left out. */
+  /** The value used if the option is omitted. */
   readonly default: unknown
 }
 
-/** What an option must be. */
+/** The validation rule of an option. */
 export type OptionRule = OptionKind | DefaultedRule
 
-/** A rule for each option that there is, so that none can be forgotten, and any other name is a mistake. */
+/** Requires a rule for every option of `T`. Names without a rule are rejected. */
 export type OptionShape<T> = { readonly [K in keyof Required<T>]: OptionRule }
 
 /** How options are read. */
 export interface ReadOptions {
-  /** Names that no rule knows are left alone, for parts that are handed the options of a whole. @defaultValue false */
+  /** Allows unknown names, for components that receive their parent's options. @defaultValue false */
   readonly open?: boolean
 }
 
@@ -63,8 +63,8 @@ export const portRules: {
 })
 
 /**
- * Reads the options of a factory: an option given as `undefined` counts as left out, a missing or wrong one and a name
- * that does not exist are faults. Values are never shown: options hold credentials.
+ * Validates the options of a factory. `undefined` counts as omitted; missing, mistyped and unknown options are faults.
+ * Errors never include values, since options may hold credentials.
  *
  * @throws OptionsError naming every fault.
  */
@@ -78,7 +78,7 @@ export function readOptions<T extends object>(
   return definedOptions(given)
 }
 
-/** Names what is wrong with a group of options; `prefix` is where they stand, `batch.` for example. */
+/** Returns the faults of a group of options. `prefix` is the group's path, for example `batch.`. */
 export function optionFaults<T extends object>(
   prefix: string,
   given: T | undefined,
@@ -108,7 +108,7 @@ export function optionFaults<T extends object>(
 /** Bounds of a number; without `min` an integer or duration begins at 0. */
 type Range = Pick<DefaultedRule, 'min' | 'max'>
 
-/** Rules of options that may be left out, with their defaults; `undefined` for a number without one. */
+/** Rule builders for optional options, taking the default; pass `undefined` for a number without a default. */
 export const optional: {
   readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
   readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
@@ -142,10 +142,10 @@ export function defaultsOf(shape: object): Readonly<Record<string, unknown>> {
 }
 
 /**
- * Reads the options of a factory as {@link readOptions} does (`Optional` are those that may stay left out), fills in the defaults and checks the ranges. What else has to
- * hold is added to the checks, so that every fault is told at once.
+ * Validates options like {@link readOptions}, applies defaults and checks ranges. `Optional` names the options that may
+ * stay undefined. Callers add their own checks to the returned `checks`, to report all faults at once.
  *
- * @throws OptionsError naming every option that is missing, of the wrong kind, or none.
+ * @throws OptionsError naming every option that is missing, of the wrong kind, or unknown.
  */
 export function resolveOptions<T extends object, Optional extends keyof T>(
   subject: string,
@@ -161,7 +161,7 @@ export function resolveOptions<T extends object, Optional extends keyof T>(
   return { options, checks: checkRanges('', options, shape) }
 }
 
-/** Reads a nested group of options, `batch.` for example. Its faults are returned, to be thrown with those of the whole. */
+/** Resolves a nested group of options, such as `batch.`. Returns its faults, to be thrown with the parent's. */
 export function resolveGroup<T extends object>(
   prefix: string,
   given: T,

@@ -5,7 +5,7 @@ import type { MessageLeaser } from '../ports/message-store.ts'
 import { assertLeaseRequest, claimantOf } from './lease-request.ts'
 import type { SuspectGate } from './suspect-gate.ts'
 
-/** What a lease of one kind of message brought. */
+/** The result of leasing either ordinary messages or a suspect. */
 export interface SeparateLease {
   /** The leased messages. */
   readonly batch: LeaseBatch
@@ -13,17 +13,17 @@ export interface SeparateLease {
   readonly suspectsWaiting: boolean
 }
 
-/** A store that leases ordinary messages and suspects apart, and leaves it to {@link gateSuspects} which. */
+/** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
 export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
-  /** Leases due messages that are no suspects. */
+  /** Leases due messages that are not suspects. */
   leaseOrdinary(request: LeaseRequest): Promise<SeparateLease>
-  /** Leases at most one message that lost its last leases, and may be what ends its process. */
+  /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */
   leaseSuspect(request: LeaseRequest): Promise<SeparateLease>
 }
 
 /** What {@link gateSuspects} works with. */
 export interface SuspectGating {
-  /** Which of its messages the store leases. */
+  /** Inbox or outbox. */
   readonly axis: Axis
   /** Shared by the stores of one process that work on the same data. */
   readonly gate: SuspectGate
@@ -33,10 +33,10 @@ export interface SuspectGating {
 
 const nothing: LeaseBatch = Object.freeze({ envelopes: [], parked: 0, more: false })
 
-/** Most store calls for one lease: a suspect that is gone, then ordinary messages, then a suspect that these revealed. */
+/** Limit on store calls per lease: a suspect that is gone, then ordinary messages, then a newly found suspect. */
 const mostCalls = 3
 
-/** Makes one `lease` of the two of a store: the gate decides at each call whether suspects or ordinary messages are due. */
+/** Combines `leaseOrdinary` and `leaseSuspect` into one `lease`; the gate chooses between them on each call. */
 export function gateSuspects<TTransaction>(
   store: SeparateLeaser<TTransaction>,
   { axis, gate, clock }: SuspectGating,
@@ -45,7 +45,7 @@ export function gateSuspects<TTransaction>(
     gate.ended(axis, leases, clock.monotonic())
   }
 
-  /** Every answer of the gate but `closed` is followed by what came of it, also when the call fails. */
+  /** Unless the gate is `closed`, always reports back with `granted`, even if the store call fails. */
   const leaseOnce = async (
     request: LeaseRequest,
   ): Promise<SeparateLease & { readonly askAgain: boolean }> => {

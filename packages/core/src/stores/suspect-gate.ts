@@ -7,19 +7,20 @@ export type GateDecision = 'shared' | 'suspect' | 'closed'
 /** Options of a {@link SuspectGate}. */
 export interface SuspectGateOptions {
   /**
-   * Longest time that ordinary messages wait for suspects in one go, in milliseconds; then they have as long for
-   * themselves. A suspect waits half of it for what is held, then it runs beside that. @defaultValue 5000
+   * Longest continuous time that suspects may block ordinary messages, in milliseconds; these then get an equally long
+   * turn. A suspect waits up to half this time for held leases to end, then runs alongside them.
+   * @defaultValue 5000
    */
   readonly patienceMs?: number
   /** Called when processors that were refused should ask again. */
   readonly onChange?: () => void
 }
 
-/** What one lease call brought. */
+/** The result of one lease call. */
 export interface GateGrant {
   /** The decision that the call was made under. */
   readonly decision: Exclude<GateDecision, 'closed'>
-  /** Who asked. */
+  /** The processor that made the call. */
   readonly claimant: string
   /** Axis of the leases. */
   readonly axis: Axis
@@ -27,59 +28,59 @@ export interface GateGrant {
   readonly leases: readonly Lease[]
   /** Monotonic time at which they expire locally. */
   readonly untilMs: number
-  /** Whether the call saw suspects that it did not lease. Others wait as long as there are some. */
+  /** Whether the call saw suspects that it did not lease. Ordinary messages wait while there are any. */
   readonly suspectsWaiting: boolean
 }
 
-/** The one that runs. */
+/** Identifies the running suspect. */
 interface Suspect {
   readonly axis: Axis
   readonly sequence: string
 }
 
-/** Shared by the leases of one call that have one generation, as they nearly always do. */
+/** Shared by the leases of one call if they have the same generation, as they nearly always do. */
 interface Held {
   readonly generation: string
   readonly untilMs: number
 }
 
-/** Rest of all suspects after one was seen that cannot be leased, since somebody has locked it. */
+/** How long no suspect is leased after a call for one returned none, for example because its row was locked. */
 const restMs = 1000
 
-/** Processors that are remembered; those that are gone stay among them. */
+/** Limit on tracked processors, since stopped ones are not removed. */
 const mostClaims = 100
 
-/** Between two looks for leases that have expired, while no suspect waits for them. */
+/** Interval between scans for expired leases while no suspect is waiting or running. */
 const pruneMs = 10_000
 
 /**
- * Keeps suspects apart. A message that lost two leases in a row may be what ends its process. Messages that were
- * leased beside it become suspects too. The processors that share one storage run one suspect at a time, so that it cannot take
- * them down again. Others wait while a suspect runs, and a suspect waits for what is held, but only as
- * long as that costs little: work that takes hours must stop nobody, nor must a thousand suspects.
+ * Isolates suspects. A message that lost two leases in a row may be crashing its process, and messages leased with it
+ * become suspects too. Processors that share a storage run one suspect at a time, so that it cannot take the others
+ * down again. Ordinary messages wait while a suspect runs, and a suspect waits for held leases to end. Both waits are
+ * bounded, so that neither an hours-long handler nor a thousand suspects can starve other work.
  *
- * The gate knows no clock and no I/O: times are passed in.
+ * The gate has no clock and does no I/O: times are passed in.
  */
 export class SuspectGate {
   readonly #patienceMs: number
   readonly #onChange: () => void
-  /** Who saw suspects at its last look, and since when it has waited for what is held. */
+  /** Processors whose last poll saw suspects, and when each began to wait for held leases to end. */
   readonly #claims = new Map<string, number | undefined>()
-  /** Who was refused in this turn, and has not found the store empty since. */
+  /** Processors that were refused in this turn and have not had an empty poll since. */
   readonly #refused = new Set<string>()
   readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }
   #callsInFlight = 0
-  /** The one that runs, or is being leased. */
+  /** The suspect that is running or being leased. */
   #suspect: Suspect | 'leasing' | undefined
-  /** Since when ordinary messages wait. */
+  /** When the gate closed to ordinary messages. */
   #closedSinceMs: number | undefined
-  /** Until when suspects do, for the sake of the others. */
+  /** No suspect is leased before this time: it is the turn of ordinary messages. */
   #openUntilMs = Number.NEGATIVE_INFINITY
-  /** Until when they do because one could not be leased. */
+  /** No suspect is leased before this time: the last call for one returned none. */
   #restsUntilMs = Number.NEGATIVE_INFINITY
-  /** Who has seen suspects, and was refused one since others last let it go first. */
+  /** Processors that saw suspects and were denied one; the processor that had the last suspect yields to them. */
   readonly #waiting = new Set<string>()
-  /** Who had the last suspect, until it has let others go first. */
+  /** The processor that leased the last suspect, until it has yielded to others. */
   #last: string | undefined
   #nextPruneMs = 0
 
@@ -89,7 +90,7 @@ export class SuspectGate {
     this.#onChange = options.onChange ?? (() => undefined)
   }
 
-  /** Leases that are held and not expired, as far as this gate was told. */
+  /** Number of held, unexpired leases known to this gate. */
   get heldCount(): number {
     return this.#held.inbox.size + this.#held.outbox.size
   }
@@ -107,8 +108,8 @@ export class SuspectGate {
   }
 
   /**
-   * Records what a call brought; also when it failed, then without leases. True when the call brought nothing and another
-   * one may at once.
+   * Records the result of a lease call; a failed call has no leases. Returns true if the call leased nothing and an
+   * immediate retry might succeed.
    */
   granted(grant: GateGrant, nowMs: number): boolean {
     const { decision, claimant, axis, leases, suspectsWaiting } = grant
@@ -123,7 +124,7 @@ export class SuspectGate {
     else if (!this.#claims.has(claimant)) this.#claims.set(claimant, undefined)
     if (lease !== undefined) return false
     this.#refused.delete(claimant)
-    // Where there is nothing else to do suspects need not wait for the turn of the others to end.
+    // With no ordinary work left, end its turn early so that suspects can run.
     if (this.#isAlone && this.#refused.size === 0) this.#openUntilMs = nowMs
     return suspectsWaiting && this.#mayRun(nowMs)
   }
@@ -150,7 +151,7 @@ export class SuspectGate {
     else if (mayBegin || hasEnded) this.#onChange()
   }
 
-  /** Nothing is held, nor about to be. */
+  /** No lease is held, and no ordinary lease call is in flight. */
   get #isAlone(): boolean {
     return this.heldCount === 0 && this.#callsInFlight === 0
   }
@@ -159,7 +160,7 @@ export class SuspectGate {
     return this.#suspect === undefined && nowMs >= Math.max(this.#openUntilMs, this.#restsUntilMs)
   }
 
-  /** To find none ends the turn. */
+  /** Records a lease call for a suspect. An empty result ends the suspects' turn. */
   #suspectLeased({ claimant, axis, leases: [lease], suspectsWaiting }: GateGrant, nowMs: number): void {
     this.#claims.delete(claimant)
     if (lease === undefined) {
@@ -190,7 +191,7 @@ export class SuspectGate {
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }
 
-  /** Once: one that does not come then is gone. */
+  /** The processor that had the last suspect yields to waiting ones, but only once: they may have stopped. */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false
     this.#last = undefined
@@ -206,7 +207,7 @@ export class SuspectGate {
     return isVacant || nowMs - this.#closedSinceMs >= this.#patienceMs
   }
 
-  /** The others have as long for themselves as they have waited. */
+  /** Reopens the gate: ordinary messages get a turn as long as their wait, at most `patienceMs`. */
   #open(nowMs: number): void {
     if (this.#closedSinceMs === undefined) return
     this.#openUntilMs = nowMs + Math.min(nowMs - this.#closedSinceMs, this.#patienceMs)
@@ -238,7 +239,7 @@ export class SuspectGate {
         this.#endSuspect(axis, sequence)
       }
     }
-    // Whoever has seen suspects sees them again.
+    // Safe to clear: live processors register again when they next see suspects.
     if (this.#claims.size > mostClaims) {
       this.#claims.clear()
       this.#waiting.clear()

@@ -1,21 +1,21 @@
 import { createLinkedList, type ListEntry } from '../deliveries/linked-list.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 
-/** Bounds many waits of the same length by one timer, where a timer for each would cost more than what is waited for. */
+/** Applies one timeout to many promises with a single timer, for work that is cheaper than a timer of its own. */
 export interface CommonLimit<Otherwise> {
-  /** Resolves as the work does, or with the other value when it rejects or takes longer. */
+  /** Resolves with the result of `work`, or with the fallback if it rejects or times out. */
   within<T>(work: Promise<T>): Promise<T | Otherwise>
-  /** The same for a callback, which costs a promise less: there may be thousands of waits in a second. */
+  /** Callback form of `within`; saves a promise on hot paths. */
   tell<T>(work: Promise<T>, ended: (answer: T | Otherwise) => void): void
 }
 
-/** A limit in milliseconds; `otherwise` is answered for what takes longer. */
+/** Creates a shared timeout of `limitMs`, with `otherwise` as the fallback value. */
 export function createCommonLimit<Otherwise>(
   clock: Clock,
   limitMs: number,
   otherwise: Otherwise,
 ): CommonLimit<Otherwise> {
-  /** In the order of their ends, since all of them last equally long. */
+  /** Sorted by deadline, since all waits have the same timeout. */
   const waits = createLinkedList<Wait<Otherwise>>()
   let timer: Timer | undefined
 
@@ -31,7 +31,7 @@ export function createCommonLimit<Otherwise>(
       wait.resolve(otherwise)
     }
   }
-  /** False where its time was over before. */
+  /** Removes a wait. Returns false if it had already timed out. */
   const ended = (wait: Wait<Otherwise>): boolean => {
     const isInTime = wait.listed?.remove() === true
     if (waits.size === 0) {

@@ -1,12 +1,12 @@
 import type { Clock, Timer } from '../ports/clock.ts'
 
-/** A deadline that can be brought forward and never put off. */
+/** A deadline that can be shortened but never extended. */
 export interface Deadline {
-  /** Aborts when it is over. */
+  /** Aborts when the deadline expires. */
   readonly signal: AbortSignal
-  /** It is over in so many milliseconds, unless it is before. */
+  /** Sets the deadline to `ms` from now, unless it is already earlier. */
   within(ms: number): void
-  /** It is over now, and no timer is left. */
+  /** Expires the deadline now and cancels its timer. */
   end(): void
 }
 

@@ -1,4 +1,4 @@
-/** Takes care that a value which may be a promise rejects unhandled nowhere. */
+/** Prevents an unhandled rejection if the value is a promise. */
 export function ignoreRejection(
   value: unknown,
   onRejected: (error: unknown) => void = () => undefined,

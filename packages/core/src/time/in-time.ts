@@ -1,18 +1,18 @@
 import type { Clock } from '../ports/clock.ts'
 
-/** What bounds a wait. */
+/** Timeout options. */
 export interface TimeLimit {
   /** Time. */
   readonly clock: Clock
   /** Milliseconds to wait. */
   readonly limitMs: number
-  /** Builds the error for work that takes longer; called once, when it is late. */
+  /** Builds the timeout error; called once, on timeout. */
   readonly onLate: () => Error
 }
 
 /**
- * Waits for work within a limit and rejects with `onLate` when it takes longer; what comes late is ignored. A plain
- * timer and no signals: this runs for each delivery.
+ * Awaits `work`, and rejects with the error from `onLate` on timeout; a late result is ignored. Uses a plain timer
+ * instead of signals, since it runs for each delivery.
  */
 export function inTime<T>(work: Promise<T>, { clock, limitMs, onLate }: TimeLimit): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -39,13 +39,13 @@ export function within<T>(clock: Clock, limitMs: number, promise: Promise<T>): P
   return inTime(promise, { clock, limitMs, onLate })
 }
 
-/** What bounds a wait that never fails. */
+/** Timeout options with a fallback value. */
 export interface Patience<Otherwise> extends Pick<TimeLimit, 'clock' | 'limitMs'> {
-  /** What is answered when the work rejects or takes longer. */
+  /** The result if the work rejects or times out. */
   readonly otherwise: Otherwise
 }
 
-/** Resolves as the work does, or with another value when it rejects or takes longer. */
+/** Resolves with the result of `work`, or with `otherwise` if it rejects or times out. */
 export function withinOr<T, Otherwise>(
   work: Promise<T>,
   { clock, limitMs, otherwise }: Patience<Otherwise>,

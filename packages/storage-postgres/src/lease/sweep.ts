@@ -14,8 +14,8 @@ interface SweepHeader {
 }
 
 /**
- * Looks below the positions when it is time to: every tenth of the lease, and at least every two seconds, so that recovery
- * comes soon after expiry; less often where the sweep itself takes long.
+ * Recovers messages that lease scans have already passed: expired leases, dead owners and late commits. Due every tenth
+ * of `leaseMs` (50 ms to 2 s); less often if sweeps are slow, and again at once after a full batch.
  */
 export async function sweepWhenDue(
   context: LeaseContext,

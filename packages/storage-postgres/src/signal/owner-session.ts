@@ -5,16 +5,16 @@ import type { Database } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 import type { ListenerClient } from './listener.ts'
 
-/** Between two attempts to say that there is no connection any more; well below the time after which that is believed. */
+/** Delay before a failed write to the owner table is retried; well below `silentOwnerMs` in lost-leases.ts. */
 const retryMs = 500
 
 /** Owners that are remembered; more are forgotten, the oldest first. */
 const rememberedOwners = 100
 
 /**
- * Ties the leases of this process to its listening connection, which the server closes as soon as the process is gone. The
- * connection holds a lock, and a table names the owners for whose life it stands. Who loses only the connection takes its
- * owners out of the table: then leases end by their time, as they do without a direct connection.
+ * Lets other processes detect a crash of this one. Its LISTEN connection holds an advisory lock, which PostgreSQL
+ * releases when the connection closes; a table maps lease owners to that lock. A live process that loses the connection
+ * deletes its rows from the table, so that its leases expire normally.
  */
 export class OwnerSession {
   readonly #database: Database

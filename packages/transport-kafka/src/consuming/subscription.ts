@@ -14,7 +14,7 @@ import type { Assignment, RecordRef } from './assignment.ts'
 import { createFlowControl } from './flow-control.ts'
 import { createGroupMember } from './group-member.ts'
 
-/** One log line for so many returns of a record. */
+/** A warning is logged on every nth requeue of a record. */
 const returnsInLine = 5
 
 /** What a subscription works with. */
@@ -38,7 +38,7 @@ export async function startKafkaSubscription(
   const { options, driver, request, group } = setup
   const { clock, logger } = options
   const { source, maxInFlight } = request
-  /** What may be handed out; undefined between two assignments, and while the connection is lost. */
+  /** The assignment to deliver from; undefined during a rebalance or while disconnected. */
   let ready: Assignment | undefined
   let pumping = false
   let pumpIsDue = false
@@ -46,10 +46,10 @@ export async function startKafkaSubscription(
   let left = false
   let stopObserving = (): void => undefined
 
-  /** Nothing behind it can be committed, and nobody else would say which one it is. */
+  /** Logs a repeatedly requeued record: it blocks later offset commits, and no other log line identifies it. */
   const tellReturns = ({ partition, offset }: RecordRef, { attempt = 0 }: ReturnOptions): void => {
     if (attempt === 0 || attempt % returnsInLine !== 0) return
-    logger.warn('a record goes back again and again: nothing behind it can be committed', {
+    logger.warn('a record is requeued repeatedly: later offsets cannot be committed', {
       source,
       group,
       partition,
@@ -58,7 +58,7 @@ export async function startKafkaSubscription(
     })
   }
 
-  /** Room for the next record, as soon as the call that made it has ended: once, however many are settled meanwhile. */
+  /** Schedules one microtask to refill the freed slots, however many records are settled before it runs. */
   const settled = <T>(result: T): T => {
     if (!pumpIsDue) queueMicrotask(pumpNow)
     pumpIsDue = true
@@ -69,7 +69,7 @@ export async function startKafkaSubscription(
     pump()
   }
 
-  /** The assignment, where one more of its records may be handed out. */
+  /** The current assignment, if the subscription is consuming and has a free slot. */
   const withRoom = (): Assignment | undefined =>
     subscription.state === 'consuming' && subscription.inFlight < maxInFlight ? ready : undefined
   const pump = (): void => {
@@ -102,7 +102,7 @@ export async function startKafkaSubscription(
   const revoke = (): void => {
     ready = undefined
     const revoked = subscription.lost()
-    if (revoked > 0) logger.info('deliveries are revoked and come again', { source, group, revoked })
+    if (revoked > 0) logger.info('deliveries are revoked and will be redelivered', { source, group, revoked })
   }
 
   const member = createGroupMember({
@@ -142,7 +142,7 @@ export async function startKafkaSubscription(
     onDelivery: setup.onDelivery,
     driver: {
       attach: () => member.start(),
-      // Records that are not handed out wait in their partitions, and its membership outlasts a pause.
+      // Nothing to do: unstarted records stay in their partitions, and the consumer stays in its group while paused.
       detach: () => undefined,
       giveBack: () => undefined,
       close() {
@@ -162,11 +162,11 @@ export async function startKafkaSubscription(
         return settled(ref.assignment.putBack(ref, how, clock.monotonic()))
       },
     },
-    // A record that goes back waits in its partition, which is what delays it.
+    // The partition itself holds a requeued record for its delay.
     nativeReturnDelay: true,
     keepsAttachedWhilePaused: true,
     recoversByItself: true,
-    // An attempt to join that began in time is waited for.
+    // Long enough to finish a join that began just before the connect timeout.
     attachTimeoutMs: options.connectTimeoutMs + 2 * options.joinTimeoutMs,
     answerTimeoutMs: options.closeTimeoutMs,
     logger,
@@ -178,8 +178,8 @@ export async function startKafkaSubscription(
 }
 
 /**
- * Shows how far each assigned partition is behind, in records, control records included: a partition without a value is
- * not assigned here. Returns what ends that.
+ * Registers a lag gauge per assigned partition, in records, including control records. Unassigned partitions report no
+ * value. Returns a function that unregisters the gauges.
  */
 function observeLag(
   telemetry: Telemetry,

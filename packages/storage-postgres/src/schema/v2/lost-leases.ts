@@ -39,8 +39,8 @@ export const endLostLease: string = `lease_expires_at = null, losses = q.losses 
       )} end`
 
 /**
- * Leases that a message may lose in a row and still run like any other, for `v_trusted integer`: mostly the process was
- * stopped or lost, and not killed by it. With two attempts or fewer the second one has to be apart.
+ * Consecutive lost leases that are tolerated before a message is a suspect, for `v_trusted integer`: one, since most
+ * crashes are not caused by the message; none if `maxAttempts` is 2 or less.
  */
 export const trustedLosses = 'case when p_max_attempts > 2 then 1 else 0 end'
 
