@@ -1,18 +1,9 @@
+import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
-  noTelemetry,
-  OptionsError,
-  consoleLogger,
-  systemClock,
-  type Clock,
-  type Logger,
-  type Telemetry,
-} from '@litebus/core'
-import {
-  checkOptions,
   isolateLogger,
   isolateTelemetry,
-  portRules,
-  readOptions,
+  optional,
+  resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { connectionFault, type PostgresConnection } from './connection.ts'
@@ -65,57 +56,35 @@ export interface PostgresStorageOptions {
 }
 
 /** Options with their defaults. */
-export interface ResolvedOptions {
-  readonly pool: PostgresPool | undefined
-  readonly connection: PostgresConnection | undefined
-  readonly schema: string
-  readonly tablePrefix: string
-  readonly maxPendingRows: number | undefined
-  readonly listen: PostgresConnection | false | undefined
-  readonly suspectPatienceMs: number
-  readonly connectTimeoutMs: number
-  readonly statementTimeoutMs: number
-  readonly maintenanceTimeoutMs: number
-  readonly logger: Logger
-  readonly telemetry: Telemetry
-  readonly clock: Clock
-}
+export type ResolvedOptions = Required<Omit<PostgresStorageOptions, Optional>> &
+  Pick<PostgresStorageOptions, Optional>
+
+/** Options without a default. */
+type Optional = 'pool' | 'connection' | 'maxPendingRows' | 'listen'
 
 const shape: OptionShape<PostgresStorageOptions> = {
   pool: { members: ['connect'], optional: true },
   connection: 'any?',
-  schema: 'any?',
-  tablePrefix: 'any?',
-  maxPendingRows: 'any?',
+  schema: optional.any('litebus'),
+  tablePrefix: optional.any(''),
+  maxPendingRows: optional.integer(undefined, { min: 1 }),
   listen: 'any?',
-  suspectPatienceMs: 'any?',
-  connectTimeoutMs: 'any?',
-  statementTimeoutMs: 'any?',
-  maintenanceTimeoutMs: 'any?',
-  logger: portRules.logger,
-  telemetry: portRules.telemetry,
-  clock: portRules.clock,
+  suspectPatienceMs: optional.duration(5000),
+  connectTimeoutMs: optional.duration(10_000, { min: 1 }),
+  statementTimeoutMs: optional.duration(10_000, { min: 1 }),
+  maintenanceTimeoutMs: optional.duration(600_000, { min: 1 }),
+  logger: optional.logger,
+  telemetry: optional.telemetry,
+  clock: optional.clock,
 }
 
 /** Fills in the defaults and reports every fault at once. */
-export function resolveOptions(given: PostgresStorageOptions): ResolvedOptions {
-  const options = readOptions('postgresStorage', given, { shape })
-  const resolved: ResolvedOptions = {
-    pool: options.pool,
-    connection: options.connection,
-    schema: options.schema ?? 'litebus',
-    tablePrefix: options.tablePrefix ?? '',
-    maxPendingRows: options.maxPendingRows,
-    listen: options.listen,
-    suspectPatienceMs: options.suspectPatienceMs ?? 5000,
-    connectTimeoutMs: options.connectTimeoutMs ?? 10_000,
-    statementTimeoutMs: options.statementTimeoutMs ?? 10_000,
-    maintenanceTimeoutMs: options.maintenanceTimeoutMs ?? 600_000,
-    logger: isolateLogger(options.logger ?? consoleLogger),
-    telemetry: isolateTelemetry(options.telemetry ?? noTelemetry),
-    clock: options.clock ?? systemClock,
-  }
-  const checks = checkOptions()
+export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedOptions {
+  const { options: resolved, checks } = resolveOptions<PostgresStorageOptions, Optional>(
+    'postgresStorage',
+    given,
+    { shape },
+  )
   checks.that(
     (resolved.pool === undefined) !== (resolved.connection === undefined),
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
@@ -132,13 +101,10 @@ export function resolveOptions(given: PostgresStorageOptions): ResolvedOptions {
   const schemaFault = identifierFault('schema', resolved.schema, 63)
   const prefixFault = identifierFault('tablePrefix', resolved.tablePrefix, 30)
   for (const fault of [schemaFault, prefixFault]) if (fault !== undefined) checks.that(false, fault)
-  if (resolved.maxPendingRows !== undefined) {
-    checks.integer('maxPendingRows', resolved.maxPendingRows, { min: 1 })
-  }
-  checks.duration('suspectPatienceMs', resolved.suspectPatienceMs)
-  checks.duration('connectTimeoutMs', resolved.connectTimeoutMs, { min: 1 })
-  checks.duration('statementTimeoutMs', resolved.statementTimeoutMs, { min: 1 })
-  checks.duration('maintenanceTimeoutMs', resolved.maintenanceTimeoutMs, { min: 1 })
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
-  return resolved
+  return {
+    ...resolved,
+    logger: isolateLogger(resolved.logger),
+    telemetry: isolateTelemetry(resolved.telemetry),
+  }
 }

@@ -16,7 +16,7 @@ import { createLateCalls } from './database/late-calls.ts'
 import type { PostgresPool, PostgresTransaction } from './database/postgres-client.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { clientConfig, connectionOf, type PostgresConnection } from './connection.ts'
-import { resolveOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
+import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
 import { literal, namesOf } from './schema/names.ts'
@@ -52,7 +52,7 @@ export interface PostgresStorage extends AsyncDisposable {
  * @throws OptionsError that names every fault of the options.
  */
 export function postgresStorage(options: PostgresStorageOptions): PostgresStorage {
-  const resolved = resolveOptions(options)
+  const resolved = resolvePostgresOptions(options)
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix)
   const { pool, ownPool } = openPools(resolved)
