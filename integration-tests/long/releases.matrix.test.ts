@@ -34,7 +34,7 @@ beforeAll(async () => {
 }, 200_000)
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
-})
+}, 200_000)
 
 const formats = ['esm', 'cjs'] as const
 const remote = testedTransports.filter((one) => one.remote && !one.name.includes('FIFO'))

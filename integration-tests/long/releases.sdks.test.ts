@@ -47,7 +47,7 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
-})
+}, 200_000)
 
 test.each(
   adapters.flatMap(([name, sdk, suite]) =>

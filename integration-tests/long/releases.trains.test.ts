@@ -47,7 +47,7 @@ await describeWithServices('two trains', ['postgres', 'rabbitmq'], (services) =>
   }, 400_000)
   afterAll(async () => {
     await home[Symbol.asyncDispose]()
-  })
+  }, 200_000)
 
   test('begin with every package at 1.0.0', async () => {
     await repository.release('stable')
