@@ -213,6 +213,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
             answered(entry, 'settled')
           },
           (error: unknown) => {
+            if (isLockLost(error)) options.onLockLost(entry)
             answered(entry, isLockLost(error) ? 'revoked' : 'unknown')
           },
         )

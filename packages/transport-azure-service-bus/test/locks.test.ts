@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { eventually } from '../../../integration-tests/services/index.ts'
-import { arrange, outbound } from './support/arrange.ts'
+import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
 const lockDurationMs = 600
 const declared = { lockDurationMs }
@@ -94,5 +94,16 @@ describe('locks', () => {
     expect(arranged.server.operations.dispositions).toBe(before)
     expect(deliveries[1]?.redelivered).toBe(true)
     expect(await deliveries[1]?.accept()).toBe('settled')
+  })
+
+  test('whose loss only the settlement shows are told too', async () => {
+    await using arranged = await arrange(declared)
+    const { deliveries } = await arranged.receive('q', {}, (delivery) => {
+      if (delivery.redelivered) void delivery.accept()
+    })
+    await arranged.transport.publisher.publish([outbound('lost')])
+    await untilDelivered(deliveries, 2)
+    expect(await deliveries[0]?.accept()).toBe('revoked')
+    expect(arranged.warnings).toEqual(['the lock of a delivery is lost; it comes again'])
   })
 })
