@@ -86,10 +86,14 @@ export function createSqsPublisher({
     const wanted = [...names].filter((name) => typeof name === 'string' && name !== '') as string[]
     return new Map(await Promise.all(wanted.map(async (name) => [name, await placeOf(name)] as const)))
   }
+  let nextShareWarningMs = Number.NEGATIVE_INFINITY
   const shareOf = (message: OutboundMessage): string | undefined => {
     try {
       return options.fairShareOf(message)
     } catch {
+      const nowMs = options.clock.monotonic()
+      if (nowMs < nextShareWarningMs) return undefined
+      nextShareWarningMs = nowMs + 60_000
       logger.warn("fairShareOf threw; the message is published as nobody's", { queue: message.destination })
       return undefined
     }

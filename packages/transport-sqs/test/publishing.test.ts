@@ -207,6 +207,20 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     expect(await queue.count()).toEqual({ ready: 1, hidden: 0 })
   })
 
+  it('warns once when fairShareOf throws for many messages', async () => {
+    await using queue = await arrangeQueue(sqs)
+    const warnings: string[] = []
+    const keep = (line: string): void => void warnings.push(line)
+    const transport = queue.connect({
+      logger: { debug: () => undefined, info: () => undefined, warn: keep, error: keep },
+      fairShareOf() {
+        throw new Error('a fault of the application')
+      },
+    })
+    await outcomesOf({ transport }, [queue.message('a'), queue.message('b')])
+    expect(warnings).toEqual([expect.stringContaining('fairShareOf threw')])
+  })
+
   it('names on a standard queue whose message it is, and sends it also where that cannot be told', async () => {
     await using queue = await arrangeQueue(sqs)
     const ofTenant = (id: string, tenant: string): OutboundMessage =>

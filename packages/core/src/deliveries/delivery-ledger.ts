@@ -245,7 +245,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       discard: ({ reason }) => settle(entry, () => driver.discard(ref, reason)),
     }
     if (extend !== undefined) calls.extend = (holdMs) => extend(ref, holdMs)
-    // V8 is several times slower at adding properties to an object that began as a spread.
+    // V8 is slow at adding properties to an object that began as a spread.
     return Object.assign({}, facts, calls)
   }
 
