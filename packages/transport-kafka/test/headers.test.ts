@@ -14,7 +14,7 @@ const message = (parts: Partial<OutboundMessage> = {}): OutboundMessage => ({
 })
 const value = new Uint8Array()
 const writeRecordHeaders = (of: OutboundMessage): Readonly<Record<string, string>> =>
-  createHeaderWriter()(of)?.headers ?? {}
+  (createHeaderWriter()(of)?.headers ?? {}) as Readonly<Record<string, string>>
 
 describe('headers of Kafka', () => {
   it('carry id and content type, which are no headers of the application when they are read', () => {
@@ -68,7 +68,7 @@ describe('headers of Kafka', () => {
         const written = createHeaderWriter()(message({ headers: given, contentType: 'text/plain' }))
         fc.pre(written !== undefined)
         const sizes = Object.entries(written.headers).map(
-          ([header, text]) => 8 + Buffer.byteLength(header) + Buffer.byteLength(text),
+          ([header, text]) => 8 + Buffer.byteLength(header) + Buffer.byteLength(text as string),
         )
         expect(written.bytes).toBe(sizes.reduce((sum, size) => sum + size, 0))
         expect(written.headers['content-type']).toBe(given['content-type'] ?? 'text/plain')
