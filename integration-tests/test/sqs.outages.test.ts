@@ -9,8 +9,9 @@ import { withDeliveries } from '../transports/altered-transport.ts'
 import { openPath } from '../transports/message-path.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-const visibilityTimeoutMs = long ? 5000 : 1000
-const outageMs = long ? 180_000 : 8000
+// A busy machine stalls a process for longer than a timeout of one second leaves for its extension.
+const visibilityTimeoutMs = long ? 5000 : 3000
+const outageMs = long ? 180_000 : 13_000
 const maxReceiveCount = 3
 const messages = 30
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { ServiceBusClient, type ServiceBusMessage } from '@azure/service-bus'
+import { ServiceBusClient, type ServiceBusMessage, type ServiceBusSender } from '@azure/service-bus'
 import type { DestinationKind, Scope, TransportFixture, TransportProfile } from '@litebus/conformance'
 import {
   azureServiceBusTransport,
@@ -62,6 +62,7 @@ export async function openServiceBusFixture(
   const held = countHeldDeliveries()
   const prefix = `conformance-${randomUUID().slice(0, 8)}`
   const entities: ServiceBusEntity[] = []
+  const senders = new Map<string, ServiceBusSender>()
   let foreign: ServiceBusClient | undefined
   scope.defer(() => foreign?.close())
   return {
@@ -109,7 +110,9 @@ export async function openServiceBusFixture(
     },
     async publishForeign({ destination }, { body, headers, messageId }) {
       foreign ??= new ServiceBusClient(server.connectionString())
-      await foreign.createSender(destination).sendMessages({
+      const sender = senders.get(destination) ?? foreign.createSender(destination)
+      senders.set(destination, sender)
+      await sender.sendMessages({
         body: Buffer.from(body),
         applicationProperties: headers as NonNullable<ServiceBusMessage['applicationProperties']>,
         ...(messageId === undefined ? {} : { messageId }),
