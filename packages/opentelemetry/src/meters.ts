@@ -15,9 +15,9 @@ const secondBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75,
 /** The instruments of one provider, each made once. */
 interface Made {
   readonly provider: MeterProvider
-  readonly counters: Map<string, Counter>
-  readonly histograms: Map<string, Histogram>
-  readonly gauges: Map<string, ObservableGauge>
+  readonly counterOf: (instrument: InstrumentId) => Counter
+  readonly histogramOf: (instrument: InstrumentId) => Histogram
+  readonly gaugeOf: (instrument: InstrumentId) => ObservableGauge
 }
 
 interface Gauge {
@@ -38,29 +38,16 @@ export function createMeters(
   const current = (): Made => {
     const provider = given ?? metrics.getMeterProvider()
     if (made?.provider === provider) return made
-    made = { provider, counters: new Map(), histograms: new Map(), gauges: new Map() }
-    for (const gauge of gauges) gaugeOf(made, gauge.instrument).addCallback(gauge.callback)
+    made = instrumentsOf(provider)
+    for (const gauge of gauges) made.gaugeOf(gauge.instrument).addCallback(gauge.callback)
     return made
   }
   return {
     count(instrument, value, attributes) {
-      const { provider, counters } = current()
-      const { scope, name } = instrument
-      const key = `${scope}\0${name}`
-      const counter = counters.get(key) ?? provider.getMeter(scope).createCounter(name, optionsOf(instrument))
-      counters.set(key, counter)
-      counter.add(value, attributes)
+      current().counterOf(instrument).add(value, attributes)
     },
     record(instrument, value, attributes) {
-      const { provider, histograms } = current()
-      const { scope, name, unit } = instrument
-      const key = `${scope}\0${name}`
-      const advice = unit === 's' ? { advice: { explicitBucketBoundaries: secondBoundaries } } : {}
-      const histogram =
-        histograms.get(key) ??
-        provider.getMeter(scope).createHistogram(name, { ...optionsOf(instrument), ...advice })
-      histograms.set(key, histogram)
-      histogram.record(value, attributes)
+      current().histogramOf(instrument).record(value, attributes)
     },
     observe(instrument, read, attributes) {
       const gauge: Gauge = {
@@ -70,22 +57,39 @@ export function createMeters(
           if (value !== undefined) result.observe(value, attributes)
         },
       }
-      gaugeOf(current(), instrument).addCallback(gauge.callback)
+      current().gaugeOf(instrument).addCallback(gauge.callback)
       gauges.add(gauge)
       return () => {
         gauges.delete(gauge)
-        gaugeOf(current(), instrument).removeCallback(gauge.callback)
+        current().gaugeOf(instrument).removeCallback(gauge.callback)
       }
     },
   }
 }
 
-function gaugeOf({ provider, gauges }: Made, instrument: InstrumentId): ObservableGauge {
-  const { scope, name } = instrument
-  const key = `${scope}\0${name}`
-  const gauge = gauges.get(key) ?? provider.getMeter(scope).createObservableGauge(name, optionsOf(instrument))
-  gauges.set(key, gauge)
-  return gauge
+function instrumentsOf(provider: MeterProvider): Made {
+  return {
+    provider,
+    counterOf: cached((id) => provider.getMeter(id.scope).createCounter(id.name, optionsOf(id))),
+    histogramOf: cached((id) => {
+      const advice = id.unit === 's' ? { advice: { explicitBucketBoundaries: secondBoundaries } } : {}
+      return provider.getMeter(id.scope).createHistogram(id.name, { ...optionsOf(id), ...advice })
+    }),
+    gaugeOf: cached((id) => provider.getMeter(id.scope).createObservableGauge(id.name, optionsOf(id))),
+  }
+}
+
+/** By scope, then by name: a key joined from both would be hashed anew for each measurement. */
+function cached<T>(create: (instrument: InstrumentId) => T): (instrument: InstrumentId) => T {
+  const scopes = new Map<string, Map<string, T>>()
+  return (instrument) => {
+    const names = scopes.get(instrument.scope) ?? new Map<string, T>()
+    const known = names.get(instrument.name)
+    if (known !== undefined) return known
+    const created = create(instrument)
+    scopes.set(instrument.scope, names.set(instrument.name, created))
+    return created
+  }
 }
 
 function optionsOf({ unit, description }: InstrumentId): {

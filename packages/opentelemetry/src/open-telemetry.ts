@@ -7,6 +7,7 @@ import {
   trace,
   type Context,
   type MeterProvider,
+  type Tracer,
   type TracerProvider,
 } from '@opentelemetry/api'
 import { OptionsError, type Telemetry } from '@litebus/core'
@@ -50,20 +51,23 @@ export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
       `expected messageTrace to be 'parent' or 'link', found ${messageTrace}`,
     ])
   }
-  const startSpan = (name: string, { scope, kind, attributes, ...from }: SpanOptions): Span => {
+  const tracers = new Map<string, { readonly provider: TracerProvider; readonly tracer: Tracer }>()
+  const tracerOf = (scope: string): Tracer => {
+    const provider = options.tracerProvider ?? trace.getTracerProvider()
+    const known = tracers.get(scope)
+    if (known?.provider === provider) return known.tracer
+    const tracer = provider.getTracer(scope)
+    tracers.set(scope, { provider, tracer })
+    return tracer
+  }
+  const startSpan = (name: string, from: SpanOptions): Span => {
+    const { scope, kind, attributes = {} } = from
     const message = messageContext(from)
     const isLink = messageTrace === 'link' && message !== undefined
     const parent = isLink ? withBaggageOf(message) : (message ?? ambient(kind))
     const linked = isLink ? trace.getSpanContext(message) : undefined
-    const span = (options.tracerProvider ?? trace).getTracer(scope).startSpan(
-      name,
-      {
-        kind: kinds[kind],
-        ...(attributes === undefined ? {} : { attributes: attributes }),
-        ...(linked === undefined ? {} : { links: [{ context: linked }] }),
-      },
-      parent,
-    )
+    const links = linked === undefined ? [] : [{ context: linked }]
+    const span = tracerOf(scope).startSpan(name, { kind: kinds[kind], attributes, links }, parent)
     const within = trace.setSpan(parent, span)
     return {
       setAttributes: (more) => span.setAttributes(more),
