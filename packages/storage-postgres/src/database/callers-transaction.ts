@@ -39,7 +39,9 @@ export type GuardedText = (condition: string, furtherColumns: string) => string
 /** Evaluates an expression that writes. */
 export function evaluate(expression: string): GuardedText {
   return (condition, furtherColumns) =>
-    `select case when ${condition} then ${expression} end${furtherColumns}`
+    condition === 'true'
+      ? `select ${expression}${furtherColumns}`
+      : `select case when ${condition} then ${expression} end${furtherColumns}`
 }
 
 /** What else belongs to a write. */

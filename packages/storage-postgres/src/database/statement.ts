@@ -29,6 +29,6 @@ export async function statement(
     types: asReceived,
     binary: values.length > 0,
   })
-  const result = [answer].flat().at(-1)
+  const result = Array.isArray(answer) ? (answer as PostgresResult[]).at(-1) : answer
   return { rows: (result?.rows ?? []) as Row[], command: result?.command ?? '' }
 }
