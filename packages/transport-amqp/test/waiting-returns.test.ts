@@ -87,8 +87,8 @@ await describeWithServices('deliveries that wait for their return', ['rabbitmq']
   })
 
   it('keep the others waiting in an ordered queue', async () => {
-    let delayMs = 300
-    const { transport, taken, send } = await start({ name: 'ordered', ordered: true }, () => delayMs)
+    const queue = { name: 'ordered', ordered: true }
+    const { transport, taken, send } = await start(queue, () => 3_600_000)
     await send('bad-1', 'bad-2')
     await eventually(
       async () => {
@@ -97,13 +97,16 @@ await describeWithServices('deliveries that wait for their return', ['rabbitmq']
       { expectation: 'both to be held' },
     )
     await send('good')
-    delayMs = 0
+    expect(await channel.checkQueue('ordered')).toMatchObject({ messageCount: 1, consumerCount: 1 })
+    await transport.close()
+    expect(taken).toEqual([])
+    const next = await start(queue, () => 0)
     await eventually(
       () => {
-        expect(taken).toEqual(['bad-1', 'bad-2', 'good'])
+        expect(next.taken).toEqual(['bad-1', 'bad-2', 'good'])
       },
       { expectation: 'all in their order' },
     )
-    await transport.close()
+    await next.transport.close()
   })
 })
