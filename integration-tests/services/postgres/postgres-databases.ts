@@ -1,5 +1,7 @@
-import { Client } from 'pg'
+import { Client, DatabaseError } from 'pg'
 import type { RunningService } from '../service-definition.ts'
+
+const objectInUse = '55006'
 
 /** A PostgreSQL server on which every space is a database of its own, always in UTF-8. */
 export function postgresDatabases(url: string, end: () => Promise<void>): RunningService {
@@ -16,10 +18,23 @@ export function postgresDatabases(url: string, end: () => Promise<void>): Runnin
       return {
         url: own.href,
         prefix: '',
-        [Symbol.asyncDispose]: () => administer(url, `drop database if exists ${name} with (force)`),
+        [Symbol.asyncDispose]: () => dropDatabase(url, name),
       }
     },
     [Symbol.asyncDispose]: end,
+  }
+}
+
+/**
+ * `Pool.end()` resolves before its connections are closed. Ending those by force raises an error that nobody listens for,
+ * so force is used only after the five seconds that PostgreSQL itself waits for sessions to end.
+ */
+async function dropDatabase(url: string, name: string): Promise<void> {
+  try {
+    await administer(url, `drop database if exists ${name}`)
+  } catch (error) {
+    if (!(error instanceof DatabaseError) || error.code !== objectInUse) throw error
+    await administer(url, `drop database if exists ${name} with (force)`)
   }
 }
 
