@@ -6,6 +6,8 @@ import {
   deliveredMessage,
   holdAttach,
   internalsOf,
+  outcome,
+  refuse,
   spareCredit,
   ticksOf,
   type Fields,
@@ -168,7 +170,8 @@ export function createReceivingLinks({ faults, operations, later }: ReceivingLin
       )
       if (isNext(faults, 'loseDispositionAnswers')) return
       later(() => {
-        delivery.update(true, settled ? outcomes[how] : lockLost)
+        if (settled) delivery.update(true, outcomes[how])
+        else refuse(delivery, lockLost)
         // rhea keeps a delivery until both sides have settled it, and clients leave that to this one.
         Object.assign(delivery, { remote_settled: true })
         serve(link)
@@ -186,25 +189,15 @@ export function createReceivingLinks({ faults, operations, later }: ReceivingLin
   }
 }
 
-interface Outcomes {
-  readonly accepted: (fields: object) => { described(): unknown }
-  readonly rejected: (fields: object) => { described(): unknown }
-  readonly modified: (fields: object) => { described(): unknown }
-}
-const outcome = rhea.message as unknown as Outcomes
 const outcomes: Readonly<Record<SettlementKind, unknown>> = {
   complete: outcome.accepted({}).described(),
   abandon: outcome.modified({}).described(),
   deadLetter: outcome.rejected({}).described(),
 }
-const lockLost = outcome
-  .rejected({
-    error: amqpError(
-      'com.microsoft:message-lock-lost',
-      'The lock supplied is invalid. Either the lock expired, or the message has already been removed.',
-    ),
-  })
-  .described()
+const lockLost = amqpError(
+  'com.microsoft:message-lock-lost',
+  'The lock supplied is invalid. Either the lock expired, or the message has already been removed.',
+)
 
 function reasonOf(info: Fields | undefined): DeadLetterReason {
   return {

@@ -14,7 +14,7 @@ import { isNext, noFaults, type ServiceBusFaults, type ServiceBusOperations } fr
 import { manage } from './management.ts'
 import { createNamespace, type TopicSubscription } from './namespace.ts'
 import { createReceivingLinks } from './receiving-links.ts'
-import { amqpError, internalsOf, messagesOf, scheduledAt, sizeOf, type Fields } from './wire.ts'
+import { amqpError, refuse, internalsOf, messagesOf, scheduledAt, sizeOf, type Fields } from './wire.ts'
 
 export interface ServiceBusServerOptions {
   /** Most bytes of one message or batch. @defaultValue 262 144, as in the standard tier */
@@ -131,21 +131,21 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
   const onSend = (path: string, received: Message, delivery: Delivery): void => {
     operations.sends += 1
     if (isNext(faults, 'throttleSends')) {
-      delivery.reject(amqpError('com.microsoft:server-busy', 'The server is busy. Error 50009.'))
+      refuse(delivery, amqpError('com.microsoft:server-busy', 'The server is busy. Error 50009.'))
       return
     }
     if (sizeOf(received) > maxMessageBytes) {
       const text = `The received message exceeds the limit of ${String(maxMessageBytes)} bytes currently allowed.`
-      delivery.reject(amqpError('amqp:link:message-size-exceeded', text))
+      refuse(delivery, amqpError('amqp:link:message-size-exceeded', text))
       return
     }
     const target = namespace.target(path)
     const messages = messagesOf(received, delivery.format)
     if (target === undefined)
-      delivery.reject(amqpError('amqp:not-found', 'The messaging entity could not be found.'))
+      refuse(delivery, amqpError('amqp:not-found', 'The messaging entity could not be found.'))
     else if (target.requiresSession && messages.some(({ group_id: session }) => session == undefined)) {
       const text = 'The SessionId was not set on a message, and it cannot be sent to the entity.'
-      delivery.reject(amqpError('amqp:not-allowed', text))
+      refuse(delivery, amqpError('amqp:not-allowed', text))
     } else {
       for (const message of messages) target.enqueue(message, scheduledAt(message))
       if (!isNext(faults, 'loseSendAnswers'))

@@ -1,4 +1,5 @@
-import rhea, { type AmqpError, type Message, type Sender } from 'rhea'
+import { createRequire } from 'node:module'
+import rhea, { type Delivery, type AmqpError, type Message, type Sender } from 'rhea'
 import type { StoredMessage } from './entity.ts'
 
 /** Message format of a batch: each of its data sections is an encoded message. */
@@ -35,6 +36,25 @@ export function holdAttach(sender: Sender): void {
   const { state } = internalsOf(sender)
   state.local_open = false
   state.open_requests = 0
+}
+
+interface Outcomes {
+  readonly accepted: (fields: object) => { described(): unknown }
+  readonly rejected: (fields: object) => { described(): unknown }
+  readonly modified: (fields: object) => { described(): unknown }
+}
+export const outcome: Outcomes = rhea.message as unknown as Outcomes
+const frames = createRequire(import.meta.url)('rhea/lib/frames.js') as {
+  disposition(fields: object): unknown
+}
+
+/** Rejects a delivery in a frame of its own: rhea would give it and its neighbour the outcome of the first of them. */
+export function refuse(delivery: Delivery, error: unknown): void {
+  const { id, link } = delivery
+  const state = outcome.rejected({ error }).described()
+  Object.assign(delivery, { settled: true })
+  const session = link.session as unknown as { output(frame: unknown): void }
+  session.output(frames.disposition({ role: link.is_receiver(), first: id, last: id, state, settled: true }))
 }
 
 /** How many more messages a link may be sent: what is written and has not left yet has its credit already. */

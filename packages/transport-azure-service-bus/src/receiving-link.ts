@@ -14,6 +14,7 @@ import {
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
 import { forgetSettlements, isLinkOpen, withAttachHandlers } from './sdk-internals.ts'
+import { createSettlementTurns } from './settlement-turns.ts'
 
 /** A message that came by a link and is not settled, with its lock. A class, since there is one for each delivery. */
 export class HeldMessage implements HeldLock {
@@ -89,6 +90,8 @@ export interface ReceivingLink {
    * answer: before that, the service would fill it with the next message of its session.
    */
   settle(held: HeldMessage, how: Settle, goesBack?: boolean): Promise<SettlementResult>
+  /** Resolves when every settlement so far has been written to the connection. */
+  written(): Promise<void>
   /** Asks for the lock of a message anew. */
   renew(held: HeldMessage): Promise<unknown>
   /** Forgets a message whose lock is lost. */
@@ -159,6 +162,22 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     if (entry.goesBack) goingBack -= 1
     balancePlaces()
   }
+  const turns = createSettlementTurns<HeldMessage, Settle>((entry, how) => {
+    // The end of the link has answered those that waited for their turn.
+    if (over.signal.aborted) return
+    how(receiver, entry.message).then(
+      () => {
+        answered(entry, 'settled')
+      },
+      (error: unknown) => {
+        if (isLockLost(error)) options.onLockLost(entry)
+        answered(entry, isLockLost(error) ? 'revoked' : 'unknown')
+      },
+    )
+    entry.holding?.remove()
+    if (entry.goesBack) goingBack += 1
+    balancePlaces()
+  })
   const handlers: MessageHandlers = {
     processMessage(message) {
       if (over.signal.aborted) return Promise.resolve()
@@ -208,20 +227,10 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
         entry.answer = resolve
         entry.goesBack = goesBack
         entry.settling = unanswered.add(entry)
-        how(receiver, entry.message).then(
-          () => {
-            answered(entry, 'settled')
-          },
-          (error: unknown) => {
-            if (isLockLost(error)) options.onLockLost(entry)
-            answered(entry, isLockLost(error) ? 'revoked' : 'unknown')
-          },
-        )
-        entry.holding?.remove()
-        if (goesBack) goingBack += 1
-        balancePlaces()
+        turns.add(entry, how)
       })
     },
+    written: () => turns.written(),
     renew: ({ message }) => receiver.renewMessageLock(message),
     lose(entry) {
       entry.lost = true

@@ -161,7 +161,8 @@ export async function createServiceBusSubscription(
         missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
       }),
       detach: () => intake.retire(),
-      close() {
+      async close() {
+        await Promise.all([...links].map((link) => link.written()))
         endLinks()
         locks.close()
       },

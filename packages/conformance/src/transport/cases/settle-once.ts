@@ -91,6 +91,22 @@ export const settleOnceCases: readonly TransportCase[] = concern('settle once', 
     },
   },
   {
+    title: 'a message that is returned in the same turn as its predecessor is accepted comes again',
+    async run(fixture, scope) {
+      const target = await fixture.createDestination('plain')
+      const transport = scope.use(fixture.connect())
+      await publishAll(transport, inOrder(messages(target, 'neighbour', 2)))
+      const receiver = await receive(transport, target.source)
+      const [first, second] = [await receiver.nth(1), await receiver.nth(2)]
+      const results = await Promise.all([first.accept(), second.returnToQueue()])
+      expectEqual(results, ['settled', 'settled'], 'results of the accept and the return')
+      const again = await receiver.nth(3)
+      expectEqual(again.message.messageId, second.message.messageId, 'the message that came again')
+      await again.accept()
+      await expectCount(fixture, target.source, 0)
+    },
+  },
+  {
     title: 'a return that is being held already has the authority',
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
