@@ -12,6 +12,11 @@ import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
 import { readBusOptions, type BusOptions, type BusStorage } from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
 
+/** Time for a stop that the parts without a `graceMs` of their own share. */
+const sharedStopMs = 25_000
+/** Time after a grace period in which aborted handlers end and their messages are released. */
+const afterGraceMs = 4000
+
 /** Says that a message is stored; nothing about its handling. */
 export interface SendReceipt {
   /** Id of the message. */
@@ -39,7 +44,9 @@ export interface Bus<TTransaction> extends Host {
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TTransaction> {
   const options = readBusOptions(given)
   const { clock = systemClock, logger = consoleLogger } = options
-  const host = createHost({ parts: partsOf(options), clock, logger })
+  const parts = partsOf(options)
+  const shutdownBudgetMs = parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, sharedStopMs)
+  const host = createHost({ parts, shutdownBudgetMs, clock, logger })
   const send = createSend(options)
   return { ...host, send: (contract, message, write) => toCaller(send(contract, message, write)) }
 }
@@ -106,6 +113,21 @@ function partFor(
   return { name, start: () => part.start(), stop: (budget) => part.stop(budget), probe: () => part.probe() }
 }
 
+/** A processor with a `graceMs` keeps it, instead of the share that the host would give it. */
+function processorPart(
+  name: string,
+  processor: Parameters<typeof partFor>[1],
+  graceMs: number | undefined,
+): HostedPart {
+  const part = partFor(name, processor)
+  if (graceMs === undefined) return part
+  return {
+    ...part,
+    stopBudgetMs: graceMs + afterGraceMs,
+    stop: ({ budgetMs }) => processor.stop({ budgetMs, graceMs, abortWaitMs: afterGraceMs / 2 }),
+  }
+}
+
 function relayOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
   const { storage, transport, sends = [], routing, relay: more } = options
   if (transport === undefined || sends.length === 0) return []
@@ -117,7 +139,7 @@ function relayOf<TTransaction>(options: BusOptions<TTransaction>): readonly Host
     transport,
     ...(routing === undefined ? {} : { routing }),
   })
-  return [partFor('relay', relay)]
+  return [processorPart('relay', relay, more?.graceMs)]
 }
 
 function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
@@ -131,7 +153,7 @@ function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly Hos
     store: storage.inbox,
     handlers,
   })
-  const parts = [partFor('worker', worker)]
+  const parts = [processorPart('worker', worker, more?.graceMs)]
   if (transport === undefined || source === undefined) return parts
   const contracts = handlers.map(({ contract }) => contract)
   const ingress = createIngress({

@@ -1,3 +1,4 @@
+import events from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import {
@@ -36,6 +37,29 @@ describe('a bus', () => {
     expect(await promise).toEqual({ id: '7' })
     expect((await bus.health()).status).toBe('up')
     expect((await bus.stop()).outcome).toBe('graceful')
+  })
+
+  it('lets a running handler use worker.graceMs when it stops', async () => {
+    const clock = manualClock()
+    const started = Promise.withResolvers<AbortSignal>()
+    const handler = defineHandler({
+      contract: orderPlaced,
+      handle: (_, { signal }) => {
+        started.resolve(signal)
+        return events.once(signal, 'abort').then(() => undefined)
+      },
+    })
+    const worker = { graceMs: 40_000 }
+    const bus = createBus({ storage: memoryStorage({ clock }), handlers: [handler], worker, clock, logger })
+    await bus.start()
+    await bus.send(orderPlaced, { id: '7' })
+    const signal = await started.promise
+    const stopping = bus.stop()
+    await clock.advance(39_000)
+    expect(signal.aborted).toBe(false)
+    await clock.advance(1000)
+    expect(signal.aborted).toBe(true)
+    expect((await stopping).outcome).toBe('forced')
   })
 
   it('refuses what JSON would change, with strictPayloads', async () => {
