@@ -29,13 +29,20 @@ export function isRefusal(error: unknown): boolean {
   return Object.hasOwn(refusals, codeOf(error) ?? '')
 }
 
+/** Whether every attempt of the SDK was refused. One without an answer may have stored the messages. */
+function wasAlwaysRefused(error: unknown): boolean {
+  const { errors } = (error ?? {}) as { readonly errors?: unknown }
+  return Array.isArray(errors) ? errors.every(isRefusal) : isRefusal(error)
+}
+
 /** What became of messages whose send failed: without a decision of the service they may have arrived. */
 export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
   if (isLiteBusError(error, 'TRANSPORT_CLOSED'))
     return { status: 'unavailable', failure: publishFailures.closed }
   const code = codeOf(error)
   const failure = code === undefined ? undefined : refusals[code]
-  if (failure !== undefined) return { status: 'rejected', failure }
+  if (failure !== undefined)
+    return { status: wasSent && !wasAlwaysRefused(error) ? 'ambiguous' : 'rejected', failure }
   const isLate = code === 'ServiceTimeout'
   return {
     status: wasSent ? 'ambiguous' : 'unavailable',

@@ -4,8 +4,8 @@ import { openReceivingLink, type ReceivingLink } from './receiving-link.ts'
 import { peek, receiverOptions, type IntakeEvents, type SourceIntake } from './source-intake.ts'
 
 /**
- * The SDK has room for 2048 deliveries of a link, counted from the oldest that is not settled: one that is held for long
- * would silence it. Before that a new link takes over.
+ * The SDK has room for 2048 deliveries of a link, counted from the oldest that is not settled: one that is held for long,
+ * or whose lock or answer was lost, would silence it. Before that a new link takes over.
  */
 const mostBehindOldest = 1500
 /** Most messages that are looked through for one that should have come. */
@@ -37,9 +37,7 @@ export function createLinkIntake(path: string, credit: number, events: IntakeEve
         credit,
         onMessage(held) {
           events.onMessage(held)
-          const oldest = link.held.first ?? held
-          if (link === current && held.index - oldest.index >= mostBehindOldest)
-            replace('one delivery is held for long')
+          if (link === current && link.sinceOldest > mostBehindOldest) replace('one delivery stays unsettled')
         },
         onLockLost: events.onLockLost,
         onEnd(error) {

@@ -78,9 +78,11 @@ export interface ReceivingLinkOptions {
 /** One link of the SDK that receives, with what it brought. */
 export interface ReceivingLink {
   /** Messages that are not settled, in the order in which they came. */
-  readonly held: Pick<LinkedList<HeldMessage>, 'size' | 'first' | 'values'>
+  readonly held: Pick<LinkedList<HeldMessage>, 'size' | 'values'>
   /** How many came. */
   readonly received: number
+  /** How many came since the oldest delivery that the SDK still tracks: held, lost, or settled without an answer. */
+  readonly sinceOldest: number
   /** Resolves when the service has agreed, and rejects with its refusal. */
   readonly opened: Promise<void>
   /** Aborts when nothing can be settled here any more. */
@@ -121,6 +123,8 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   opened.promise.catch(() => undefined)
   const over = new AbortController()
   let received = 0
+  /** Index of the first delivery that will never be settled on this link. */
+  let firstLost = Number.POSITIVE_INFINITY
   let absent = 0
   let goingBack = 0
   let attached = false
@@ -158,6 +162,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   }
   const answered = (entry: HeldMessage, result: SettlementResult): void => {
     if (entry.settling?.remove() !== true) return
+    if (result === 'unknown') firstLost = Math.min(firstLost, entry.index)
     entry.answer?.(result)
     if (entry.goesBack) goingBack -= 1
     balancePlaces()
@@ -214,6 +219,11 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     get received() {
       return received
     },
+    get sinceOldest() {
+      return (
+        received - Math.min(firstLost, held.first?.index ?? received, unanswered.first?.index ?? received)
+      )
+    },
     opened: opened.promise,
     closed: over.signal,
     settle(entry, how, goesBack = false) {
@@ -234,6 +244,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     renew: ({ message }) => receiver.renewMessageLock(message),
     lose(entry) {
       entry.lost = true
+      firstLost = Math.min(firstLost, entry.index)
       entry.holding?.remove()
       balancePlaces()
       options.onLockLost(entry)

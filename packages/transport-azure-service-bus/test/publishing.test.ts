@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { eventually } from '../../../integration-tests/services/index.ts'
 import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
 describe('publishing to Service Bus', () => {
@@ -24,6 +25,23 @@ describe('publishing to Service Bus', () => {
       expect(new Set(deliveries.map(({ message }) => message.orderingKey)).size).toBe(sessions ? 2 : 1)
     },
   )
+
+  test('is ambiguous where a retry of the SDK is refused after an attempt without an answer', async () => {
+    const retryOptions = { maxRetries: 1, retryDelayInMs: 1000, timeoutInMs: 2000 }
+    await using arranged = await arrange({}, { clientOptions: { retryOptions } })
+    const { server, transport } = arranged
+    server.faults.loseSendAnswers = 1
+    const publishing = transport.publisher.publish([outbound('stored')])
+    await eventually(
+      () => {
+        expect(server.counts('q').ready).toBe(1)
+      },
+      { expectation: 'the first attempt to be stored' },
+    )
+    server.faults.throttleSends = 1
+    expect(await publishing).toMatchObject([{ status: 'ambiguous' }])
+    expect(server.faults.throttleSends).toBe(0)
+  })
 
   test.each([
     [1, 33_000],

@@ -53,6 +53,36 @@ describe('a consumer that would fall silent', () => {
     )
   })
 
+  test.each(['lock', 'answer'])('goes on behind a delivery whose %s was lost', async (lost) => {
+    // The service keeps its locks for a minute: only this side gives the first one up.
+    await using arranged = await arrange({}, { watchMs: 600_000, lockDurationMs: 1000 })
+    const { server, transport } = arranged
+    const { deliveries } = await arranged.receive('q', { maxInFlight: 100 }, (delivery) => {
+      if (delivery.message.messageId !== 'first') void delivery.accept()
+    })
+    if (lost === 'lock') server.faults.refuseRenewals = 1000
+    else server.faults.loseDispositionAnswers = 1
+    await transport.publisher.publish([outbound('first')])
+    await untilDelivered(deliveries, 1)
+    if (lost === 'lock') {
+      await eventually(
+        () => {
+          expect(arranged.warnings).toContain('the lock of a delivery is lost; it comes again')
+        },
+        { expectation: 'the lock to be lost' },
+      )
+    }
+    void deliveries[0]?.accept()
+    await transport.publisher.publish(Array.from({ length: 2200 }, (_, index) => outbound(String(index))))
+    await eventually(
+      () => {
+        expect(new Set(deliveries.map(({ message }) => message.messageId)).size).toBe(2201)
+      },
+      { expectation: 'all others' },
+    )
+    server.cutConnections()
+  })
+
   test('goes on behind a delivery that is held while thousands are settled', async () => {
     await using arranged = await arrange()
     let first = true
