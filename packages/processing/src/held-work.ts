@@ -223,33 +223,6 @@ export interface Pass {
   readonly finished: Promise<PassSummary>
 }
 
-/** Starts a pass over `leased` rows. */
-export function startPass(leased: number, parked: number): Pass {
-  const counts = {
-    leased,
-    succeeded: 0,
-    failed: 0,
-    deadLettered: parked,
-    released: 0,
-    leaseLost: 0,
-    outcomeLost: 0,
-    persistFailed: 0,
-    unfinished: 0,
-  }
-  const { promise, resolve } = Promise.withResolvers<PassSummary>()
-  let left = leased
-  if (left === 0) resolve(counts)
-  return {
-    counts,
-    finished: promise,
-    done(result) {
-      counts[result] += 1
-      left -= 1
-      if (left === 0) resolve(counts)
-    },
-  }
-}
-
 /** An abort signal that is created on first use, to avoid the cost of one per message. */
 class LazySignal {
   #controller: AbortController | undefined

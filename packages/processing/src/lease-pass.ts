@@ -8,7 +8,7 @@ import {
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
-import { HeldWork, startPass, type HeldLeases, type WorkTerms, type Pass } from './held-work.ts'
+import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
 
@@ -91,6 +91,33 @@ export async function leasePass<TTransaction>(
   }
   onDeadLetters({ ...cause, count: batch.parked - parkedMessages.length })
   return { pass, batch }
+}
+
+/** Starts a pass over `leased` rows. */
+export function startPass(leased: number, parked: number): Pass {
+  const counts = {
+    leased,
+    succeeded: 0,
+    failed: 0,
+    deadLettered: parked,
+    released: 0,
+    leaseLost: 0,
+    outcomeLost: 0,
+    persistFailed: 0,
+    unfinished: 0,
+  }
+  const { promise, resolve } = Promise.withResolvers<PassSummary>()
+  let left = leased
+  if (left === 0) resolve(counts)
+  return {
+    counts,
+    finished: promise,
+    done(result) {
+      counts[result] += 1
+      left -= 1
+      if (left === 0) resolve(counts)
+    },
+  }
 }
 
 /** Filters out messages that this processor still holds: they adopt the new lease instead of running twice. */
