@@ -1,10 +1,8 @@
 import { errorType } from '../errors/error-type.ts'
+import type { TraceContext } from '../messages/trace-context.ts'
 import { silentLogger, type Logger } from './logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
-import { noTelemetry, type Span, type Telemetry } from './telemetry.ts'
-
-/** Runs a call into code of the application that must not matter: what it throws or rejects with is reported once. */
-type Guard = <T>(call: () => T) => T | undefined
+import { noTelemetry, type Span, type Telemetry, type TelemetryAttributes } from './telemetry.ts'
 
 /** A port as untyped code implements it: what returns nothing may return a promise. */
 type Answering<T> = {
@@ -20,11 +18,11 @@ type Answering<T> = {
 export function isolateLogger(given: Logger): Logger {
   if (given === silentLogger || isIsolated(given)) return given
   const logger: Answering<Logger> = given
-  const guarded = createGuard('logger')
+  const guard = new Guard('logger')
   const fieldsFirst = isPino(given)
   const level = (name: keyof Logger): Logger['info'] => {
     return (message, fields) => {
-      guarded(() => {
+      guard.call(() => {
         // Not every caller has fields, and loggers may look at how many arguments they get.
         if (fields === undefined) return logger[name](message)
         return fieldsFirst
@@ -50,31 +48,31 @@ function isPino(logger: object): boolean {
 export function isolateTelemetry(given: Telemetry): Telemetry {
   if (given === noTelemetry || isIsolated(given)) return given
   const telemetry: Answering<Telemetry> = given
-  const guarded = createGuard('telemetry')
+  const guard = new Guard('telemetry')
   return branded<Telemetry>({
     count(...measurement) {
-      guarded(() => telemetry.count(...measurement))
+      guard.call(() => telemetry.count(...measurement))
     },
     record(...measurement) {
-      guarded(() => telemetry.record(...measurement))
+      guard.call(() => telemetry.record(...measurement))
     },
     observe(...gauge) {
-      const unregister = guarded(() => telemetry.observe(...gauge))
+      const unregister = guard.call(() => telemetry.observe(...gauge))
       return () => {
-        guarded(() => unregister?.())
+        guard.call(() => unregister?.())
       }
     },
-    startSpan(...start) {
-      const span = guarded(() => telemetry.startSpan(...start))
-      return span === undefined ? noTelemetry.startSpan(...start) : isolateSpan(span, guarded)
+    startSpan(name, options) {
+      const span = guard.call(() => telemetry.startSpan(name, options))
+      return span === undefined ? noTelemetry.startSpan(name, options) : new IsolatedSpan(span, guard)
     },
-    currentTrace: () => guarded(() => telemetry.currentTrace?.()),
+    currentTrace: () => guard.call(() => telemetry.currentTrace?.()),
     // Without it others record, and those who ask whether it is there have to see that.
     ...(telemetry.unrecorded === undefined
       ? {}
       : {
           unrecorded: <T>(work: () => T, ended?: AbortSignal): T =>
-            runOnce(work, (inner) => telemetry.unrecorded?.(inner, ended), guarded),
+            runOnce(work, (inner) => telemetry.unrecorded?.(inner, ended), guard),
         }),
   })
 }
@@ -91,26 +89,41 @@ function isIsolated(port: object): boolean {
   return isolated in port
 }
 
-function isolateSpan(span: Answering<Span>, guarded: Guard): Span {
-  return {
-    setAttributes(attributes) {
-      guarded(() => span.setAttributes(attributes))
-    },
-    fail(type) {
-      guarded(() => span.fail(type))
-    },
-    end() {
-      guarded(() => span.end())
-    },
-    trace: () => guarded(() => span.trace?.()),
-    run: <T>(work: () => T): T => runOnce(work, (inner) => span.run?.(inner), guarded),
+/** A class, since there is one for each message. */
+class IsolatedSpan implements Span {
+  readonly #span: Answering<Span>
+  readonly #guard: Guard
+
+  constructor(span: Answering<Span>, guard: Guard) {
+    this.#span = span
+    this.#guard = guard
+  }
+
+  setAttributes(attributes: TelemetryAttributes): void {
+    this.#guard.call(() => this.#span.setAttributes(attributes))
+  }
+
+  fail(type: string): void {
+    this.#guard.call(() => this.#span.fail(type))
+  }
+
+  end(): void {
+    this.#guard.call(() => this.#span.end())
+  }
+
+  trace(): TraceContext | undefined {
+    return this.#guard.call(() => this.#span.trace?.())
+  }
+
+  run<T>(work: () => T): T {
+    return runOnce(work, (inner) => this.#span.run?.(inner), this.#guard)
   }
 }
 
 /** Runs work within what telemetry makes of it. Where that fails the work still runs, once, and what it throws is its own. */
-function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guarded: Guard): T {
+function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guard: Guard): T {
   let answer: { readonly value: T } | { readonly error: unknown } | undefined
-  guarded(() =>
+  guard.call(() =>
     within(() => {
       try {
         answer = { value: work() }
@@ -124,26 +137,34 @@ function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guard
   return answer.value
 }
 
-function createGuard(port: string): Guard {
-  let reported = false
-  const report = (error: unknown): void => {
-    if (reported) return
-    reported = true
-    // Once: whatever fails here fails for every message.
-    process.emitWarning(
-      `the ${port} given to LiteBus failed (${errorType(error)}); further failures of it are not reported`,
-      { code: 'LITEBUS_PORT_FAILED' },
-    )
+/** Runs calls into code of the application that must not matter: what they throw or reject with is reported once. */
+class Guard {
+  readonly #port: string
+  #reported = false
+
+  constructor(port: string) {
+    this.#port = port
   }
-  return (call) => {
+
+  call<T>(call: () => T): T | undefined {
     try {
       const result = call()
       // An async implementation of a port that returns nothing rejects where nobody waits.
-      ignoreRejection(result, report)
+      ignoreRejection(result, this.#report)
       return result
     } catch (error) {
-      report(error)
+      this.#report(error)
       return undefined
     }
+  }
+
+  /** Once: whatever fails here fails for every message. */
+  readonly #report = (error: unknown): void => {
+    if (this.#reported) return
+    this.#reported = true
+    process.emitWarning(
+      `the ${this.#port} given to LiteBus failed (${errorType(error)}); further failures of it are not reported`,
+      { code: 'LITEBUS_PORT_FAILED' },
+    )
   }
 }

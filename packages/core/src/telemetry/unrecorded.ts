@@ -15,6 +15,7 @@ export async function unrecordedWhile<T>(telemetry: Telemetry, work: () => Promi
   try {
     return await unrecorded(telemetry, work, ended.signal)
   } finally {
-    ended.abort()
+    // Without a reason, each statement would create an error with a stack trace.
+    ended.abort('ended')
   }
 }
