@@ -89,7 +89,7 @@ function itemOf(
     options.messageId = idOf(sourceId)
     options.sourceId = calledBySource ?? sourceId
   }
-  if (key !== undefined) options.idempotency = { key }
+  if (key !== undefined) options.idempotency = shortLived({ key })
   carry(metadata, options)
   return shortLived({ contract: { name, version }, message: payload, options })
 }

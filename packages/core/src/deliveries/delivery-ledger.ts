@@ -244,7 +244,8 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       returnToQueue: (how = {}) => giveBack(entry, how),
       discard: ({ reason }) => settle(entry, () => driver.discard(ref, reason)),
     }
-    if (extend !== undefined) calls.extend = (holdMs) => extend(ref, holdMs)
+    // V8 allocates a function literal that is assigned to a property in the old generation, where it keeps the message alive.
+    if (extend !== undefined) calls.extend = extend.bind(undefined, ref)
     // V8 is slow at adding properties to an object that began as a spread.
     return Object.assign({}, facts, calls)
   }

@@ -22,13 +22,16 @@ export async function statement(
   text: string,
   values: readonly unknown[] = [],
 ): Promise<StatementResult> {
+  const sent = [...values]
   const answer: PostgresResult | PostgresResult[] = await client.query({
     text,
-    values: [...values],
+    values: sent,
     rowMode: 'array',
     types: asReceived,
     binary: values.length > 0,
   })
+  // The driver's query outlives its answer until a full garbage collection; the bodies among its values need not.
+  sent.length = 0
   const result = Array.isArray(answer) ? (answer as PostgresResult[]).at(-1) : answer
   return { rows: (result?.rows ?? []) as Row[], command: result?.command ?? '' }
 }
