@@ -29,14 +29,14 @@ export async function readHistory(
   const steps = new Map<string, RedriveStep>()
   const gone = new Set<string>()
   /** The last step of each letter. */
-  const last = new Map<string, { readonly redriveId: string; readonly step: RedriveStep }>()
+  const last = new Map<string, RedriveStep>()
   const messageIds = [...new Set(letters.map(({ messageId }) => messageId))]
   for (let start = 0; start < messageIds.length; start += portion) {
     const asked = messageIds.slice(start, start + portion)
     for await (const record of audit.read({ place, messageIds: asked })) {
       const { redriveId, letterId, messageId, step } = record
       steps.set(keyOf(letterId, redriveId), step)
-      last.set(letterId, { redriveId, step })
+      last.set(letterId, step)
       if (step !== 'settled') continue
       gone.add(letterId)
       const known = ofMessage.get(messageId)
@@ -53,12 +53,11 @@ export async function readHistory(
       return (redrives?.size ?? 0) - (redrives?.has(except) === true ? 1 : 0)
     },
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
-    isPublished({ letterId, redriveId, isUnnamed }) {
-      // Without an id it may be the twin of the one that was published: a duplicate is better than a loss.
-      if (isUnnamed === true) return false
-      const known = last.get(letterId)
-      // One that came back from that redrive is another letter, however much it looks like the first.
-      return known?.step === 'published' && known.redriveId !== redriveId
+    isPublished({ letterId, isUnnamed, deadSince }) {
+      // Without an id it may be the twin of the one that was published, and without a time its copy, parked by a program
+      // that drops headers: a duplicate is better than a loss. Any other copy that came back has a letter id of its own.
+      if (isUnnamed === true || deadSince === undefined) return false
+      return last.get(letterId) === 'published'
     },
     isGone: ({ staysReadable, letterId }) => staysReadable === true && gone.has(letterId),
   }

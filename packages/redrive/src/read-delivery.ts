@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer'
-import { createHash } from 'node:crypto'
 import { wireHeaders, type Headers, type HeaderValue, type InboundMessage } from '@litebus/core'
 import {
   findHeader,
@@ -7,11 +6,11 @@ import {
   isFailure,
   failureCode,
   readLenientText,
-  headerText,
   type Delivery,
 } from '@litebus/core/adapter'
 import { messageIdOf, redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
+import { fingerprintOf } from './fingerprint.ts'
 
 /** Headers under which other programs say where a dead letter is from, the best first. */
 const origins = [
@@ -62,8 +61,8 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const ownId = messageIdOf(delivery)
   // Without any id it is a new one each time; then the letter is known by all that it has.
   const isNamed = ownId === messageIdOf(delivery)
-  const messageId = isNamed ? ownId : `unnamed-${fingerprintOf(message)}`
-  const lastFailureAt = readDate(headers, hopHeaders.lastFailureAt)
+  const fingerprint = fingerprintOf(message)
+  const messageId = isNamed ? ownId : `unnamed-${fingerprint.slice(0, 16)}`
   const deadSince =
     firstOf(times, (name) => readDate(headers, name)) ?? deathOf(headers)?.time ?? message.timestamp
   const firstFailureAt = readDate(headers, hopHeaders.firstFailureAt)
@@ -76,10 +75,9 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     parentOf(message.destination)
   // A log gives every record a place of its own, and a log that is made again gives the old ones again.
   const { deliveryId = '', staysReadable = false } = delivery
-  // In a queue an id is not enough: one message can fail in two queues, and other programs may use an id twice.
-  const distinction = staysReadable ? deliveryId : digestOf(message.body, origin)
   return {
-    letterId: JSON.stringify([messageId, lastFailureAt?.getTime() ?? 0, distinction]),
+    // An id is not enough: one message can fail in two queues or come back, and other programs may use an id twice.
+    letterId: JSON.stringify([messageId, fingerprint, ...(staysReadable ? [deliveryId] : [])]),
     place,
     messageId,
     origin: lastSegment(origin ?? ''),
@@ -110,19 +108,6 @@ function hasTypedHeaders(message: InboundMessage): boolean {
 function positionOf(deliveryId: string): Pick<DeadLetter, 'partition' | 'offset'> {
   const found = /-(\d+)-(\d+)$/u.exec(deliveryId)
   return found === null ? {} : { partition: Number(found[1]), offset: Number(found[2]) }
-}
-
-/** Quorum queues of RabbitMQ raise these with each look. */
-const deliveryCounters: ReadonlySet<string> = new Set(['x-delivery-count', 'x-acquired-count'])
-
-function fingerprintOf({ body, headers, timestamp }: InboundMessage): string {
-  const lasting = Object.entries(headers).filter(([name]) => !deliveryCounters.has(name))
-  const texts = lasting.map(([name, value]) => [name, value === undefined ? '' : headerText(value)])
-  return digestOf(body, JSON.stringify([texts, timestamp]))
-}
-
-function digestOf(body: Uint8Array, about = ''): string {
-  return createHash('sha256').update(body).update(about).digest('hex').slice(0, 16)
 }
 
 /** Spring AMQP names exchange and routing key; only on the default exchange is that key the name of the queue. */
