@@ -58,20 +58,10 @@ function openStore(
     // A requeue leaves a message where it is.
     targetOf: (_, target) => (target === undefined || target === store.axis ? store.axis : undefined),
     isItself: () => false,
-    async publish(letters) {
-      const found = await parkedOf(store, letters)
-      const ids = found.map(({ messageId }) => messageId)
-      if (ids.length > 0) await store.requeue({ ids }, { limit: ids.length })
-      return letters.map((letter) => (found.includes(letter) ? done : gone))
-    },
+    publish: (letters) => change(store, letters, 'requeue'),
     // A requeue has taken them off their place.
     settle: (letters) => Promise.resolve(letters.map(() => done)),
-    async purge(letters) {
-      const found = await parkedOf(store, letters)
-      const ids = found.map(({ messageId }) => messageId)
-      if (ids.length > 0) await store.purge({ ids, states: ['parked'] }, { limit: ids.length })
-      return letters.map((letter) => (found.includes(letter) ? done : gone))
-    },
+    purge: (letters) => change(store, letters, 'purge'),
     async aftermath(letters, since) {
       // What waits for the first time is not asked for, since its body would come as well.
       const found = new Map<string, Aftermath>()
@@ -85,14 +75,29 @@ function openStore(
   }
 }
 
-async function parkedOf(
+/** Requeues or deletes those letters that are still parked, and answers slot by slot. */
+async function change(
   store: StorePlaceOptions['store'],
   letters: readonly DeadLetter[],
-): Promise<readonly DeadLetter[]> {
-  const ids = letters.map(({ messageId }) => messageId)
-  const parked = new Set<string>()
-  for await (const { message } of readRecords(store, { ids, states: ['parked'] })) parked.add(message.id)
-  return letters.filter(({ messageId }) => parked.has(messageId))
+  act: 'requeue' | 'purge',
+): Promise<readonly MoveResult[]> {
+  const asked = letters.map(({ messageId }) => messageId)
+  let ids = await idsOf(store, { ids: asked, states: ['parked'] })
+  const answer = ids.length === 0 ? 0 : await store[act]({ ids, states: ['parked'] }, { limit: ids.length })
+  const count = typeof answer === 'number' ? answer : answer.requeued
+  if (count === 0) return asked.map(() => gone)
+  if (count < ids.length) {
+    // A store says how many, not which: a row that is still there was not deleted, one that is not was not requeued.
+    const left = await idsOf(store, { ids })
+    ids = act === 'requeue' ? left : ids.filter((id) => !left.includes(id))
+  }
+  return asked.map((id) => (ids.includes(id) ? done : gone))
+}
+
+async function idsOf(store: StorePlaceOptions['store'], filter: MessageFilter): Promise<readonly string[]> {
+  const ids: string[] = []
+  for await (const { message } of readRecords(store, filter)) ids.push(message.id)
+  return ids
 }
 
 /** What became of a message in a store since a moment. */
