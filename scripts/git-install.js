@@ -8,7 +8,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, dirname, join } from 'node:path'
 
 const root = join(import.meta.dirname, '..')
-const specifier = /(?<=\b(?:from|import|import\(|require\()\s*['"])@litebus\/(?=[\w/-]+['"])/g
+// `onDemand` is how the command line imports transports that it does not depend on.
+const specifier = /(?<=\b(?:from|import|import\(|require\(|onDemand\()\s*['"])@litebus\/(?=[\w/-]+['"])/g
 
 /** @param {string} path @param {string} text */
 function write(path, text) {

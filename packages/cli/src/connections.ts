@@ -3,6 +3,7 @@ import { brokerPlace, createRedrive, storePlace, type DeadLetterPlace, type Redr
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { Client } from 'pg'
 import { readKafkaAddress } from './kafka-address.ts'
+import { loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
@@ -152,10 +153,7 @@ async function openBrokers({
     brokers.push({ name: 'kafka', transport, user: address.clientOptions.sasl?.username })
   }
   if (sqs !== undefined) {
-    const { sqsTransport } = await onDemand<{ sqsTransport: (options: object) => Transport }>(
-      '@litebus/transport-sqs',
-      '@aws-sdk/client-sqs',
-    )
+    const { sqsTransport } = await loadSqs()
     if (!URL.canParse(sqs)) {
       throw new UsageError('expected --sqs to be https://sqs.REGION.amazonaws.com, found something else')
     }
@@ -173,9 +171,7 @@ async function openBrokers({
     })
   }
   if (servicebus !== undefined) {
-    const { azureServiceBusTransport } = await onDemand<{
-      azureServiceBusTransport: (options: object) => Transport
-    }>('@litebus/transport-azure-service-bus', '@azure/service-bus')
+    const { azureServiceBusTransport } = await loadServiceBus()
     const user = /SharedAccessKeyName=([^;]+)/i.exec(servicebus)?.[1]
     brokers.push({
       name: 'servicebus',
@@ -184,19 +180,4 @@ async function openBrokers({
     })
   }
   return brokers
-}
-
-/** SDKs that weigh more than all the rest are installed by those who need them. */
-async function onDemand<T>(name: string, sdk: string): Promise<T> {
-  return (await import(name).catch(notInstalled(name, sdk))) as T
-}
-
-/** Says what to install where an import finds no module. An install from git brings no SDK at all. */
-function notInstalled(...names: readonly string[]): (error: NodeJS.ErrnoException) => never {
-  return (error) => {
-    if (error.code?.endsWith('MODULE_NOT_FOUND') !== true) throw error
-    throw new UsageError(
-      `expected ${names.join(' and ')} to be installed, found a module missing: npm install ${names.join(' ')}`,
-    )
-  }
 }
