@@ -1,4 +1,11 @@
-import { silentLogger, uuidV7, wireHeaders, type MessageStore, type Transport } from '@litebus/core'
+import {
+  silentLogger,
+  systemClock,
+  uuidV7,
+  wireHeaders,
+  type MessageStore,
+  type Transport,
+} from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport, type MemoryBroker } from '@litebus/transport-memory'
@@ -39,8 +46,11 @@ export interface Bench {
   readonly ready: (queue: string) => number
 }
 
-export function bench(): Bench {
-  const broker = memoryBroker({ queues: [{ name: 'orders' }, { name: source }, { name: 'elsewhere' }] })
+export function bench(clock = systemClock): Bench {
+  const broker = memoryBroker({
+    clock,
+    queues: [{ name: 'orders' }, { name: source }, { name: 'elsewhere' }],
+  })
   const transport = memoryTransport({ broker })
   const inbox = memoryStorage().inbox as unknown as MessageStore
   const audit = memoryAudit()

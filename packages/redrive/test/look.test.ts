@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import type { Transport } from '@litebus/core'
+import { systemClock, type Transport } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import { brokerPlace, createRedrive, memoryAudit } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
@@ -98,7 +98,8 @@ it('finds the rows that a filter means behind any number of others', async () =>
 })
 
 it('names a letter without an id alike however often it was delivered', async () => {
-  const { transport, redrive } = bench()
+  // Both stand for one letter, so they need the same timestamp.
+  const { transport, redrive } = bench({ ...systemClock, now: () => 0 })
   const letter = { destination: source, messageId: '', body: Buffer.from('x') }
   await transport.publisher.publish(
     ['1', '2'].map((count) => ({ ...letter, headers: { 'x-delivery-count': count } })),
