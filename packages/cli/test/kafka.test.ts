@@ -3,21 +3,30 @@ import { brokersOf, kafkaClient } from '../../../integration-tests/services/inde
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { litebus, openDatabase } from './arrange.ts'
 
+/** Makes a topic with so many dead letters, and the one that they are from. */
+async function parkRecords(topics: { readonly prefix: string; readonly url: string }, count: number) {
+  const [orders, dead] = [`${topics.prefix}orders`, `${topics.prefix}dead`]
+  const client = kafkaClient(topics.url)
+  const admin = client.admin()
+  await admin.connect()
+  await admin.createTopics({ topics: [{ topic: orders }, { topic: dead, numPartitions: 1 }] })
+  await admin.disconnect()
+  const producer = client.producer()
+  await producer.connect()
+  const headers = { 'x-original-topic': orders }
+  await producer.send({
+    topic: dead,
+    messages: Array.from({ length: count }, (_, n) => ({ value: String(n), headers })),
+  })
+  await producer.disconnect()
+  return { dead }
+}
+
 await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kafka }) => {
   it('goes by the user of the database, and says so', async () => {
     await using topics = await kafka.createTopics()
     await using database = await openDatabase()
-    const [orders, dead] = [`${topics.prefix}orders`, `${topics.prefix}dead`]
-    const client = kafkaClient(topics.url)
-    const admin = client.admin()
-    await admin.connect()
-    await admin.createTopics({ topics: [{ topic: orders }, { topic: dead }] })
-    await admin.disconnect()
-    const producer = client.producer()
-    await producer.connect()
-    const headers = { 'x-original-topic': orders }
-    await producer.send({ topic: dead, messages: [1, 2].map((n) => ({ value: String(n), headers })) })
-    await producer.disconnect()
+    const { dead } = await parkRecords(topics, 2)
 
     const place = `kafka:${dead}`
     const redriveAs = (application: string) =>
@@ -38,5 +47,26 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     })
     // The log still has them, and the audit knows that they are gone.
     expect(await redriveAs('orders')).toMatchObject({ code: 0, out: 'Nothing would move.' })
+  })
+
+  it('takes a range of offsets, and leaves the letters before and behind it', async () => {
+    await using topics = await kafka.createTopics()
+    await using database = await openDatabase()
+    const { dead } = await parkRecords(topics, 5)
+    const command = [
+      ...database.options,
+      'dead-letters',
+      '--kafka',
+      brokersOf(topics.url).join(),
+      '--queue',
+      dead,
+    ]
+    const moved = await litebus([
+      ...[...command, '--application', 'orders', 'redrive', '--offsets', '0:2-3', '--limit', '5'],
+      ...['--approver', 'ann', '--reason', 'mended', '--confirm', '2', '--watch', '0'],
+    ])
+    expect(moved).toMatchObject({ code: 0 })
+    const { out } = await litebus(['--json', ...command, 'list'])
+    expect(JSON.parse(out)).toMatchObject([{ offset: 0 }, { offset: 1 }, { offset: 4 }])
   })
 })
