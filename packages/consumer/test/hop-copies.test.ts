@@ -32,6 +32,7 @@ describe('copies', () => {
     ['contract', { headers: { ...contractHeaders, 'litebus-contract-name': 'order-cancelled' } }],
     ['tenant', { headers: { ...contractHeaders, 'tenant-id': 'acme' } }],
     ['body', { body: Buffer.from('{"type":"cancelled"}') }],
+    ['ordering key', { orderingKey: 'another' }],
     ['source', { destination: 'shipping' }],
   ])(
     'of two messages with one id and another %s are both kept by a place that deduplicates',
@@ -48,6 +49,12 @@ describe('copies', () => {
       expect([waiting('orders.dead').length, waiting('orders').length]).toEqual([2, 2])
     },
   )
+
+  it('of a redrive keep typed headers beyond the limits of LiteBus, which are not those of its target', () => {
+    const headers = { signature: Buffer.alloc(20_000, 0xff), route: { via: 'eu' } }
+    const copy = redriveCopy({ ...message, headers }, 'a', { destination: 'orders', redriveId: 'r1' })
+    expect(Object.keys(copy.typedHeaders ?? {})).toEqual(['signature', 'route'])
+  })
 
   it('leave out the further routing keys of RabbitMQ, which it refuses as text', () => {
     const copied = (CC: string | string[]): unknown =>

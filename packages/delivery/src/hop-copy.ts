@@ -140,10 +140,13 @@ export function redriveCopy(
  * What tells a message from others where copies are deduplicated. Its id alone does not: `order-7` is placed and later
  * cancelled, and one event fails at two sources that share a dead-letter queue.
  */
-function fingerprintOf({ destination, headers, body }: InboundMessage, messageId: string): string {
+function fingerprintOf(
+  { destination, headers, orderingKey, body }: InboundMessage,
+  messageId: string,
+): string {
   const named = [wireHeaders.contractName, wireHeaders.tenantId].map((name) => readLenientText(headers, name))
   return createHash('sha256')
-    .update(JSON.stringify([messageId, destination, ...named]))
+    .update(JSON.stringify([messageId, destination, orderingKey, ...named]))
     .update(body)
     .digest('hex')
 }
@@ -175,10 +178,18 @@ function carriedHeaders(
   received: Headers,
   { kind, carries, sanitized = false }: Hop,
 ): Record<string, string> {
-  return copiedHeaders(received, {
+  const headers = copiedHeaders(received, {
     sanitized,
     ...(kind === 'deadLetter' ? { carries: carries ?? defaultHeaderRule } : {}),
   })
+  // Headers grow by being converted to text. Drop the longest until the limits hold, so that the next attempt sees the rest.
+  const converted = Object.keys(headers).filter((name) => textOf(received[name] ?? '') === undefined)
+  converted.sort((one, other) => (headers[other]?.length ?? 0) - (headers[one]?.length ?? 0))
+  for (const longest of converted) {
+    if (boundsHold(headers)) break
+    Reflect.deleteProperty(headers, longest)
+  }
+  return headers
 }
 
 function copiedHeaders(
@@ -186,25 +197,14 @@ function copiedHeaders(
   { carries = () => true, sanitized = false }: Pick<Hop, 'carries' | 'sanitized'>,
 ): Record<string, string> {
   const headers: Record<string, string> = {}
-  /** Headers that grew by being converted to text. */
-  const converted: string[] = []
   for (const [name, value] of Object.entries(received)) {
     if (value === undefined || isBrokerHeader(name) || hopHeaderNames.has(name.toLowerCase())) continue
     if (!carries(name) || isRouting(name, value)) continue
     const text = headerText(value)
     if (text === undefined) continue
     if (sanitized && (!isListedHeader(name) || text.length > maxListedLength)) continue
-    if (textOf(value) === undefined) converted.push(name)
     headers[name] = text
   }
-  // Drop the longest converted headers until the limits hold, so that the next attempt sees as many as possible.
-  converted.sort((one, other) => (headers[one]?.length ?? 0) - (headers[other]?.length ?? 0))
-  for (
-    let longest = converted.pop();
-    longest !== undefined && !boundsHold(headers);
-    longest = converted.pop()
-  )
-    Reflect.deleteProperty(headers, longest)
   return headers
 }
 
