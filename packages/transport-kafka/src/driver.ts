@@ -41,8 +41,9 @@ export interface KafkaDriverProducer {
   /**
    * Writes records of one topic with acknowledgement of all replicas in sync. What it rejects with says nothing about
    * single records, unless it is {@link WriteFailures}, or {@link KafkaDriver.refusalOf} finds a refusal in it.
+   * `onRepeat` is called when the client repeats the write while a request of an earlier attempt may still be open.
    */
-  write(topic: string, records: readonly ProducedRecord[]): Promise<void>
+  write(topic: string, records: readonly ProducedRecord[], onRepeat?: () => void): Promise<void>
   /** Closes it. */
   close(): Promise<void>
 }

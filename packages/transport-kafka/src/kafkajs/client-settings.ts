@@ -1,4 +1,5 @@
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { partitionOfMessage } from './write-attempts.ts'
 
 /** Options of this client, in the form in which it takes them. */
 export type ClientSettings = Record<string, unknown>
@@ -73,10 +74,6 @@ export function consumerSettings(options: ResolvedKafkaOptions, group: string): 
 /** An administrator. */
 export function adminSettings(): ClientSettings {
   return { retry: { ...retry, retries: 1 } }
-}
-
-function partitionOfMessage({ message }: { readonly message: { readonly partition: number } }): number {
-  return message.partition
 }
 
 function partOf(options: Readonly<Record<string, unknown>>, name: string): ClientSettings {

@@ -16,6 +16,7 @@ import { joinGroup } from './membership.ts'
 import { messageOf } from './records.ts'
 import { createClients } from './own-clients.ts'
 import { topicIdAdmin } from './topic-id.ts'
+import { watchAttempts } from './write-attempts.ts'
 
 /** What an answer may take beyond the time for which the broker itself waits, in milliseconds. */
 const answerMs = 5000
@@ -153,16 +154,17 @@ const missingTopicErrors: ReadonlySet<string> = new Set([
 ])
 
 function producerOf(producer: KafkaJsProducer, options: ResolvedKafkaOptions): KafkaDriverProducer {
+  const send = watchAttempts(producer)
   return {
-    async write(topic, records) {
-      const answers = await producer.send({
+    async write(topic, records, onRepeat) {
+      const request = {
         topic,
         messages: records.map(messageOf),
         acks: -1,
         timeout: options.publishTimeoutMs,
         ...(options.compression === undefined ? {} : { compression: options.compression }),
-      })
-      expectAnswers(records, answers)
+      }
+      expectAnswers(records, await send(request, onRepeat))
     },
     close: () => producer.disconnect(),
   }

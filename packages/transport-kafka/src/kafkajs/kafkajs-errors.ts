@@ -9,8 +9,14 @@ export function protocolErrorOf(error: unknown): string | undefined {
     .find((type): type is string => typeof type === 'string' && /^[A-Z_]+$/u.test(type))
 }
 
+/** A refusal that followed an attempt which may be stored: it says nothing about the write. */
+export class RefusedInDoubt extends Error {
+  override readonly name = 'RefusedInDoubt'
+}
+
 /** The refusal in what a write rejected with. */
 export function refusalOf(error: unknown): BrokerRefusal | undefined {
+  if (error instanceof RefusedInDoubt) return undefined
   // Thrown before anything is sent.
   if (causesOf(error).some(({ name }) => name === 'KafkaJSNotImplemented'))
     return { protocolError: 'UNSUPPORTED_COMPRESSION_TYPE' }

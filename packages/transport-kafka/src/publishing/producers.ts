@@ -19,10 +19,14 @@ export interface Producers {
   /**
    * Writes to these places with the producer in use, or with a fresh one while that one still writes to one of them. A
    * write that takes too long rejects and goes on; the next one takes a fresh producer, and with it another connection.
+   * So it does after `giveUp`, however this write ends.
    *
    * @throws ProducerUnavailable when none can be opened, TransportClosedError never: see {@link Producers.close}.
    */
-  write(places: ReadonlySet<string>, write: (producer: KafkaDriverProducer) => Promise<void>): Promise<void>
+  write(
+    places: ReadonlySet<string>,
+    write: (producer: KafkaDriverProducer, giveUp: () => void) => Promise<void>,
+  ): Promise<void>
   /** Gives up the producer in use and waits for those that still write. */
   close(): Promise<void>
 }
@@ -78,7 +82,9 @@ export function createProducers(
         .then((producer) => {
           // Newer records may be stored by now.
           if (isLate) throw new ProducerUnavailable('the producer was opened too late')
-          return write(producer)
+          return write(producer, () => {
+            giveUp(used)
+          })
         })
         .finally(() => {
           used.writing.delete(places)

@@ -63,7 +63,13 @@ export function createKafkaPublisher(
       write: (records) => {
         const partitions = new Set(records.map(({ partition }) => partition))
         const places = new Set([...partitions].map((partition) => JSON.stringify([topic, partition])))
-        return producers.write(places, (producer) => producer.write(topic, records))
+        return producers.write(places, (producer, giveUp) =>
+          producer.write(topic, records, () => {
+            // Also if it succeeds: a request of the earlier attempt may fail later, and set a sequence number back.
+            giveUp()
+            topics.forget(topic)
+          }),
+        )
       },
       refusalOf: (error) => driver.refusalOf(error),
       onFailure: (error) => {

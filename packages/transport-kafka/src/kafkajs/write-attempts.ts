@@ -1,0 +1,93 @@
+import type { KafkaJsMessage, KafkaJsProducer } from './client-shape.ts'
+import { RefusedInDoubt, refusalOf } from './kafkajs-errors.ts'
+
+const onAttempt: unique symbol = Symbol('onAttempt')
+
+/** By which an attempt is sent; the client replaces them, and never changes them. */
+type Leaders = readonly { readonly partitionId: number; readonly leader: number }[]
+
+/** The first message of a write hears of its attempts; so does a copy that an instrumentation makes of it. */
+type WatchedMessage = KafkaJsMessage & { [onAttempt]?: (leaders: Leaders) => void }
+
+/** The partitioner, which KafkaJS asks once for each message and attempt. */
+export function partitionOfMessage({
+  message,
+  partitionMetadata,
+}: {
+  readonly message: WatchedMessage
+  readonly partitionMetadata: Leaders
+}): number {
+  message[onAttempt]?.(partitionMetadata)
+  return message.partition
+}
+
+type Send = KafkaJsProducer['send']
+
+/**
+ * KafkaJS repeats a write by itself and tells the end of the last attempt only. This `send` says when it repeats an
+ * attempt that went to several nodes, since it does not wait for all of them. It rejects with a refusal only if no
+ * attempt can have been stored. Their number does not tell that: too few replicas are always tried again.
+ */
+export function watchAttempts(
+  producer: KafkaJsProducer,
+): (request: Parameters<Send>[0], onRepeat: (() => void) | undefined) => ReturnType<Send> {
+  /** A failure does not name its write, so it counts against all that are open. */
+  const open = new Set<string[]>()
+  hearFailures(producer, (text) => {
+    for (const failures of open) failures.push(text)
+  })
+  return async (request, onRepeat) => {
+    let attempts = 0
+    let before: Leaders | undefined
+    const first: WatchedMessage | undefined = request.messages[0]
+    if (first !== undefined)
+      first[onAttempt] = (leaders) => {
+        attempts += 1
+        if (before !== undefined && spansNodes(request.messages, before)) onRepeat?.()
+        before = leaders
+      }
+    const failures: string[] = []
+    open.add(failures)
+    try {
+      return await producer.send(request)
+    } catch (error) {
+      if (refusalOf(error) === undefined || endedAlike(error as Error, attempts, failures)) throw error
+      throw new RefusedInDoubt(`an attempt may be stored, before: ${(error as Error).message}`, {
+        cause: error,
+      })
+    } finally {
+      open.delete(failures)
+    }
+  }
+}
+
+function spansNodes(messages: readonly KafkaJsMessage[], leaders: Leaders): boolean {
+  const partitions = new Set(messages.map(({ partition }) => partition))
+  const used = leaders.filter(({ partitionId }) => partitions.has(partitionId))
+  return used.some(({ leader }) => leader !== used[0]?.leader)
+}
+
+/** Whether each attempt ended with this error. After a single one it may also be that of a request for metadata. */
+function endedAlike({ message }: Error, attempts: number, failures: readonly string[]): boolean {
+  const alike = failures.filter((text) => text.endsWith(message)).length
+  if (attempts <= 1) return alike >= attempts || failures.length === 0
+  return alike >= attempts && alike === failures.length
+}
+
+type ClientLogger = Record<'debug' | 'error', (text: string, fields?: object) => void>
+
+/** Why an attempt failed is told to the logger of the producer alone, at any log level; each has one of its own. */
+function hearFailures(
+  producer: KafkaJsProducer & { logger?: () => ClientLogger },
+  hear: (text: string) => void,
+): void {
+  const logger = producer.logger?.()
+  if (logger === undefined) return
+  for (const level of ['debug', 'error'] as const) {
+    const write = logger[level].bind(logger)
+    logger[level] = (text, fields) => {
+      if (fields !== undefined && 'retryCount' in fields) hear(text)
+      write(text, fields)
+    }
+  }
+}
