@@ -1,4 +1,4 @@
-import type { Headers, HeaderValue } from '@litebus/core'
+import type { HeaderValue } from '@litebus/core'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import type { AmqpDriverMessage } from './driver.ts'
 import { valueBytes } from './typed-headers.ts'
@@ -69,7 +69,7 @@ export function isShortString(text: unknown): boolean {
 const maxDepth = 16
 
 /** Header table of any publisher: every type of the protocol becomes a header value, nothing throws. */
-export function readHeaders(message: AmqpDriverMessage): Headers {
+export function readHeaders(message: AmqpDriverMessage): Readonly<Record<string, HeaderValue>> {
   const table = message.properties.headers ?? {}
   return Object.fromEntries(Object.keys(table).map((name) => [name, readValue(table[name], 1)]))
 }

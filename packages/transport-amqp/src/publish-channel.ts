@@ -126,14 +126,11 @@ function bufferOf(body: Uint8Array): Buffer {
 }
 
 function identityOf(message: AmqpDriverMessage): PublishIdentity {
-  const headers = readHeaders(message)
   return {
     exchange: message.fields.exchange,
     routingKey: message.fields.routingKey,
     messageId: typeof message.properties.messageId === 'string' ? message.properties.messageId : '',
     body: message.content,
-    headers: Object.fromEntries(
-      Object.entries(headers).map(([name, value]) => [name, typeof value === 'string' ? value : '']),
-    ),
+    headers: readHeaders(message),
   }
 }

@@ -1,6 +1,8 @@
-import type { Failure } from '@litebus/core'
+import { isDeepStrictEqual } from 'node:util'
+import type { Failure, HeaderValue } from '@litebus/core'
 import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
 import type { ServerClose } from './server-close.ts'
+import { writeTable } from './typed-headers.ts'
 
 /** What identifies a publish when the broker returns it: a return carries no number. */
 export interface PublishIdentity {
@@ -10,8 +12,8 @@ export interface PublishIdentity {
   readonly routingKey: string
   /** Message id. */
   readonly messageId: string
-  /** Headers. */
-  readonly headers: Readonly<Record<string, string>>
+  /** Headers, with the types in which they travel. */
+  readonly headers: Readonly<Record<string, HeaderValue>>
   /** Body. */
   readonly body: Uint8Array
 }
@@ -123,11 +125,9 @@ export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<
       // Two publishes under one id may be outstanding. If they differ, only the equal one is meant; if they do not,
       // they are the same message, and it does not matter which of the two is called rejected.
       const slot =
-        candidates.length < 2
-          ? candidates[0]
-          : (candidates.find(({ entry }) => sameContent(entry, identity)) ?? candidates[0])
+        candidates.length < 2 ? candidates[0] : candidates.find(({ entry }) => sameContent(entry, identity))
       if (slot !== undefined) slot.returned = true
-      else for (const open of slots.values()) open.doubted = true
+      else for (const open of candidates.length > 0 ? candidates : slots.values()) open.doubted = true
     },
     acked: (tag, multiple) => answer(tag, multiple, { status: 'confirmed' }),
     nacked: (tag, multiple) => answer(tag, multiple, rejected(publishFailures.brokerRefused)),
@@ -176,15 +176,9 @@ function sameAddress(entry: PublishIdentity, other: PublishIdentity): boolean {
 }
 
 function sameContent(entry: PublishIdentity, other: PublishIdentity): boolean {
-  const names = Object.keys(entry.headers)
   return (
     Buffer.compare(entry.body, other.body) === 0 &&
-    names.length === Object.keys(other.headers).length &&
-    // A typed header comes back with its type, and is known here as text only.
-    names.every((name) =>
-      typeof other.headers[name] === 'string'
-        ? entry.headers[name] === other.headers[name]
-        : name in other.headers,
-    )
+    // As they are written: a date comes back without its milliseconds.
+    isDeepStrictEqual(writeTable(entry.headers), writeTable(other.headers))
   )
 }

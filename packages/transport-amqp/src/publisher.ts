@@ -136,8 +136,8 @@ class Outstanding implements OutstandingPublish {
     return this.message.messageId
   }
 
-  get headers(): OutboundMessage['headers'] {
-    return this.message.headers
+  get headers(): OutstandingPublish['headers'] {
+    return { ...this.message.headers, ...this.message.typedHeaders }
   }
 
   get body(): Uint8Array {

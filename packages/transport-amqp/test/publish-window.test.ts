@@ -76,6 +76,16 @@ describe('the publish window', () => {
     ])
   })
 
+  it('doubts all publishes under an id, and no others, when a return equals none of them', () => {
+    const window = windowWith(publish('same'), publish('same', { headers: { h: '1' } }), publish('other'))
+    window.returned(publish('same', { headers: { h: '1', added: 'on the way' } }))
+    expect(ids(window.acked(3, true)).map(([, status]) => status)).toEqual([
+      'ambiguous',
+      'ambiguous',
+      'confirmed',
+    ])
+  })
+
   it('matches as many returns as came, the earliest publishes first, when nothing tells them apart', () => {
     const window = windowWith(publish('same'), publish('same'), publish('same'))
     window.returned(publish('same'))
