@@ -25,6 +25,8 @@ export interface BatchAnswer {
   readonly Successful?: readonly { readonly Id?: string | undefined }[] | undefined
   /** Entries that were not. */
   readonly Failed?: readonly BatchResultErrorEntry[] | undefined
+  /** How often the client sent the request; the entries tell of the last time only. */
+  readonly $metadata?: { readonly attempts?: number | undefined }
 }
 
 /** What a receive asks for. */

@@ -94,7 +94,9 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     try {
       const answer = await options.send(batch.map(({ entry }, index) => ({ ...entry, Id: String(index) })))
       throttledInARow = 0
-      readAnswer(batch, answer, new Set(doubted))
+      // An earlier attempt of the client may have stored what the last one did not.
+      const wasRepeated = (answer.$metadata?.attempts ?? 1) > 1
+      readAnswer(batch, answer, new Set(wasRepeated ? batch : doubted))
     } catch (error) {
       const fault = readFault(error)
       options.onFault(fault)

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
+import { sqsSettings } from '../../../integration-tests/services/index.ts'
 import type { SqsFault } from '../../../integration-tests/services/sqs/sqs-proxy.ts'
 import type { SqsCalls } from '../src/calls.ts'
 import { writeMessage } from '../src/headers.ts'
@@ -172,6 +173,24 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     queue.proxy.meet('SendMessageBatch', { kind: 'refuse', status: 400, code: 'InvalidMessageContents' })
     expect(await outcomesOf(queue, [queue.message('a')])).toEqual(['ambiguous SQS_InvalidMessageContents'])
   })
+
+  it.each(['InvalidMessageContents', 'RequestThrottled'])(
+    'is not certain of a message that met %s in a request which the client repeated',
+    async (Code) => {
+      await using queue = await arrangeQueue(sqs)
+      const transport = queue.connect({ clientOptions: { ...sqsSettings(queue.proxy.url), maxAttempts: 2 } })
+      queue.proxy.meet(
+        'SendMessageBatch',
+        { kind: 'refuse', status: 500, code: 'InternalError' },
+        withEntry('1', { Code, SenderFault: true }),
+        { kind: 'refuse', status: 400, code: 'InvalidMessageContents' },
+      )
+      expect(await outcomesOf({ transport }, [queue.message('a'), queue.message('b')])).toEqual([
+        'confirmed',
+        'ambiguous SQS_InvalidMessageContents',
+      ])
+    },
+  )
 
   it('sends each message alone where all were refused because of one', async () => {
     await using queue = await arrangeQueue(sqs)
