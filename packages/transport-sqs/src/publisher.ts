@@ -86,6 +86,7 @@ export function createSqsPublisher({
     const wanted = [...names].filter((name) => typeof name === 'string' && name !== '') as string[]
     return new Map(await Promise.all(wanted.map(async (name) => [name, await placeOf(name)] as const)))
   }
+  // Without a timer, unlike bounded lines: one would keep alive a process that only publishes.
   let nextShareWarningMs = Number.NEGATIVE_INFINITY
   const shareOf = (message: OutboundMessage): string | undefined => {
     try {

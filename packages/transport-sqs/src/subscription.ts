@@ -175,7 +175,10 @@ export async function createSqsSubscription(
         receiver.stop()
         // What is revoked comes again at once, and not when it is hidden no more.
         const left = [...held].filter(({ isLeaving }) => !isLeaving)
-        setup.afterwards(Promise.all([returnAll(left), receiver.idle(over)]))
+        const returned = returnAll(left).finally(() => {
+          heldCalls.close()
+        })
+        setup.afterwards(Promise.all([returned, receiver.idle(over)]))
       },
       accept: remove,
       discard: remove,

@@ -1,28 +1,31 @@
 import type { Clock, Logger } from '@litebus/core'
+import { createBoundedLines } from '@litebus/core/adapter'
 import type { SqsCalls } from './calls.ts'
 import { explained, readFault } from './errors.ts'
 
 type HeldCalls = Pick<SqsCalls, 'remove' | 'hide'>
 
-const repeatMs = 60_000
-
-/** Logs once a minute why SQS refuses to delete or to hide: without that right, all messages come again and again. */
+/** Logs why and how often SQS refuses to delete or to hide: without that right, all messages come again and again. */
 export function tellingRefusals(
   calls: HeldCalls,
   { source, logger, clock }: { readonly source: string; readonly logger: Logger; readonly clock: Clock },
-): HeldCalls {
+): HeldCalls & { close(): void } {
+  const lines = createBoundedLines({ clock, lines: 1, windowMs: 60_000 })
+  let isClosed = false
   const telling = (call: keyof HeldCalls, action: string): HeldCalls['remove'] => {
-    let toldAtMs = Number.NEGATIVE_INFINITY
     const tell = (error: unknown): never => {
       const { kind, code } = readFault(error)
-      if (kind === 'refused' && clock.monotonic() - toldAtMs >= repeatMs) {
-        toldAtMs = clock.monotonic()
+      if (kind !== 'refused') throw error
+      lines.tell(action, (count) => {
         logger.warn('SQS refuses a request for messages that were received; they come again', {
           source,
           action,
           reason: explained(code),
+          count,
         })
-      }
+      })
+      // The timer of a window would keep the process alive.
+      if (isClosed) lines.close()
       throw error
     }
     return (url, entries) => calls[call](url, entries).catch(tell)
@@ -30,5 +33,9 @@ export function tellingRefusals(
   return {
     remove: telling('remove', 'DeleteMessageBatch'),
     hide: telling('hide', 'ChangeMessageVisibilityBatch'),
+    close() {
+      isClosed = true
+      lines.close()
+    },
   }
 }

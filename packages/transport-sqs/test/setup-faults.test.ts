@@ -62,8 +62,10 @@ await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sq
     await until('both answers', () => answers.length === 2)
     expect(answers).toEqual(['unknown', 'unknown'])
     expect(lines).toEqual([
-      { source: queue.name, action, reason: expect.stringContaining('a right is missing') },
+      { source: queue.name, action, reason: expect.stringContaining('a right is missing'), count: 1 },
     ])
+    await queue.transport.close()
+    expect(lines[1]).toMatchObject({ action, count: expect.any(Number) })
   })
 
   it('keeps what it knows of a queue while SQS fails', async () => {
