@@ -95,7 +95,8 @@ export const settleOnceCases: readonly TransportCase[] = concern('settle once', 
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
       const transport = scope.use(fixture.connect())
-      await publishAll(transport, inOrder(messages(target, 'neighbour', 2)))
+      // Without a key: of one key, a transport may hand out one message at a time.
+      await publishAll(transport, messages(target, 'neighbour', 2))
       const receiver = await receive(transport, target.source)
       const [first, second] = [await receiver.nth(1), await receiver.nth(2)]
       const results = await Promise.all([first.accept(), second.returnToQueue()])
