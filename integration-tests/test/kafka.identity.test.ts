@@ -194,10 +194,12 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
         { expectation: `${String(count)} records to come` },
       )
     await expectSeen(3)
+    lines.length = 0
     await makeAgain()
     await send(...[10, 11, 12, 13, 14].map(foreign))
     await expectSeen(8)
-    expect(lines).toContain('a topic was deleted and made again: it is read from its first record on')
+    // Kafka deletes the offsets with their topic, so an old one is not always left to tell by.
+    expect(lines).toContainEqual(expect.stringMatching(/deleted and made again|has no committed offsets/u))
     expect(subscription.state).toBe('consuming')
   }, 60_000)
 })

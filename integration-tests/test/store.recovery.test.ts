@@ -74,7 +74,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
       // Where others use the machine, it is at least less than a lease of a minute.
       const mostMs = isLong ? waitMs + 1.3 * allMs : 55_000
       await using scope = new AsyncDisposableStack()
-      const { store, runs, start } = await bench(postgres, scope)
+      const { store, pool, runs, start } = await bench(postgres, scope)
       await store(axis, 'take a second', count)
       const first = await start('first', { axis, ...over })
       const startedAt = performance.now()
@@ -101,6 +101,12 @@ await describeWithServices('of two workers with default settings', ['postgres'],
           timeoutMs: mostMs + lateMs - (performance.now() - startedAt),
         },
       )
+      // One by one, each of those that the first held would begin at least a second after the one before.
+      const sideBySide = await pool.query(
+        `select 1 from runs a join runs b on a.message_id <> b.message_id
+        where a.attempt > 1 and b.attempt > 1 and b.at between a.at and a.at + interval '900 ms'`,
+      )
+      expect(sideBySide.rowCount).toBeGreaterThan(0)
       second.terminate()
       expect(await second.ended).toBe(0)
     },

@@ -79,11 +79,11 @@ describe('deadLetterHeaders', () => {
     await clock.advance(1)
     const [dead] = waiting('orders.dead')
     const hop = Object.keys(dead?.headers ?? {}).filter((name) => name.startsWith('msg.'))
-    expect(hop).toHaveLength(7)
     expect(new Set(Object.keys(dead?.headers ?? {}))).toEqual(
       new Set([...Object.keys(contractHeaders), ...names, ...hop]),
     )
     expect(dead?.orderingKey).toBe(orderingKey)
+    expect(hop).toHaveLength(7)
     await subject.stop()
   })
 

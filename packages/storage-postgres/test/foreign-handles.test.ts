@@ -66,11 +66,11 @@ it.each(handles)(
     const transaction = handle as PostgresTransaction
     const message = { id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') }
     for (const call of [
-      storage.outbox.append([message], { transaction }),
-      storage.inbox.append([message], { transaction }),
-      storage.dedup.complete('key', '1', { transaction }),
+      () => storage.outbox.append([message], { transaction }),
+      () => storage.inbox.append([message], { transaction }),
+      () => storage.dedup.complete('key', '1', { transaction }),
     ]) {
-      const error: unknown = await call.catch((reason: unknown) => reason)
+      const error: unknown = await call().catch((reason: unknown) => reason)
       expect(error).toMatchObject({ code: 'INVALID_OPERATION' })
       expect((error as Error).message).toContain(`found ${found}`)
       expect((error as Error).message).toContain(advice)
