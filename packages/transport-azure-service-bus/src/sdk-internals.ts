@@ -1,8 +1,13 @@
-import type { MessageHandlers, ServiceBusClient, ServiceBusReceivedMessage } from '@azure/service-bus'
+import type {
+  MessageHandlers,
+  ServiceBusClient,
+  ServiceBusReceivedMessage,
+  ServiceBusReceiver,
+} from '@azure/service-bus'
 
 /*
- * What the SDK knows and has no public way to tell. Each part is asked for carefully: an SDK without it costs time until a
- * loss is noticed, and nothing else. `sdk-internals.test.ts` fails when a new version has moved one of them.
+ * What the SDK knows and has no public way to tell. Each part is asked for carefully: an SDK without it costs time, and
+ * nothing else. `sdk-internals.test.ts` fails when a new version has moved one of them.
  */
 
 interface SdkConnection {
@@ -66,6 +71,24 @@ export function isLinkOpen(message: ServiceBusReceivedMessage): boolean {
   return delivery?.link?.is_open?.() ?? true
 }
 
+/**
+ * Completes a message on its open link. `completeMessage` ends in the same call, behind a span and a retry loop for each
+ * message that the transport has no use for; it serves in every other case.
+ */
+export function completeOnLink(
+  receiver: ServiceBusReceiver,
+  message: ServiceBusReceivedMessage,
+): Promise<void> {
+  const { _streamingReceiver: link, _retryOptions: retryOptions } = receiver as {
+    readonly _streamingReceiver?: SettlingLink
+    readonly _retryOptions?: object
+  }
+  const { delivery } = message as { readonly delivery?: { readonly remote_settled?: boolean } }
+  return link?.settleMessage !== undefined && link.isOpen?.() === true && delivery?.remote_settled === false
+    ? link.settleMessage(message, 'complete', { retryOptions })
+    : receiver.completeMessage(message)
+}
+
 /** Ends the timers of settlements that wait for an answer of a link that is gone: they would keep the process for a minute. */
 export function forgetSettlements(receiver: object): void {
   const { _streamingReceiver: streaming, _messageSession: session } = receiver as Readonly<
@@ -75,5 +98,7 @@ export function forgetSettlements(receiver: object): void {
 }
 
 interface SettlingLink {
+  isOpen?(): boolean
+  settleMessage?(message: ServiceBusReceivedMessage, operation: 'complete', options: object): Promise<void>
   readonly _deliveryDispositionMap?: ReadonlyMap<number, { readonly timer?: NodeJS.Timeout }>
 }

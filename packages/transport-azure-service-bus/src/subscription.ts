@@ -15,6 +15,7 @@ import { createLinkIntake } from './link-intake.ts'
 import { createLockKeeper } from './lock-keeper.ts'
 import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
 import type { HeldMessage, ReceivingLink, Settle } from './receiving-link.ts'
+import { completeOnLink } from './sdk-internals.ts'
 import { createSessionIntake } from './session-intake.ts'
 import type { IntakeEvents } from './source-intake.ts'
 
@@ -35,7 +36,7 @@ const mostCredit = 1000
 /** Returns that wait for their delay without the place of others. */
 const mostWaitingReturns = 1000
 
-const complete: Settle = (receiver, message) => receiver.completeMessage(message)
+const complete: Settle = completeOnLink
 const abandon: Settle = (receiver, message) => receiver.abandonMessage(message)
 
 /** Starts a subscription; it receives again after every loss. */

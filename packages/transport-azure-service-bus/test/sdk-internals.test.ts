@@ -1,7 +1,13 @@
 import { ServiceBusClient, type ServiceBusReceivedMessage } from '@azure/service-bus'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { eventually, startServiceBus } from '../../../integration-tests/services/index.ts'
-import { forgetSettlements, isLinkOpen, watchConnection, withAttachHandlers } from '../src/sdk-internals.ts'
+import {
+  completeOnLink,
+  forgetSettlements,
+  isLinkOpen,
+  watchConnection,
+  withAttachHandlers,
+} from '../src/sdk-internals.ts'
 
 const manual = { maxAutoLockRenewalDurationInMs: 0 }
 
@@ -98,6 +104,16 @@ describe('parts of the SDK that are not declared, in the version that is install
     expect(timers).toHaveLength(1)
     forgetSettlements(receiver)
     expect(timers[0]).toMatchObject({ _destroyed: true })
+  })
+
+  test('complete a message on its link, and leave a second settlement to the public call', async () => {
+    await using arranged = await arrange()
+    const { receiver, message } = first(arranged.client, [])
+    const publicCall = jest.spyOn(receiver, 'completeMessage')
+    await completeOnLink(receiver, await message)
+    expect(arranged.server.counts('q')).toEqual({ ready: 0, locked: 0, scheduled: 0 })
+    expect(publicCall).not.toHaveBeenCalled()
+    await expect(completeOnLink(receiver, await message)).rejects.toThrow('already settled')
   })
 
   test('have the socket of an open connection', async () => {
