@@ -3,17 +3,16 @@ import {
   propagation,
   ROOT_CONTEXT,
   SpanKind,
-  SpanStatusCode,
   trace,
   type Context,
   type MeterProvider,
-  type Span as ApiSpan,
   type Tracer,
   type TracerProvider,
 } from '@opentelemetry/api'
-import { OptionsError, type Telemetry, type TraceContext } from '@litebus/core'
-import { readOptions, type Span, type SpanOptions, type TelemetryAttributes } from '@litebus/core/adapter'
+import { OptionsError, type Telemetry } from '@litebus/core'
+import { readOptions, type Span, type SpanOptions } from '@litebus/core/adapter'
 import { createMeters } from './meters.ts'
+import { RecordedSpan } from './recorded-span.ts'
 import { silenced } from './silenced.ts'
 import { contextOf, headersOf } from './trace-headers.ts'
 
@@ -69,45 +68,13 @@ export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
     const linked = isLink ? trace.getSpanContext(message) : undefined
     const links = linked === undefined ? [] : [{ context: linked }]
     const span = tracerOf(scope).startSpan(name, { kind: kinds[kind], attributes, links }, parent)
-    return new RecordedSpan(span, trace.setSpan(parent, span))
+    return new RecordedSpan(span, parent)
   }
   return {
     ...createMeters(options.meterProvider),
     startSpan,
     currentTrace: () => headersOf(context.active()),
     unrecorded: (work, ended) => context.with(silenced(context.active(), ended), work),
-  }
-}
-
-/** A class, since there is one for each message. */
-class RecordedSpan implements Span {
-  readonly #span: ApiSpan
-  readonly #within: Context
-
-  constructor(span: ApiSpan, within: Context) {
-    this.#span = span
-    this.#within = within
-  }
-
-  setAttributes(attributes: TelemetryAttributes): void {
-    this.#span.setAttributes(attributes)
-  }
-
-  fail(errorType: string): void {
-    this.#span.setAttribute('error.type', errorType)
-    this.#span.setStatus({ code: SpanStatusCode.ERROR })
-  }
-
-  end(): void {
-    this.#span.end()
-  }
-
-  trace(): TraceContext | undefined {
-    return headersOf(this.#within)
-  }
-
-  run<T>(work: () => T): T {
-    return context.with(this.#within, work)
   }
 }
 

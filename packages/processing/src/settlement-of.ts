@@ -1,6 +1,7 @@
 import type { BackoffOptions, Failure } from '@litebus/core'
 import {
   backoffDelayMs,
+  shortLived,
   boundedDelayMs,
   errorText,
   nonRetryableCategories,
@@ -36,7 +37,7 @@ export function settlementOf(
   const { lease, attempt } = envelope
   switch (outcome.kind) {
     case 'succeeded':
-      return { kind: 'settle', outcome: { kind: 'succeeded', lease } }
+      return { kind: 'settle', outcome: shortLived({ kind: 'succeeded', lease }) }
     case 'rejected':
       return {
         kind: 'settle',

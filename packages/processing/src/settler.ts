@@ -1,5 +1,5 @@
 import { isLiteBusError, type Clock, type MessageStore } from '@litebus/core'
-import { sleep, type Lease, type SettleOutcome, type SettleResult } from '@litebus/core/adapter'
+import { shortLived, sleep, type Lease, type SettleOutcome, type SettleResult } from '@litebus/core/adapter'
 import type { HeldWork } from './held-work.ts'
 import type { TroubleLog, StoreOperation } from './trouble-log.ts'
 
@@ -91,7 +91,7 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
   return {
     settle(work, outcome, onAnswer) {
       const group = outcome.kind === 'succeeded' ? successes : failures
-      group.add({ work, outcome, onAnswer })
+      group.add(shortLived({ work, outcome, onAnswer }))
     },
     release(work, delayMs, onAnswer) {
       releases.add({ work, delayMs, onAnswer })

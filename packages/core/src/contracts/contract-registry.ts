@@ -71,8 +71,7 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
 
   const resolve = (name: string, version: number): MessageContract<unknown> => {
     const versions = versionsByName.get(name) ?? []
-    const contract = versions.find((candidate) => candidate.version >= version)
-    if (contract !== undefined) return contract
+    for (const contract of versions) if (contract.version >= version) return contract
     const known = versions.map((candidate) => String(candidate.version)).join(', ')
     if (known === '') {
       // A log line may not show the name that was received, so it shows those that would do.

@@ -59,6 +59,13 @@ export function nameUuids(namespace: string): (name: string) => string {
   return (name) => {
     const hex = hash('sha1', bytesOf(name))
     const variant = variants.charAt(Number.parseInt(hex.charAt(16), 16) & 0x3)
-    return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-5${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`
+    // A join makes one flat string; a template makes a rope that the first check of the id would have to flatten.
+    return [
+      hex.slice(0, 8),
+      hex.slice(8, 12),
+      `5${hex.slice(13, 16)}`,
+      variant + hex.slice(17, 20),
+      hex.slice(20, 32),
+    ].join('-')
   }
 }

@@ -53,8 +53,13 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
     count(...measurement) {
       guard.call(() => telemetry.count(...measurement))
     },
-    record(...measurement) {
-      guard.call(() => telemetry.record(...measurement))
+    // What is called for each message goes without the closure of `guard.call`.
+    record(instrument, value, attributes) {
+      try {
+        ignoreRejection(telemetry.record(instrument, value, attributes), guard.report)
+      } catch (error) {
+        guard.report(error)
+      }
     },
     observe(...gauge) {
       const unregister = guard.call(() => telemetry.observe(...gauge))
@@ -63,8 +68,14 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
       }
     },
     startSpan(name, options) {
-      const span = guard.call(() => telemetry.startSpan(name, options))
-      return span === undefined ? noTelemetry.startSpan(name, options) : new IsolatedSpan(span, guard)
+      try {
+        const span = telemetry.startSpan(name, options)
+        ignoreRejection(span, guard.report)
+        return new IsolatedSpan(span, guard)
+      } catch (error) {
+        guard.report(error)
+        return noTelemetry.startSpan(name, options)
+      }
     },
     currentTrace: () => guard.call(() => telemetry.currentTrace?.()),
     // Without it others record, and those who ask whether it is there have to see that.
@@ -72,7 +83,7 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
       ? {}
       : {
           unrecorded: <T>(work: () => T, ended?: AbortSignal): T =>
-            runOnce(work, (inner) => telemetry.unrecorded?.(inner, ended), guard),
+            runOnce(work, { run: (inner) => telemetry.unrecorded?.(inner, ended) }, guard),
         }),
   })
 }
@@ -108,7 +119,11 @@ class IsolatedSpan implements Span {
   }
 
   end(): void {
-    this.#guard.call(() => this.#span.end())
+    try {
+      ignoreRejection(this.#span.end(), this.#guard.report)
+    } catch (error) {
+      this.#guard.report(error)
+    }
   }
 
   trace(): TraceContext | undefined {
@@ -116,22 +131,25 @@ class IsolatedSpan implements Span {
   }
 
   run<T>(work: () => T): T {
-    return runOnce(work, (inner) => this.#span.run?.(inner), this.#guard)
+    return runOnce(work, this.#span, this.#guard)
   }
 }
 
 /** Runs work within what telemetry makes of it. Where that fails the work still runs, once, and what it throws is its own. */
-function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guard: Guard): T {
+function runOnce<T>(work: () => T, within: { run?(inner: () => void): unknown }, guard: Guard): T {
   let answer: { readonly value: T } | { readonly error: unknown } | undefined
-  guard.call(() =>
-    within(() => {
-      try {
-        answer = { value: work() }
-      } catch (error) {
-        answer = { error }
-      }
-    }),
-  )
+  const inner = (): void => {
+    try {
+      answer = { value: work() }
+    } catch (error) {
+      answer = { error }
+    }
+  }
+  try {
+    ignoreRejection(within.run?.(inner), guard.report)
+  } catch (error) {
+    guard.report(error)
+  }
   if (answer === undefined) return work()
   if ('error' in answer) throw answer.error
   return answer.value
@@ -150,16 +168,16 @@ class Guard {
     try {
       const result = call()
       // An async implementation of a port that returns nothing rejects where nobody waits.
-      ignoreRejection(result, this.#report)
+      ignoreRejection(result, this.report)
       return result
     } catch (error) {
-      this.#report(error)
+      this.report(error)
       return undefined
     }
   }
 
   /** Once: whatever fails here fails for every message. */
-  readonly #report = (error: unknown): void => {
+  readonly report = (error: unknown): void => {
     if (this.#reported) return
     this.#reported = true
     process.emitWarning(

@@ -11,23 +11,17 @@ const maxKeyLength = 512
 const modes: ReadonlySet<string> = new Set(['returnExisting', 'strict'])
 const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
 
-const texts = [
-  'tenantId',
-  'orderingKey',
-  'topic',
-  'correlationId',
-  'causationId',
-  'sourceId',
-  'sendKey',
-] as const satisfies readonly (keyof WriteOptions)[]
-
 /** Names every fault of the options of one write, never a value: keys and headers can be personal data. */
 export function writeFaults(options: WriteOptions): readonly string[] {
-  const faults: string[] = []
-  for (const name of texts) {
-    const fault = textFault(name, options[name])
-    if (fault !== undefined) faults.push(fault)
-  }
+  const faults = [
+    textFault('tenantId', options.tenantId),
+    textFault('orderingKey', options.orderingKey),
+    textFault('topic', options.topic),
+    textFault('correlationId', options.correlationId),
+    textFault('causationId', options.causationId),
+    textFault('sourceId', options.sourceId),
+    textFault('sendKey', options.sendKey),
+  ].filter((fault) => fault !== undefined)
   const { idempotency, body, visibility, headers, trace, from, sendKey } = options
   if (idempotency !== undefined) {
     const { key, mode } = idempotency

@@ -1,5 +1,5 @@
 import type { StoredMessage } from '@litebus/core'
-import type { LeasedEnvelope } from '@litebus/core/adapter'
+import { shortLived, type LeasedEnvelope } from '@litebus/core/adapter'
 import type { Row } from '../database/database.ts'
 import { createMetadataReader, decodeMetadata, decodeTrace } from '../database/metadata.ts'
 import type { UnreadableRow } from './parked-messages.ts'
@@ -87,7 +87,7 @@ export async function decodeLeased(
       dueCount += 1
       dueMax = Math.max(dueMax, Number(due))
     }
-    const lease = { id: String(row[3]), sequence: String(sequence), owner, generation }
+    const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
     try {
       message = decodeMessage(row, 3, { body: refetched?.get(String(sequence)), bodies, readMetadata })
@@ -95,7 +95,7 @@ export async function decodeLeased(
       unreadable.push({ lease, contractName: String(row[6]) })
       continue
     }
-    const envelope = { lease, message, attempt: Number(attempt), suspect }
+    const envelope = shortLived({ lease, message, attempt: Number(attempt), suspect })
     envelopes.push(
       firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
     )
