@@ -56,7 +56,9 @@ export function readFault(error: unknown): RequestFault {
   if (isThrottle(code) || status === 429) return { kind: 'throttled', code }
   if (status >= 400 && status < 500) return { kind: 'refused', code, status }
   const cause = typeof system === 'string' ? system : code
-  const isNotSent = code === 'CredentialsProviderError' || neverConnected.has(cause)
+  // A host can also become unreachable behind a request that it has received.
+  const wasConnected = /\b(?:read|write) E[A-Z]+/u.test(String(message))
+  const isNotSent = code === 'CredentialsProviderError' || (neverConnected.has(cause) && !wasConnected)
   return { kind: isNotSent ? 'notSent' : 'unknown', code: cause }
 }
 
