@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '../src/index.ts'
+import { databaseUrl } from './postgres-fixture.ts'
 
 const sent: unknown[] = []
 const send = (query: unknown): Promise<never> => {
@@ -62,7 +63,7 @@ const handles: readonly (readonly [string, unknown, string])[] = [
 it.each(handles)(
   'refuses %s as transaction before anything is sent, and says what to pass',
   async (found, handle, advice) => {
-    await using storage = postgresStorage({ connection: 'postgres://127.0.0.1:1/none', listen: false })
+    await using storage = postgresStorage({ connection: databaseUrl(), listen: false })
     const transaction = handle as PostgresTransaction
     const message = { id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') }
     for (const call of [
@@ -80,7 +81,7 @@ it.each(handles)(
 )
 
 it('refuses a client that answers in another form before anything is written', async () => {
-  await using storage = postgresStorage({ connection: 'postgres://127.0.0.1:1/none', listen: false })
+  await using storage = postgresStorage({ connection: databaseUrl(), listen: false })
   const texts: string[] = []
   const query = ({ text }: { readonly text: string }): Promise<unknown> => {
     texts.push(text)
