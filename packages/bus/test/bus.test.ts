@@ -44,9 +44,9 @@ describe('a bus', () => {
     const started = Promise.withResolvers<AbortSignal>()
     const handler = defineHandler({
       contract: orderPlaced,
-      handle: (_, { signal }) => {
+      handle: async (_, { signal }) => {
         started.resolve(signal)
-        return events.once(signal, 'abort').then(() => undefined)
+        await events.once(signal, 'abort')
       },
     })
     const worker = { graceMs: 40_000 }

@@ -55,7 +55,8 @@ describe('a consumer that would fall silent', () => {
 
   test.each(['lock', 'answer'])('goes on behind a delivery whose %s was lost', async (lost) => {
     // The service keeps its locks for a minute: only this side gives the first one up.
-    await using arranged = await arrange({}, { watchMs: 600_000, lockDurationMs: 1000 })
+    const lockDurationMs = lost === 'lock' ? 1000 : 60_000
+    await using arranged = await arrange({}, { watchMs: 600_000, lockDurationMs })
     const { server, transport } = arranged
     const { deliveries } = await arranged.receive('q', { maxInFlight: 100 }, (delivery) => {
       if (delivery.message.messageId !== 'first') void delivery.accept()
@@ -64,14 +65,14 @@ describe('a consumer that would fall silent', () => {
     else server.faults.loseDispositionAnswers = 1
     await transport.publisher.publish([outbound('first')])
     await untilDelivered(deliveries, 1)
-    if (lost === 'lock') {
-      await eventually(
-        () => {
-          expect(arranged.warnings).toContain('the lock of a delivery is lost; it comes again')
-        },
-        { expectation: 'the lock to be lost' },
-      )
-    }
+    await eventually(
+      () => {
+        expect(arranged.warnings.includes('the lock of a delivery is lost; it comes again')).toBe(
+          lost === 'lock',
+        )
+      },
+      { expectation: 'the lock to be lost only where it is not renewed' },
+    )
     void deliveries[0]?.accept()
     await transport.publisher.publish(Array.from({ length: 2200 }, (_, index) => outbound(String(index))))
     await eventually(
