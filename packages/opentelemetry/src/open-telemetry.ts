@@ -3,6 +3,7 @@ import {
   propagation,
   ROOT_CONTEXT,
   SpanKind,
+  SpanStatusCode,
   trace,
   type Context,
   type MeterProvider,
@@ -12,7 +13,6 @@ import {
 import { OptionsError, type Telemetry } from '@litebus/core'
 import { readOptions, type Span, type SpanOptions } from '@litebus/core/adapter'
 import { createMeters } from './meters.ts'
-import { RecordedSpan } from './recorded-span.ts'
 import { silenced } from './silenced.ts'
 import { contextOf, headersOf } from './trace-headers.ts'
 
@@ -68,7 +68,19 @@ export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
     const linked = isLink ? trace.getSpanContext(message) : undefined
     const links = linked === undefined ? [] : [{ context: linked }]
     const span = tracerOf(scope).startSpan(name, { kind: kinds[kind], attributes, links }, parent)
-    return new RecordedSpan(span, parent)
+    const within = trace.setSpan(parent, span)
+    return {
+      setAttributes: (more) => span.setAttributes(more),
+      fail(errorType) {
+        span.setAttribute('error.type', errorType)
+        span.setStatus({ code: SpanStatusCode.ERROR })
+      },
+      end: () => {
+        span.end()
+      },
+      trace: () => headersOf(within),
+      run: (work) => context.with(within, work),
+    }
   }
   return {
     ...createMeters(options.meterProvider),

@@ -1,8 +1,10 @@
 import { errorType } from '../errors/error-type.ts'
-import type { TraceContext } from '../messages/trace-context.ts'
 import { silentLogger, type Logger } from './logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
-import { noTelemetry, type Span, type Telemetry, type TelemetryAttributes } from './telemetry.ts'
+import { noTelemetry, type Span, type Telemetry } from './telemetry.ts'
+
+/** Runs a call into code of the application that must not matter: what it throws or rejects with is reported once. */
+type Guard = <T>(call: () => T) => T | undefined
 
 /** A port as untyped code implements it: what returns nothing may return a promise. */
 type Answering<T> = {
@@ -18,11 +20,11 @@ type Answering<T> = {
 export function isolateLogger(given: Logger): Logger {
   if (given === silentLogger || isIsolated(given)) return given
   const logger: Answering<Logger> = given
-  const guard = new Guard('logger')
+  const guarded = createGuard('logger')
   const fieldsFirst = isPino(given)
   const level = (name: keyof Logger): Logger['info'] => {
     return (message, fields) => {
-      guard.call(() => {
+      guarded(() => {
         // Not every caller has fields, and loggers may look at how many arguments they get.
         if (fields === undefined) return logger[name](message)
         return fieldsFirst
@@ -48,42 +50,31 @@ function isPino(logger: object): boolean {
 export function isolateTelemetry(given: Telemetry): Telemetry {
   if (given === noTelemetry || isIsolated(given)) return given
   const telemetry: Answering<Telemetry> = given
-  const guard = new Guard('telemetry')
+  const guarded = createGuard('telemetry')
   return branded<Telemetry>({
     count(...measurement) {
-      guard.call(() => telemetry.count(...measurement))
+      guarded(() => telemetry.count(...measurement))
     },
-    // What is called for each message goes without the closure of `guard.call`.
-    record(instrument, value, attributes) {
-      try {
-        ignoreRejection(telemetry.record(instrument, value, attributes), guard.report)
-      } catch (error) {
-        guard.report(error)
-      }
+    record(...measurement) {
+      guarded(() => telemetry.record(...measurement))
     },
     observe(...gauge) {
-      const unregister = guard.call(() => telemetry.observe(...gauge))
+      const unregister = guarded(() => telemetry.observe(...gauge))
       return () => {
-        guard.call(() => unregister?.())
+        guarded(() => unregister?.())
       }
     },
-    startSpan(name, options) {
-      try {
-        const span = telemetry.startSpan(name, options)
-        ignoreRejection(span, guard.report)
-        return new IsolatedSpan(span, guard)
-      } catch (error) {
-        guard.report(error)
-        return noTelemetry.startSpan(name, options)
-      }
+    startSpan(...start) {
+      const span = guarded(() => telemetry.startSpan(...start))
+      return span === undefined ? noTelemetry.startSpan(...start) : isolateSpan(span, guarded)
     },
-    currentTrace: () => guard.call(() => telemetry.currentTrace?.()),
+    currentTrace: () => guarded(() => telemetry.currentTrace?.()),
     // Without it others record, and those who ask whether it is there have to see that.
     ...(telemetry.unrecorded === undefined
       ? {}
       : {
           unrecorded: <T>(work: () => T, ended?: AbortSignal): T =>
-            runOnce(work, { run: (inner) => telemetry.unrecorded?.(inner, ended) }, guard),
+            runOnce(work, (inner) => telemetry.unrecorded?.(inner, ended), guarded),
         }),
   })
 }
@@ -100,89 +91,59 @@ function isIsolated(port: object): boolean {
   return isolated in port
 }
 
-/** A class, since there is one for each message. */
-class IsolatedSpan implements Span {
-  readonly #span: Answering<Span>
-  readonly #guard: Guard
-
-  constructor(span: Answering<Span>, guard: Guard) {
-    this.#span = span
-    this.#guard = guard
-  }
-
-  setAttributes(attributes: TelemetryAttributes): void {
-    this.#guard.call(() => this.#span.setAttributes(attributes))
-  }
-
-  fail(type: string): void {
-    this.#guard.call(() => this.#span.fail(type))
-  }
-
-  end(): void {
-    try {
-      ignoreRejection(this.#span.end(), this.#guard.report)
-    } catch (error) {
-      this.#guard.report(error)
-    }
-  }
-
-  trace(): TraceContext | undefined {
-    return this.#guard.call(() => this.#span.trace?.())
-  }
-
-  run<T>(work: () => T): T {
-    return runOnce(work, this.#span, this.#guard)
+function isolateSpan(span: Answering<Span>, guarded: Guard): Span {
+  return {
+    setAttributes(attributes) {
+      guarded(() => span.setAttributes(attributes))
+    },
+    fail(type) {
+      guarded(() => span.fail(type))
+    },
+    end() {
+      guarded(() => span.end())
+    },
+    trace: () => guarded(() => span.trace?.()),
+    run: <T>(work: () => T): T => runOnce(work, (inner) => span.run?.(inner), guarded),
   }
 }
 
 /** Runs work within what telemetry makes of it. Where that fails the work still runs, once, and what it throws is its own. */
-function runOnce<T>(work: () => T, within: { run?(inner: () => void): unknown }, guard: Guard): T {
+function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guarded: Guard): T {
   let answer: { readonly value: T } | { readonly error: unknown } | undefined
-  const inner = (): void => {
-    try {
-      answer = { value: work() }
-    } catch (error) {
-      answer = { error }
-    }
-  }
-  try {
-    ignoreRejection(within.run?.(inner), guard.report)
-  } catch (error) {
-    guard.report(error)
-  }
+  guarded(() =>
+    within(() => {
+      try {
+        answer = { value: work() }
+      } catch (error) {
+        answer = { error }
+      }
+    }),
+  )
   if (answer === undefined) return work()
   if ('error' in answer) throw answer.error
   return answer.value
 }
 
-/** Runs calls into code of the application that must not matter: what they throw or reject with is reported once. */
-class Guard {
-  readonly #port: string
-  #reported = false
-
-  constructor(port: string) {
-    this.#port = port
+function createGuard(port: string): Guard {
+  let reported = false
+  const report = (error: unknown): void => {
+    if (reported) return
+    reported = true
+    // Once: whatever fails here fails for every message.
+    process.emitWarning(
+      `the ${port} given to LiteBus failed (${errorType(error)}); further failures of it are not reported`,
+      { code: 'LITEBUS_PORT_FAILED' },
+    )
   }
-
-  call<T>(call: () => T): T | undefined {
+  return (call) => {
     try {
       const result = call()
       // An async implementation of a port that returns nothing rejects where nobody waits.
-      ignoreRejection(result, this.report)
+      ignoreRejection(result, report)
       return result
     } catch (error) {
-      this.report(error)
+      report(error)
       return undefined
     }
-  }
-
-  /** Once: whatever fails here fails for every message. */
-  readonly report = (error: unknown): void => {
-    if (this.#reported) return
-    this.#reported = true
-    process.emitWarning(
-      `the ${this.#port} given to LiteBus failed (${errorType(error)}); further failures of it are not reported`,
-      { code: 'LITEBUS_PORT_FAILED' },
-    )
   }
 }
