@@ -30,11 +30,13 @@ describe('publishing to Service Bus', () => {
     const retryOptions = { maxRetries: 1, retryDelayInMs: 1000, timeoutInMs: 2000 }
     await using arranged = await arrange({}, { clientOptions: { retryOptions } })
     const { server, transport } = arranged
+    await transport.publisher.publish([outbound('opens the link')])
+    const { ready } = server.counts('q')
     server.faults.loseSendAnswers = 1
     const publishing = transport.publisher.publish([outbound('stored')])
     await eventually(
       () => {
-        expect(server.counts('q').ready).toBe(1)
+        expect(server.counts('q').ready).toBe(ready + 1)
       },
       { expectation: 'the first attempt to be stored' },
     )

@@ -116,6 +116,23 @@ export const brokenDeliveries: readonly BrokenTransport[] = [
     noticedBy: ['settle once: accepting later deliveries takes no earlier one with it'],
   },
   {
+    fault: 'gives a return the outcome of an accept in the same turn',
+    breakIt(base) {
+      let isAccepting = false
+      return withDelivery(base, (delivery) => ({
+        accept() {
+          isAccepting = true
+          queueMicrotask(() => (isAccepting = false))
+          return delivery.accept()
+        },
+        returnToQueue: (how) => (isAccepting ? delivery.accept() : delivery.returnToQueue(how)),
+      }))
+    },
+    noticedBy: [
+      'settle once: a message that is returned in the same turn as its predecessor is accepted comes again',
+    ],
+  },
+  {
     fault: 'forgets how often a message was tried',
     breakIt: (base) =>
       withDelivery(base, (delivery) => ({

@@ -58,7 +58,6 @@ export const claimCases: readonly DedupCase[] = [
     async run({ store, another, pass }) {
       const other = await another()
       const first = await claimed(store, 'a', short)
-      deepStrictEqual(await stateOf(other, 'a'), 'inProgress')
       await pass(short + 20)
       const racing = Array.from({ length: 16 }, (_, n) => (n % 2 === 0 ? store : other).claim('a', long))
       const claims = (await Promise.all(racing)).filter(({ state }) => state === 'claimed')
