@@ -62,11 +62,7 @@ export function acceptDeliveries<Entry extends { readonly delivery: Delivery }>(
   budget: SettlementBudget,
   ended: (entry: Entry, terminal: SettlementTerminal | Promise<SettlementTerminal>) => void,
 ): void {
-  let together: SharedAnswer<Entry> | undefined
-  const end = (entry: Entry, state: SettlementState): void => {
-    if (state.at === 'ended') ended(entry, state.terminal)
-    else ended(entry, follow(state, { delivery: entry.delivery, decision: { act: 'accept' }, budget }))
-  }
+  let together: { readonly answer: Promise<SettlementResult>; readonly waiting: Entry[] } | undefined
   for (const entry of entries) {
     let answer: Promise<SettlementResult>
     try {
@@ -76,26 +72,19 @@ export function acceptDeliveries<Entry extends { readonly delivery: Delivery }>(
       continue
     }
     if (together !== undefined && together.answer === answer) {
-      together.others ??= []
-      together.others.push(entry)
+      together.waiting.push(entry)
       continue
     }
-    const shared = (together = new SharedAnswer<Entry>(answer))
+    // No literal, which V8 may allocate in the old generation.
+    const waiting = Array.of(entry)
+    together = { answer, waiting }
     tellAnswer(budget, answer, (result) => {
       const state = nextSettlement(settlementStarts.accept, result)
-      end(entry, state)
-      if (shared.others !== undefined) for (const other of shared.others) end(other, state)
+      for (const one of waiting) {
+        if (state.at === 'ended') ended(one, state.terminal)
+        else ended(one, follow(state, { delivery: one.delivery, decision: { act: 'accept' }, budget }))
+      }
     })
-  }
-}
-
-/** The answer to an ack, and the later entries that got the same one. */
-class SharedAnswer<Entry> {
-  readonly answer: Promise<SettlementResult>
-  others: Entry[] | undefined
-
-  constructor(answer: Promise<SettlementResult>) {
-    this.answer = answer
   }
 }
 

@@ -1,5 +1,5 @@
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { errorType, type Mutable, type Span, type SpanOptions } from '@litebus/core/adapter'
+import { errorType, type Span } from '@litebus/core/adapter'
 import type { Dispatcher, DispatchOutcome } from '@litebus/processing'
 
 /** Records a span for each run of a handler, which then sends within it. Without telemetry the dispatcher is passed through. */
@@ -9,7 +9,7 @@ export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry)
     ...dispatcher,
     dispatch(envelope, context) {
       const { id, contractName, trace } = envelope.message
-      const options: Mutable<SpanOptions> = {
+      const span = telemetry.startSpan(`process ${contractName}`, {
         scope: 'LiteBus.Inbox',
         kind: 'consumer',
         attributes: {
@@ -20,12 +20,8 @@ export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry)
           'messaging.message.id': id,
           'litebus.attempt': envelope.attempt,
         },
-      }
-      if (trace !== undefined) {
-        options.trace = trace
-        options.traceparent = trace.traceparent
-      }
-      const span = telemetry.startSpan(`process ${contractName}`, options)
+        ...(trace === undefined ? {} : { trace, traceparent: trace.traceparent }),
+      })
       const dispatch = (): ReturnType<Dispatcher['dispatch']> => dispatcher.dispatch(envelope, context)
       try {
         const answer = span.run === undefined ? dispatch() : span.run(dispatch)

@@ -55,7 +55,7 @@ export async function readHistory(
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
     isPublished({ letterId, isUnnamed, deadSince }) {
       // Without an id it may be the twin of the one that was published, and without a time its copy, parked by a program
-      // that drops headers: a duplicate is better than a loss. Any other copy that came back has a letter id of its own.
+      // that drops headers: a duplicate is better than a loss.
       if (isUnnamed === true || deadSince === undefined) return false
       return last.get(letterId) === 'published'
     },
