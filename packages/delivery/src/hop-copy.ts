@@ -94,6 +94,11 @@ export interface RedriveHop {
   readonly destination: string
   /** Identifies the redrive independently of the message, so that redrive loops can be detected. */
   readonly redriveId: string
+  /**
+   * Tells the letter from others with the same id and body. A target that deduplicates confirms what it drops, so only
+   * copies of one letter may share a deduplication id.
+   */
+  readonly letterId?: string
 }
 
 /** Failure headers set by Spring, MassTransit and Service Bus. Their stack traces exceed most receivers' limits. */
@@ -107,7 +112,7 @@ const foreignFailure =
 export function redriveCopy(
   message: InboundMessage,
   messageId: string,
-  { destination, redriveId }: RedriveHop,
+  { destination, redriveId, letterId = '' }: RedriveHop,
 ): OutboundMessage {
   const { contentType, orderingKey, brokerProperties } = message
   const headers = copiedHeaders(message.headers, { carries: (name) => !foreignFailure.test(name) })
@@ -124,7 +129,7 @@ export function redriveCopy(
     body: message.body,
     headers,
     deduplicationId: idOfHop({
-      messageId: fingerprintOf(message, messageId),
+      messageId: fingerprintOf(message, messageId) + letterId,
       kind: 'redrive',
       attempt: 0,
       redriveId,

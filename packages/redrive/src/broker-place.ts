@@ -9,7 +9,6 @@ import {
   type Transport,
 } from '@litebus/core'
 import {
-  idOfHop,
   portRules,
   readOptions,
   sleep,
@@ -254,10 +253,8 @@ async function openBroker(
       const copies = chosen.flatMap((letter) => {
         const [found, destination] = [held.get(letter.letterId), targetOf(letter, target)]
         if (found === undefined || destination === undefined) return []
-        const copy = redriveCopy(found.delivery.message, idOfCopy(letter), { destination, redriveId })
-        // A target that deduplicates confirms what it drops: only copies of the same letter may share this id.
-        const messageId = JSON.stringify([source, letter.letterId, copy.messageId])
-        return { ...copy, deduplicationId: idOfHop({ messageId, kind: 'redrive', attempt: 0, redriveId }) }
+        const { letterId } = letter
+        return redriveCopy(found.delivery.message, idOfCopy(letter), { destination, redriveId, letterId })
       })
       // A letter without a target is none that a plan lets through.
       if (copies.length < chosen.length)

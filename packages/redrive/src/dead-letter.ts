@@ -34,6 +34,8 @@ export interface DeadLetter {
   readonly offset?: number
   /** Whether it has no id: each copy of it gets a new one. */
   readonly isUnnamed?: boolean
+  /** Whether `deadSince` is only the time that its publisher gave it, which its copies have as well. */
+  readonly sharesTimeWithCopies?: boolean
   /** Whether it has headers that are not text, such as numbers or bytes. */
   readonly hasTypedHeaders?: boolean
   /** Bytes of its body. */

@@ -53,10 +53,10 @@ export async function readHistory(
       return (redrives?.size ?? 0) - (redrives?.has(except) === true ? 1 : 0)
     },
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
-    isPublished({ letterId, isUnnamed, deadSince }) {
-      // Without an id it may be the twin of the one that was published, and without a time its copy, parked by a program
-      // that drops headers: a duplicate is better than a loss.
-      if (isUnnamed === true || deadSince === undefined) return false
+    isPublished({ letterId, isUnnamed, deadSince, sharesTimeWithCopies }) {
+      // Without an id it may be the twin of the one that was published, and without a time of its own its copy, parked by
+      // a program that drops headers: a duplicate is better than a loss.
+      if (isUnnamed === true || deadSince === undefined || sharesTimeWithCopies === true) return false
       return last.get(letterId) === 'published'
     },
     isGone: ({ staysReadable, letterId }) => staysReadable === true && gone.has(letterId),

@@ -63,8 +63,6 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const isNamed = ownId === messageIdOf(delivery)
   const fingerprint = fingerprintOf(message)
   const messageId = isNamed ? ownId : `unnamed-${fingerprint.slice(0, 16)}`
-  const deadSince =
-    firstOf(times, (name) => readDate(headers, name)) ?? deathOf(headers)?.time ?? message.timestamp
   const firstFailureAt = readDate(headers, hopHeaders.firstFailureAt)
   const tenantId = readLenientText(headers, wireHeaders.tenantId)
   const redriveId = readLenientText(headers, hopHeaders.redriveId)
@@ -92,10 +90,23 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     ...(isNamed ? {} : { isUnnamed: true }),
     ...(hasTypedHeaders(message) ? { hasTypedHeaders: true } : {}),
     ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
-    ...(deadSince === undefined ? {} : { deadSince }),
+    ...timeOf(message),
     ...(tenantId === undefined ? {} : { tenantId }),
     ...(redriveId === undefined ? {} : { redriveId }),
   }
+}
+
+/** When it was parked, or else the time of the message. */
+function timeOf({
+  headers,
+  timestamp,
+  brokerProperties,
+}: InboundMessage): Pick<DeadLetter, 'deadSince' | 'sharesTimeWithCopies'> {
+  const parkedAt = firstOf(times, (name) => readDate(headers, name)) ?? deathOf(headers)?.time
+  if (parkedAt !== undefined) return { deadSince: parkedAt }
+  if (timestamp === undefined) return {}
+  const isCopied = brokerProperties?.['timestamp'] !== undefined
+  return { deadSince: timestamp, ...(isCopied ? { sharesTimeWithCopies: true } : {}) }
 }
 
 /** Only those count that a copy keeps. */

@@ -8,6 +8,8 @@ type Letter = Partial<InboundMessage>
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 const timestamp = new Date('2026-01-02T03:04:05Z')
+/** In AMQP the time is a property of the message, which its copies keep. */
+const stamped = { timestamp, brokerProperties: { timestamp: timestamp.getTime() / 1000 } }
 
 /** A place whose letters share id and body. Its settlements can fail, or work without an answer. */
 function placeWith(letters: Letter[], facts: Partial<Delivery> = {}) {
@@ -101,6 +103,7 @@ describe.each<[string, Letter, Letter]>([
 it.each<[string, Letter, Letter]>([
   ['with the id of its redrive', { timestamp }, { timestamp, headers: { 'msg.redrive-id': 'r1' } }],
   ['without headers or a time', {}, {}],
+  ['without headers, with the time of its publisher', { ...stamped }, { ...stamped }],
 ])('publishes a copy that came back %s, after two unanswered settlements', async (_, letter, back) => {
   const letters = [letter]
   const { run, copies } = placeWith(letters)
