@@ -14,8 +14,10 @@ import { createSchemaPart } from './schema-part.ts'
 
 /** Time for a stop that the parts without a `graceMs` of their own share. */
 const sharedStopMs = 25_000
-/** Time after a grace period in which aborted handlers end and their messages are released. */
-const afterGraceMs = 4000
+/** Time after a grace period in which aborted handlers end. */
+const defaultAbortWaitMs = 2000
+/** Time after that in which their messages are released. */
+const releaseMs = 2000
 
 /** Says that a message is stored; nothing about its handling. */
 export interface SendReceipt {
@@ -113,18 +115,21 @@ function partFor(
   return { name, start: () => part.start(), stop: (budget) => part.stop(budget), probe: () => part.probe() }
 }
 
-/** A processor with a `graceMs` keeps it, instead of the share that the host would give it. */
+/** A processor with a `graceMs` keeps it and its `abortWaitMs`, instead of the share that the host would give it. */
 function processorPart(
   name: string,
   processor: Parameters<typeof partFor>[1],
-  graceMs: number | undefined,
+  {
+    graceMs,
+    abortWaitMs = defaultAbortWaitMs,
+  }: { readonly graceMs?: number; readonly abortWaitMs?: number } = {},
 ): HostedPart {
   const part = partFor(name, processor)
   if (graceMs === undefined) return part
   return {
     ...part,
-    stopBudgetMs: graceMs + afterGraceMs,
-    stop: ({ budgetMs }) => processor.stop({ budgetMs, graceMs, abortWaitMs: afterGraceMs / 2 }),
+    stopBudgetMs: graceMs + abortWaitMs + releaseMs,
+    stop: ({ budgetMs }) => processor.stop({ budgetMs, graceMs, abortWaitMs }),
   }
 }
 
@@ -139,7 +144,7 @@ function relayOf<TTransaction>(options: BusOptions<TTransaction>): readonly Host
     transport,
     ...(routing === undefined ? {} : { routing }),
   })
-  return [processorPart('relay', relay, more?.graceMs)]
+  return [processorPart('relay', relay, more)]
 }
 
 function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
@@ -153,7 +158,7 @@ function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly Hos
     store: storage.inbox,
     handlers,
   })
-  const parts = [processorPart('worker', worker, more?.graceMs)]
+  const parts = [processorPart('worker', worker, more)]
   if (transport === undefined || source === undefined) return parts
   const contracts = handlers.map(({ contract }) => contract)
   const ingress = createIngress({

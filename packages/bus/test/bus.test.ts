@@ -62,6 +62,29 @@ describe('a bus', () => {
     expect((await stopping).outcome).toBe('forced')
   })
 
+  it('waits worker.abortWaitMs for an aborted handler when it stops', async () => {
+    const clock = manualClock()
+    const started = Promise.withResolvers<undefined>()
+    const handler = defineHandler({
+      contract: orderPlaced,
+      handle: () => {
+        started.resolve(undefined)
+        return new Promise<never>(() => undefined)
+      },
+    })
+    const worker = { graceMs: 1000, abortWaitMs: 40_000 }
+    const bus = createBus({ storage: memoryStorage({ clock }), handlers: [handler], worker, clock, logger })
+    await bus.start()
+    await bus.send(orderPlaced, { id: '7' })
+    await started.promise
+    let stopped = false
+    void bus.stop().then(() => (stopped = true))
+    await clock.advance(40_000)
+    expect(stopped).toBe(false)
+    await clock.advance(1000)
+    expect(stopped).toBe(true)
+  })
+
   it('refuses what JSON would change, with strictPayloads', async () => {
     const bus = createBus({
       storage: memoryStorage(),
