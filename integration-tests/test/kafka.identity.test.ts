@@ -198,8 +198,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     await makeAgain()
     await send(...[10, 11, 12, 13, 14].map(foreign))
     await expectSeen(8)
-    // Kafka deletes the offsets with their topic, so an old one is not always left to tell by.
-    expect(lines).toContainEqual(expect.stringMatching(/deleted and made again|has no committed offsets/u))
+    expect(lines).toContainEqual(expect.stringContaining('deleted and made again'))
     expect(subscription.state).toBe('consuming')
   }, 60_000)
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { isLiteBusError } from '@litebus/core'
+import { isLiteBusError, silentLogger } from '@litebus/core'
 import { arrangeSubscription as arrange } from './support/arrange-subscription.ts'
 import { plainMetadata } from './support/fake-kafka.ts'
 
@@ -92,6 +92,32 @@ describe('the place of a Kafka subscription in its log', () => {
       await kafka.fetch(0, [9, 10])
     }
     expect(ids()).toEqual(['0-9', '0-10'])
+  })
+
+  it.each([
+    ['are left', true],
+    ['went with it', false],
+  ])('says that its topic was made again, when the offsets of the old one %s', async (_, areLeft) => {
+    const lines: string[] = []
+    const { kafka, clock, nth } = await arrange({
+      logger: { ...silentLogger, error: (line) => lines.push(line) },
+    })
+    kafka.log = 'first'
+    for (const partitions of [[0, 1], [0]]) {
+      kafka.assign(...partitions)
+      await clock.advance(1)
+    }
+    await kafka.fetch(0, [0])
+    void nth(0).accept()
+    await clock.advance(1)
+    expect(lines).toEqual([])
+    kafka.log = 'second'
+    if (!areLeft) kafka.committed.clear()
+    await clock.advance(10_000)
+    expect(lines).toEqual([
+      ...(areLeft ? ['a topic was deleted and made again: it is read from its first record on'] : []),
+      expect.stringContaining('deleted and made again while it was consumed'),
+    ])
   })
 
   it('is the first record again where the topic is another one under the same name, now or at the next assignment', async () => {

@@ -54,10 +54,24 @@ export function createGroupMember({
   let shortSessions = 0
   /** Ends the session that is being opened. */
   let opening = new AbortController()
+  /** The log of the last assignment. */
+  let lastLog: string | undefined
 
   const isOver = (): boolean => over.signal.aborted
   const pauseBetween = (attempt: number): Promise<void> =>
     sleep(clock, backoffDelayMs(attempt, options.reconnect, random), over.signal)
+
+  /** Kafka deletes committed offsets with their topic, so they do not always tell that it is another one. */
+  const onReady: GroupSessionEvents['onReady'] = (assignment) => {
+    const [known] = assignment.partitions.values()
+    const log = known?.progress.log ?? lastLog
+    if (lastLog !== undefined && log !== lastLog)
+      logger.error('a topic was deleted and made again while it was consumed: what was unread is gone', {
+        ...request,
+      })
+    lastLog = log
+    events.onReady(assignment)
+  }
 
   const open = async (): Promise<GroupSession> => {
     const limit = new AbortController()
@@ -68,7 +82,7 @@ export function createGroupMember({
       request,
       orderOf,
       signal: limit.signal,
-      events: { ...events, onEnded: reopen, onFailed: fail },
+      events: { ...events, onReady, onEnded: reopen, onFailed: fail },
     })
     try {
       const opened = await within(clock, options.joinTimeoutMs, session)
