@@ -3,7 +3,7 @@ import type { TransportUnderTest } from '../transports/describe-transports.ts'
 import type { RecordedSettings, RecordedSpan } from '../workers/recorded-settings.ts'
 import { workerEnvironment } from '../workers/worker-settings.ts'
 
-/** When a pool opens its connections is its own affair. */
+/** A pool decides when it opens connections, and a callback of pg runs under the span that opened its connection. */
 const connecting = ['pg.connect', 'tcp.connect']
 
 /** Runs a service with a queue called `orders`, and answers its spans as `tracer: parent > name`, sorted. */
@@ -22,7 +22,9 @@ export async function recordService(
     const spans = (await worker.ask('what was recorded?')) as readonly RecordedSpan[]
     recorded = spans
       .filter(({ name }) => !connecting.includes(name))
-      .map(({ by, parent, name }) => `${by}: ${parent === undefined ? '' : `${parent} > `}${name}`)
+      .map(({ by, parent, name }) =>
+        parent === undefined || connecting.includes(parent) ? `${by}: ${name}` : `${by}: ${parent} > ${name}`,
+      )
       // The name of a query ends with that of its database.
       .map((span) => span.replaceAll(target.source, 'orders').replace(/(pg\.query:\S+) \S+$/u, '$1'))
   })
