@@ -11,7 +11,6 @@ import {
 import {
   portRules,
   readOptions,
-  sleep,
   type OptionShape,
   type PublishOutcome,
   type SettlementResult,
@@ -200,8 +199,7 @@ async function openBroker(
   )
   patience.begin()
   const isTooMuch = (): boolean => held.bytes > maxHeldBytes
-  while (held.size < limit && !patience.isOver() && !patience.isSpent() && !isTooMuch())
-    await sleep(clock, Math.min(quietMs, 100))
+  while (held.size < limit && !patience.isOver() && !patience.isSpent() && !isTooMuch()) await patience.wait()
   const close = async (): Promise<void> => {
     await subscription.pause()
     // Some brokers would keep from others what is not given back by name.

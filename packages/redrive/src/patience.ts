@@ -1,4 +1,5 @@
 import type { Clock } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 
 /** How many times as long as silence everything may take: half a minute by default. */
 const mostQuiets = 30
@@ -28,6 +29,17 @@ export class Patience {
     const nowMs = this.#clock.monotonic()
     this.#longestGapMs = Math.max(this.#longestGapMs ?? 0, nowMs - (this.#lastMs ?? nowMs))
     this.#lastMs = nowMs
+  }
+
+  /** Waits a moment. What it takes longer was a stall of this process, and does not count as silence of the broker. */
+  async wait(): Promise<void> {
+    const waitMs = Math.min(this.#quietMs, 100)
+    const dueMs = this.#clock.monotonic() + waitMs
+    await sleep(this.#clock, waitMs)
+    const nowMs = this.#clock.monotonic()
+    const stalledMs = Math.max(0, nowMs - dueMs)
+    this.#beganMs += stalledMs
+    if (this.#lastMs !== undefined) this.#lastMs = Math.min(nowMs, this.#lastMs + stalledMs)
   }
 
   /** Whether so much time has passed that nothing more is expected. */
