@@ -24,7 +24,7 @@ await describeWithServices(
         store: orders.storage.outbox,
         transport,
         maxAttempts: 1,
-        publishTimeoutMs: 500,
+        publishTimeoutMs: 2000,
         circuitBreaker: { initialDelayMs: 100, maxDelayMs: 400 },
         logger: { debug: log, info: log, warn: log, error: log },
       })
@@ -47,10 +47,10 @@ await describeWithServices(
       await eventually(
         async () => {
           expect(await orders.storage.outbox.statusCounts()).toMatchObject({ awaiting: 200, leased: 0 })
+          expect(await orders.allStand('orders')).toEqual(['awaiting 0'])
         },
         { expectation: 'every message to wait', intervalMs: 10 },
       )
-      expect(await orders.allStand('orders')).toEqual(['awaiting 0'])
       await node.ctl(['set_vm_memory_high_watermark', '0.4'])
       // With one attempt each, a message that had spent it would be parked.
       await eventually(

@@ -31,7 +31,6 @@ await describeWithServices(
       const outbox = createOutbox({ store: storage.outbox, contracts: [contract] })
       const enqueue = (count: number): Promise<unknown> =>
         outbox.enqueueBatch(Array.from({ length: count }, (_, number) => ({ contract, message: { number } })))
-      for (let from = 0; from < messages; from += 1000) await enqueue(1000)
 
       const watched = watchTransport(
         amqpTransport({
@@ -68,11 +67,12 @@ await describeWithServices(
       )
 
       const told: { readonly how: string; readonly orderly: boolean; readonly unanswered: number }[] = []
-      const part = messages / (restarts + 1)
-      let reached = watched.reached(Math.floor(part * (0.5 + random())))
+      const part = messages / restarts
       relay.start()
       for (let restart = 1; restart <= restarts; restart++) {
-        await reached
+        // Each restart has its own messages, so that the outbox is never empty when the node goes.
+        const reached = watched.reached(watched.confirmed + Math.ceil((part * random()) / 3))
+        await Promise.all([reached, enqueue(part - 1)])
         const { confirmed, unanswered } = watched
         const orderly = random() < 0.3
         told.push({
@@ -88,7 +88,7 @@ await describeWithServices(
           },
           { expectation: 'the consumer to notice', intervalMs: 5 },
         )
-        reached = watched.reached(Math.floor(part * (restart + 0.5 + random())))
+        await enqueue(1)
         await node.start()
         await eventually(
           () => {

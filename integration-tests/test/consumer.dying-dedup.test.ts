@@ -5,7 +5,7 @@ import { startWorker } from '../processes/worker-process.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 import { openSource } from '../transports/open-source.ts'
 import { testedTransports } from '../transports/tested-transports.ts'
-import { dedupTimes, ship, type DedupSettings, type DedupStep } from '../workers/dedup-settings.ts'
+import { ship, type DedupSettings, type DedupStep } from '../workers/dedup-settings.ts'
 import { workerEnvironment } from '../workers/worker-settings.ts'
 
 /** Runs of the next process, and what is there in the end: a plain handler alone may have worked in vain. */
@@ -46,11 +46,9 @@ await describeTransports(
           await order('a')
           expect(await worker.ended).toBe('SIGKILL')
           let handled = 0
-          const { executionBudgetMs, leaseMs } = dedupTimes
           const next = await openConsumer(path, {
             source: target,
-            executionBudgetMs,
-            dedup: { store: path.storage.dedup, leaseMs },
+            dedup: { store: path.storage.dedup },
             transactional,
             async handle({ id }, { transaction }) {
               handled += 1

@@ -123,6 +123,12 @@ await describeTransports(
               expect(await storage.outbox.statusCounts()).toMatchObject(nothingLeft)
               expect(subject.ingress.counts().inFlight).toBe(0)
               expect(await fixture.count(subject.target.source)).toBe(0)
+              const { acked, deliveries, discarded } = subject.ingress.counts()
+              expect(discarded).toBe(0)
+              expect(acked).toBe(deliveries)
+              // Each was published twice, and those whose settle was lost once more.
+              const leastEach = profile.kinds.plain.deduplication ? 1 : 2
+              expect(deliveries).toBeGreaterThanOrEqual(ids.length * leastEach)
             },
             { expectation: 'one effect a committed order', timeoutMs: 60_000 },
           )
@@ -135,12 +141,6 @@ await describeTransports(
             const index = Number(order_id.replace('order-', ''))
             expect([correlation, trace]).toEqual([`correlation-${String(index)}`, traceparent(index)])
           }
-          const { acked, deliveries, discarded } = subject.ingress.counts()
-          expect(discarded).toBe(0)
-          expect(acked).toBe(deliveries)
-          // Each was published twice, and those whose settle was lost once more.
-          const leastEach = profile.kinds.plain.deduplication ? 1 : 2
-          expect(deliveries).toBeGreaterThanOrEqual(ids.length * leastEach)
         }),
       90_000,
     )

@@ -32,9 +32,19 @@ interface Watched extends OpenIngress {
 async function openWatched(path: MessagePath): Promise<Watched> {
   let held = 0
   let mostHeld = 0
+  // Writes wait for a look that is under way: a slow one would let in any number of them.
+  let looking: Promise<unknown> = Promise.resolve()
+  const look = <T>(answer: Promise<T>): Promise<T> => {
+    looking = answer.catch(() => undefined)
+    return answer
+  }
   const subject = await openIngress(path, {
     maxInFlightMessages: maxInFlight,
-    backlog: { high, low, intervalMs: 5, pendingCount: () => pendingIn(path.storage.inbox) },
+    backlog: { high, low, intervalMs: 5, pendingCount: () => look(pendingIn(path.storage.inbox)) },
+    probe: () => look(path.storage.inbox.probe()),
+    before: async () => {
+      await looking
+    },
     wrap: (transport) =>
       withDeliveries(transport, (delivery) => {
         held += 1

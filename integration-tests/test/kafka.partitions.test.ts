@@ -57,12 +57,16 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
     const states: SubscriptionState[] = []
     const paused: Delivery[] = []
     const others: Delivery[] = []
+    let resumedAt = 0
+    let othersMeanwhile = 0
     let returnedAt = 0
     await transport.consumer.subscribe(
       { source: topic, maxInFlight: 10, onStateChange: (state) => states.push(state) },
       (delivery) => {
         const isOther = delivery.message.orderingKey !== 'key'
         ;(isOther ? others : paused).push(delivery)
+        if (isOther && paused.length === 1) othersMeanwhile += 1
+        if (!isOther && paused.length === 2) resumedAt = performance.now()
         if (isOther || delivery.redelivered) void delivery.accept()
         else if (delivery.message.messageId === 'a') {
           returnedAt = performance.now()
@@ -95,7 +99,6 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
       )
       await new Promise((resolve) => setTimeout(resolve, 200))
     }
-    expect(idsOf(paused)).toEqual(['a'])
     await eventually(
       async () => {
         expect(idsOf(paused)).toEqual(['a', 'a', 'b', 'c'])
@@ -103,6 +106,8 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
       },
       { expectation: 'the paused partition to go on' },
     )
+    expect(resumedAt - returnedAt).toBeGreaterThanOrEqual(pauseMs - 500)
+    expect(othersMeanwhile).toBeGreaterThan(0)
     expect(paused[1]).toMatchObject({ attempt: 1, redelivered: true })
     expect([states, await members()]).toEqual([['consuming'], before])
   }, 120_000)

@@ -108,7 +108,10 @@ await describeWithServices('orders over Kafka', ['postgres', 'kafka'], ({ postgr
     // The group of the README may be somebody's: it gets the prefix of this test.
     const code = quickStart?.code.replace("'billing'", `'${space.prefix}billing'`) ?? ''
     expect((await readFile(readme, 'utf8')).includes("groupId: 'billing'")).toBe(true)
-    await project.add({ name: 'quick-start', code: `${code}\nsetTimeout(() => process.exit(), 3000)` })
+    await project.add({
+      name: 'quick-start',
+      code: `${code}\nsetInterval(() => subscription.state === 'stopped' && process.exit(), 20)`,
+    })
     const printed = await project.run('quick-start', {
       KAFKA_BROKERS: brokersOf(space.url).join(','),
       TOPIC: topic,

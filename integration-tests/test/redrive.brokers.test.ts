@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
-import { defineContract, defineHandler, reject, uuidV7, wireHeaders } from '@litebus/core'
+import { defineContract, defineHandler, reject, systemClock, uuidV7, wireHeaders } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
 import { brokerPlace, createRedrive, memoryAudit } from '@litebus/redrive'
 import { eventually } from '../services/index.ts'
@@ -68,7 +68,10 @@ await describeTransports('the dead letters of a broker', ({ withPath }) => {
           principal: 'operator',
           keepsReturned: true,
         })
+        // Time stands while a letter is watched that will fail again, so that it is back in time on a busy machine.
+        let standsAtMs: number | undefined
         const redrive = createRedrive({
+          clock: { ...systemClock, monotonic: () => standsAtMs ?? systemClock.monotonic() },
           places: [place],
           audit: memoryAudit(),
           credentials: { application: ['orders'] },
@@ -94,7 +97,17 @@ await describeTransports('the dead letters of a broker', ({ withPath }) => {
           approval,
           ...pace,
           ratePerSecond: 1000,
+          onProgress({ groupId }) {
+            const code = plan.groups.find((group) => group.groupId === groupId)?.failure.code
+            standsAtMs = code?.startsWith('BROKEN') === true ? systemClock.monotonic() : undefined
+          },
         })
+        await eventually(
+          () => {
+            expect(new Set(handled).size).toBe(2 * each)
+          },
+          { expectation: 'the mended letters to be handled' },
+        )
         await consumer.stop()
         const stopped = report.groups.filter(({ stoppedBecause }) => stoppedBecause !== undefined)
         expect(stopped.map(({ moved, failedAgain }) => [moved, failedAgain])).toEqual([

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { connect as connectAmqp, type GetMessage } from 'amqplib'
 import { createRedrive, brokerPlace, memoryAudit, type DeadLetterFilter } from '@litebus/redrive'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { eventually, kafkaClient, startServiceBus } from '../services/index.ts'
+import { createKafkaTopic, eventually, kafkaClient, startServiceBus } from '../services/index.ts'
 import { connectTo, type BrokerAddress } from '../transports/broker-address.ts'
 
 /** No text, so that whoever reads it as one spoils it. */
@@ -107,7 +107,7 @@ await describeWithServices('dead letters of other programs', ['kafka'], ({ kafka
     const client = kafkaClient(topics.url)
     const admin = client.admin()
     await admin.connect()
-    await admin.createTopics({ topics: [{ topic: orders }, { topic: dead }] })
+    for (const topic of [orders, dead]) await createKafkaTopic(admin, { topic })
     const producer = client.producer()
     await producer.connect()
     const headers = {

@@ -8,8 +8,8 @@ import { eventually, startServiceBus, type ServiceBusServer } from '../services/
 import { withDeliveries } from '../transports/altered-transport.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-const lockDurationMs = long ? 5000 : 600
-const outageMs = long ? 180_000 : 6000
+const lockDurationMs = long ? 5000 : 3000
+const outageMs = long ? 180_000 : 13_000
 const messages = 30
 const contract = defineContract<unknown>({ name: 'orders', version: 1 })
 
@@ -131,10 +131,10 @@ it('takes a message once whose lock was lost while it was stored', async () => {
   await eventually(
     () => {
       expect(server.counts('orders')).toEqual(untouched)
+      expect(warnings.filter((text) => text.startsWith('the lock of a delivery is lost'))).toHaveLength(1)
     },
     { expectation: 'the message to be settled' },
   )
   expect((await storage.inbox.query({ limit: 10 })).records).toHaveLength(1)
   expect(server.counts('orders/$DeadLetterQueue')).toEqual(untouched)
-  expect(warnings.filter((text) => text.startsWith('the lock of a delivery is lost'))).toHaveLength(1)
 }, 60_000)

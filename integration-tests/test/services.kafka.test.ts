@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { createKafkaTopic, kafkaClient, withKafkaAdmin } from '../services/index.ts'
+import { createKafkaTopic, eventually, kafkaClient, withKafkaAdmin } from '../services/index.ts'
 
 async function createTopic(url: string, topic: string): Promise<void> {
   await withKafkaAdmin(url, (admin) => createKafkaTopic(admin, { topic }))
@@ -28,8 +28,13 @@ await describeWithServices('the Kafka of the tests', ['kafka'], ({ kafka }) => {
     expect(await lengthOf(first.url, `${first.prefix}orders`)).toBe(1)
     expect(await lengthOf(second.url, `${second.prefix}orders`)).toBe(0)
     await first[Symbol.asyncDispose]()
-    const left = await withKafkaAdmin(second.url, (admin) => admin.listTopics())
-    expect(left).toContain(`${second.prefix}orders`)
-    expect(left).not.toContain(`${first.prefix}orders`)
+    await eventually(
+      async () => {
+        const left = await withKafkaAdmin(second.url, (admin) => admin.listTopics())
+        expect(left).toContain(`${second.prefix}orders`)
+        expect(left).not.toContain(`${first.prefix}orders`)
+      },
+      { expectation: 'the topics of the first to be gone' },
+    )
   })
 })

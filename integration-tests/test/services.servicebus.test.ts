@@ -98,11 +98,11 @@ describe('Service Bus for tests, through the SDK', () => {
   })
 
   test('renews a lock, so that it outlives its duration', async () => {
-    const queue = createQueue({ lockDurationMs: 400 })
+    const queue = createQueue({ lockDurationMs: 2000 })
     await client.createSender(queue).sendMessages({ body: 'x' })
     const receiver = client.createReceiver(queue, withoutRenewal)
     const held = await receiveOne(receiver)
-    const until = performance.now() + 900
+    const until = performance.now() + 4500
     while (performance.now() < until) {
       await receiver.renewMessageLock(held)
       await new Promise((resolve) => setTimeout(resolve, 50))

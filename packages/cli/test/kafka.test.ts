@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { brokersOf, kafkaClient } from '../../../integration-tests/services/index.ts'
+import { brokersOf, createKafkaTopic, kafkaClient } from '../../../integration-tests/services/index.ts'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { litebus, openDatabase } from './arrange.ts'
 
@@ -9,7 +9,8 @@ async function parkRecords(topics: { readonly prefix: string; readonly url: stri
   const client = kafkaClient(topics.url)
   const admin = client.admin()
   await admin.connect()
-  await admin.createTopics({ topics: [{ topic: orders }, { topic: dead, numPartitions: 1 }] })
+  await createKafkaTopic(admin, { topic: orders })
+  await createKafkaTopic(admin, { topic: dead, numPartitions: 1 })
   await admin.disconnect()
   const producer = client.producer()
   await producer.connect()

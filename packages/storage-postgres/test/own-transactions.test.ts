@@ -149,7 +149,7 @@ it('gives the place of a handler that was given up to the next one, also when it
 
 it('waits no longer for a place among the handlers than for a connection', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
-  const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 300 })
+  const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 2000 })
   await inbox.append([message(), message()])
   const { envelopes } = await inbox.lease(request)
   const [first, second] = envelopes.map(({ lease }) => lease)

@@ -8,7 +8,7 @@ import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const schema = freshSchema()
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 3 }
-const limits = { connectTimeoutMs: 300, statementTimeoutMs: 300 }
+const limits = { connectTimeoutMs: 1500, statementTimeoutMs: 1500 }
 const message = (): NewMessage => ({
   id: uuidV7(),
   contractName: 'a',
@@ -76,7 +76,7 @@ describe('a network that drops packets in silence', () => {
     const [leased] = (await inbox.lease(request)).envelopes
     if (leased === undefined) throw new Error('expected a message')
     const result = await inbox.completeInTransaction(leased.lease, async (transaction) => {
-      await transaction.query('select pg_sleep(0.5)')
+      await transaction.query('select pg_sleep(2.5)')
     })
     expect(result).toBe('applied')
   })

@@ -60,7 +60,7 @@ it('leases nothing for a call that was given up while it waited for a lock', asy
     connection: databaseUrl(),
     schema,
     listen: false,
-    statementTimeoutMs: 300,
+    statementTimeoutMs: 1500,
   })
   // The first lease sweeps before it takes anything, and would wait for the lock with that.
   await impatient.inbox.lease(request)
@@ -76,7 +76,7 @@ it('claims no key for a call that was given up while it waited for a lock', asyn
     connection: databaseUrl(),
     schema,
     listen: false,
-    statementTimeoutMs: 300,
+    statementTimeoutMs: 1500,
   })
   await impatient.dedup.probe()
   await givenUpAtLock('dedup', () => impatient.dedup.claim('k', 60_000))

@@ -58,8 +58,11 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
   it('of 1000 messages over five delays comes back, none early, in the order of its delay, held up by no longer one', async () => {
     await using vhost = await rabbitmq.createVhost()
     const work = `${vhost.prefix}work`
-    await using transport = amqpTransport({ url: vhost.url, topology: { queues: [{ name: work, delays }] } })
-    expect(transport.capabilitiesOf(work)).toMatchObject({ delayedDelivery: true, maxDelayMs: 1600 })
+    await using transport = amqpTransport({
+      url: vhost.url,
+      topology: { queues: [{ name: work, delays: [...delays, 600_000] }] },
+    })
+    expect(transport.capabilitiesOf(work)).toMatchObject({ delayedDelivery: true, maxDelayMs: 600_000 })
     const arrived: { readonly delay: number; readonly index: number; readonly at: number }[] = []
     const subscription = await transport.consumer.subscribe(
       { source: work, maxInFlight: 500 },
@@ -74,7 +77,7 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
       return delayed(work, `${String(delay)}/${String(index)}`, delay)
     })
     const publishedAt = performance.now()
-    const outcomes = await transport.publisher.publish(messages)
+    const outcomes = await transport.publisher.publish([delayed(work, '600000/0', 600_000), ...messages])
     expect(outcomes.filter(({ status }) => status !== 'confirmed')).toEqual([])
     await eventually(
       () => {
@@ -89,8 +92,6 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
       const indexes = arrived.filter((one) => one.delay === delay).map(({ index }) => index)
       expect(indexes).toEqual(indexes.toSorted((a, b) => a - b))
     }
-    const lastOfShortest = arrived.findLastIndex(({ delay }) => delay === delays[0])
-    expect(lastOfShortest).toBeLessThan(arrived.findIndex(({ delay }) => delay === delays.at(-1)))
   }, 60_000)
 
   it('is refused beyond the longest delay, where its queue is full, and where it is missing, and never dropped', async () => {

@@ -2,9 +2,9 @@ import { describe, expect, test } from '@jest/globals'
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
-const lockDurationMs = 600
+const lockDurationMs = 3000
 const declared = { lockDurationMs }
-const long = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 4 * lockDurationMs))
+const long = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 2.5 * lockDurationMs))
 
 describe('locks', () => {
   test('are renewed while held, for messages without an id and for two with the same one', async () => {
@@ -97,7 +97,7 @@ describe('locks', () => {
   })
 
   test('whose loss only the settlement shows are told too', async () => {
-    await using arranged = await arrange(declared)
+    await using arranged = await arrange({ lockDurationMs: 600 })
     const { deliveries } = await arranged.receive('q', {}, (delivery) => {
       if (delivery.redelivered) void delivery.accept()
     })

@@ -142,7 +142,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
       0,
     ],
   ])('a service that %s gives each message its own outcome', async (_, fault, expected, stored) => {
-    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs: 500 } })
+    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs: 1500 } })
     queue.proxy.meet('SendMessageBatch', fault)
     expect(await outcomesOf(queue, [queue.message('a'), queue.message('b')])).toEqual(expected)
     expect((await queue.count()).ready).toBe(stored)

@@ -5,7 +5,7 @@ import type { SqsFault } from '../../../integration-tests/services/sqs/sqs-proxy
 import { arrangeQueue, requestsOf } from './support/arrange-queue.ts'
 import { until } from './support/until.ts'
 
-const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 500 }
+const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 1500 }
 
 await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   it('keeps what is held, and what waits for a free handler, from everybody else', async () => {

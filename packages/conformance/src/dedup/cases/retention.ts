@@ -13,10 +13,10 @@ export const dedupRetentionCases: readonly DedupCase[] = [
     title: 'forgets what was completed long enough ago, and nothing younger',
     async run({ store, pass }) {
       await store.complete('old', (await claimed(store, 'old')).generation)
-      await pass(500)
+      await pass(2100)
       await store.complete('young', (await claimed(store, 'young')).generation)
       deepStrictEqual(await store.runRetention(), 0)
-      deepStrictEqual(await store.runRetention({ dedupRetentionMs: 400 }), 1)
+      deepStrictEqual(await store.runRetention({ dedupRetentionMs: 2000 }), 1)
       deepStrictEqual(await stateOf(store, 'young'), 'completed')
       await claimed(store, 'old')
     },

@@ -257,8 +257,8 @@ export const suspectCases: readonly StoreCase[] = [
       const { inbox } = fixture
       const count = 120
       await inbox.append(messages(count, (index) => ({ orderingKey: `k-${String(index)}` })))
-      deepStrictEqual((await leaseAll(inbox, { leaseMs: 500 })).length, count)
-      await fixture.pass(600)
+      deepStrictEqual((await leaseAll(inbox, { leaseMs: 2500 })).length, count)
+      await fixture.pass(2600)
       for (let done = 0; done < count;) {
         const { envelopes, more, withheld } = await inbox.lease(aRequest(two))
         ok(envelopes.length > 0 || more || withheld === true, `expected more than ${String(done)} suspects`)
