@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { onSources } from './on-sources.ts'
 
 /** One line of the JSON log of a service. */
 interface LogLine {
@@ -33,7 +34,7 @@ export async function startService(
   example: string = fileURLToPath(new URL('../../examples/orders-and-billing', import.meta.url)),
 ): Promise<ServiceProcess> {
   const main = join(example, 'src', service, 'main.ts')
-  const child = spawn(process.execPath, ['--conditions=@litebus/source', main], {
+  const child = spawn(process.execPath, [...onSources, main], {
     env: { PATH: process.env['PATH'] ?? '', PORT: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })

@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { onSources } from './on-sources.ts'
 
 /** A program of `workers/` in a process of its own. */
 export interface WorkerProcess extends AsyncDisposable {
@@ -24,7 +25,7 @@ export async function startWorker(program: string, env: NodeJS.ProcessEnv): Prom
   const main = fileURLToPath(new URL(`../workers/${program}.ts`, import.meta.url))
   const child = fork(main, {
     env,
-    execArgv: ['--conditions=@litebus/source'],
+    execArgv: onSources,
     stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
   })
   let faults = ''

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runCommand } from '../services/run-command.ts'
 import type { Example } from './read-examples.ts'
+import { onSources } from '../processes/on-sources.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const require = createRequire(import.meta.url)
@@ -51,7 +52,7 @@ export async function createExampleProject(): Promise<ExampleProject> {
       })
     },
     run: (name, env = {}) =>
-      runCommand(process.execPath, ['--conditions=@litebus/source', join(folder, 'src', `${name}.ts`)], {
+      runCommand(process.execPath, [...onSources, join(folder, 'src', `${name}.ts`)], {
         cwd: folder,
         env: { ...process.env, NODE_OPTIONS: '--disable-warning=ExperimentalWarning', ...env },
       }),

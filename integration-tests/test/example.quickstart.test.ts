@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it } from '@jest/globals'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { eventually } from '../services/index.ts'
+import { onSources } from '../processes/on-sources.ts'
 
 const main = fileURLToPath(new URL('../../examples/quickstart/src/main.ts', import.meta.url))
 
@@ -16,7 +17,7 @@ interface Quickstart {
 }
 
 function startQuickstart(...args: readonly string[]): Quickstart {
-  const child = spawn(process.execPath, ['--conditions=@litebus/source', main, ...args], {
+  const child = spawn(process.execPath, [...onSources, main, ...args], {
     env: { PATH: process.env['PATH'] },
     stdio: ['ignore', 'pipe', 'pipe'],
   })

@@ -9,6 +9,7 @@ import { describeWithServices } from '../services/describe-with-services.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 import { readAll } from '../transports/read-all.ts'
 import { testedTransports } from '../transports/tested-transports.ts'
+import { onSources } from '../processes/on-sources.ts'
 
 const worker = fileURLToPath(new URL('../workers/redrive-worker.ts', import.meta.url))
 const isLong = process.env.LITEBUS_LONG === '1'
@@ -27,7 +28,7 @@ const steps: readonly (readonly [title: string, killedAt: string, unknown: numbe
 
 /** Ends with the signal or the code of the process. */
 async function redrive(settings: object): Promise<unknown> {
-  const child = spawn(process.execPath, ['--conditions=@litebus/source', worker], {
+  const child = spawn(process.execPath, [...onSources, worker], {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, NODE_OPTIONS: '', REDRIVE_SETTINGS: JSON.stringify(settings) },
   })
