@@ -50,17 +50,24 @@ export function append(context: AppendContext, messages: readonly NewMessage[]):
   refuseInFlight(context, messages)
   const conflicts: ConflictingSlot[] = []
   const written: Row[] = []
+  const uncommitted = { byId: new Map<string, Row>(), byKey: new Map<string, Row>() }
+  const remember = (row: Row): void => {
+    uncommitted.byId.set(row.message.id, row)
+    const scope = idempotencyScopeOf(row.message)
+    if (scope !== undefined) uncommitted.byKey.set(scope, row)
+  }
+  const [ids, scopes] = [new Set(messages.map(({ id }) => id)), new Set(messages.map(scopeOf))]
+  scopes.delete(undefined)
+  for (const row of own)
+    if (ids.has(row.message.id) || scopes.has(idempotencyScopeOf(row.message))) remember(row)
   const results = messages.map((message, index): AppendResult | undefined => {
-    const known = (match: (row: Row) => boolean, stored: Row | undefined): KnownMessage | undefined => {
-      const row = stored ?? own.find(match) ?? written.find(match)
+    const known = (by: 'byId' | 'byKey', name: string): KnownMessage | undefined => {
+      const row = state[by].get(name) ?? uncommitted[by].get(name)
       return row === undefined ? undefined : knownMessage(row, message)
     }
     const scope = scopeOf(message)
-    const byId = known((row) => row.message.id === message.id, state.byId.get(message.id))
-    const byKey =
-      scope === undefined
-        ? undefined
-        : known((row) => idempotencyScopeOf(row.message) === scope, state.byKey.get(scope))
+    const byId = known('byId', message.id)
+    const byKey = scope === undefined ? undefined : known('byKey', scope)
     const decision = decideSlot(message, byId, byKey)
     if (decision.kind === 'existing') return { status: 'existing', receipt: decision.receipt }
     if (decision.kind === 'conflict') {
@@ -69,6 +76,7 @@ export function append(context: AppendContext, messages: readonly NewMessage[]):
     }
     const row = newRow(context, message)
     written.push(row)
+    remember(row)
     return { status: 'inserted', receipt: receiptOf(row) }
   })
   if (conflicts.length > 0) {
