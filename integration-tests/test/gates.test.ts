@@ -41,6 +41,10 @@ describe('the runner of the gates', () => {
     expect(summarize(results)).toBe('2 passed, 1 failed')
   })
 
+  test('waits for a gate in the background, and counts it', async () => {
+    expect(summarize(await run(pass, { ...fail, inBackground: true }))).toBe('1 passed, 1 failed')
+  })
+
   test('shows both outputs of a gate that failed', async () => {
     const [result] = await run(fail)
     if (result === undefined) throw new Error('expected one result')

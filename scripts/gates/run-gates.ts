@@ -2,13 +2,14 @@ import { spawn } from 'node:child_process'
 import type { Gate, GateResult } from './gate.ts'
 import { jestCounts } from './jest-counts.ts'
 
-/** Runs gates one after the other, all of them even if one fails, and tells each result as it comes. */
+/** Starts gates in their order, all of them even if one fails, and tells each result as it comes. */
 export async function runGates(
   gates: readonly Gate[],
   tell: (result: GateResult) => void,
 ): Promise<readonly GateResult[]> {
   const results: GateResult[] = []
-  for (const gate of gates) {
+  const running: Promise<void>[] = []
+  const run = async (gate: Gate): Promise<void> => {
     const broken = (gate.needs ?? []).filter((need) =>
       results.some(({ name, failed }) => name === need && failed > 0),
     )
@@ -16,6 +17,11 @@ export async function runGates(
     results.push(result)
     tell(result)
   }
+  for (const gate of gates) {
+    if (gate.inBackground === true) running.push(run(gate))
+    else await run(gate)
+  }
+  await Promise.all(running)
   return results
 }
 
