@@ -31,12 +31,12 @@ export async function serveKeeper(keeper: ServiceKeeper): Promise<KeeperServer> 
 }
 
 async function answer(keeper: ServiceKeeper, request: IncomingMessage): Promise<unknown> {
-  const [, action, subject = ''] = (request.url ?? '').split('/')
+  const [, action, subject = '', template] = (request.url ?? '').split('/')
   switch (action) {
     case 'find':
       return keeper.find(subject)
     case 'open':
-      return keeper.openSpace(subject)
+      return keeper.openSpace(subject, template)
     case 'close':
       return keeper.closeSpace(subject)
     default:

@@ -4,7 +4,7 @@ export type ServiceSource = 'environment' | 'local' | 'docker' | 'own'
 /** A server that answers, and what it takes to keep test files apart on it. */
 export interface RunningService extends AsyncDisposable {
   readonly url: string
-  readonly openSpace: (name: string) => Promise<ServiceSpace>
+  readonly openSpace: (name: string, template?: string) => Promise<ServiceSpace>
 }
 
 /** What one test file has to itself: a database, a vhost, or only names that begin with `prefix`. */

@@ -15,6 +15,8 @@ export interface TestDatabase extends AsyncDisposable {
 export interface PostgresService extends FoundService {
   /** A fresh, empty database in UTF-8; dropped at disposal, or at the latest with the test command. */
   createDatabase(): Promise<TestDatabase>
+  /** The same with the contents of another one, to which nobody is connected. */
+  copyDatabase(template: TestDatabase): Promise<TestDatabase>
 }
 
 export interface TestVhost extends AsyncDisposable {
@@ -56,7 +58,11 @@ export class ServiceMissing extends Error {
 }
 
 export async function postgres(): Promise<PostgresService> {
-  return { ...(await found('postgres')), createDatabase: async () => disposable(await openSpace('postgres')) }
+  return {
+    ...(await found('postgres')),
+    createDatabase: async () => disposable(await openSpace('postgres')),
+    copyDatabase: async ({ url }) => disposable(await openSpace('postgres', new URL(url).pathname.slice(1))),
+  }
 }
 
 export async function rabbitmq(): Promise<RabbitmqService> {

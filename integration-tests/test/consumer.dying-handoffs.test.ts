@@ -31,11 +31,13 @@ const hops = [
 
 await describeTransports(
   'a process that dies by SIGKILL in a handoff',
-  ({ address, profile, withPath }) => {
+  ({ address, profile, share, withPath }) => {
     const { delayedDelivery, maxDelayMs, deduplication } = profile.kinds.plain
     // The next process makes the same hop, which a place that deduplicates takes once.
     const copiesOf = ({ copies }: (typeof steps)[number]): readonly number[] => (deduplication ? [1] : copies)
-    const cases = hops.flatMap((hop) => steps.map((step) => ({ ...hop, ...step, copies: copiesOf(step) })))
+    const cases = share(hops).flatMap((hop) =>
+      steps.map((step) => ({ ...hop, ...step, copies: copiesOf(step) })),
+    )
     it.each(cases)(
       'by a $hop copy, $step, leaves $copies copies, and the original no more',
       ({ hop, terminal, step, copies, madeNext }) =>

@@ -9,7 +9,7 @@ import { eventually } from '../services/index.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 import { orderPlaced, type MessagePath } from '../transports/message-path.ts'
 
-const orders = 200
+const orders = process.env['LITEBUS_LONG'] === '1' ? 200 : 80
 const traceparent = (index: number): string =>
   `00-0af7651916cd43dd8448eb211c80${index.toString(16).padStart(4, '0')}-b7ad6b7169203331-01`
 

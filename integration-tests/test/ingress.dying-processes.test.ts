@@ -24,8 +24,8 @@ const modes = [
 
 await describeTransports(
   'a process that dies by SIGKILL while it takes deliveries into its inbox',
-  ({ address, withPath }) => {
-    describe.each(modes)('$mode', ({ batchSize }) => {
+  ({ address, share, withPath }) => {
+    describe.each(share(modes))('$mode', ({ batchSize }) => {
       it.each(steps)(
         '$step loses nothing, and each message is one row',
         ({ step, writes, hears }) =>

@@ -55,7 +55,10 @@ await describeTransports(
               destination: dead.destination,
               messageId,
               body: Buffer.from(messageId),
-              headers: { [hopHeaders.originDestination]: orders.destination },
+              headers: {
+                [hopHeaders.originDestination]: orders.destination,
+                [hopHeaders.lastFailureAt]: '2026-01-02T03:04:05.000Z',
+              },
             })),
           )
           const settings = {

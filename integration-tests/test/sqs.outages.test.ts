@@ -6,7 +6,7 @@ import { openFragileStore, storeOutages } from '../ingress/store-outages.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { countSqsMessages, createSqsQueue, eventually, withSqs } from '../services/index.ts'
 import { withDeliveries } from '../transports/altered-transport.ts'
-import { openPath } from '../transports/message-path.ts'
+import { migratedDatabase, openPath } from '../transports/message-path.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
 // A busy machine stalls a process for longer than a timeout of one second leaves for its extension.
@@ -22,7 +22,7 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
       await using space = await sqs.createQueues()
       const open: Parameters<typeof openPath>[0]['open'] = (scope) =>
         openSqsFixture(scope, space, kind, { visibilityTimeoutMs })
-      await openPath({ postgres, open }, async (path) => {
+      await openPath({ database: await migratedDatabase(postgres), open }, async (path) => {
         const end = kind === 'fifo' ? '.fifo' : ''
         const name = `${space.prefix}${randomUUID().slice(0, 8)}`
         const [source, dead] = [`${name}${end}`, `${name}-dead${end}`]

@@ -1,9 +1,12 @@
 import { afterAll, beforeAll } from '@jest/globals'
 import type { Scope, TransportProfile } from '@litebus/conformance'
 import { describeWithServices } from '../services/describe-with-services.ts'
+import type { TestDatabase } from '../services/services.ts'
 import type { BrokerAddress } from './broker-address.ts'
-import { openPath, type MessagePath } from './message-path.ts'
+import { migratedDatabase, openPath, type MessagePath } from './message-path.ts'
 import { testedTransports, type PreparedBroker, type TestedTransport } from './tested-transports.ts'
+
+const isLong = process.env['LITEBUS_LONG'] === '1'
 
 /** What a matrix is defined with. */
 export interface TransportUnderTest {
@@ -13,6 +16,8 @@ export interface TransportUnderTest {
   readonly address: () => BrokerAddress
   /** What the broker knows of those who consume a source; see {@link PreparedBroker.membership}. */
   readonly membership: (source: string) => Promise<unknown>
+  /** Of cases that each start a process: all in long mode, else every second one, and the others with the next transport. */
+  readonly share: <T>(cases: readonly T[]) => readonly T[]
   /** Opens a broker and an empty PostgreSQL schema, hands both to `work`, and closes everything afterwards. */
   readonly withPath: (work: (path: MessagePath) => Promise<void>) => Promise<void>
 }
@@ -23,7 +28,12 @@ export async function describeTransports(
   define: (transport: TransportUnderTest) => void,
   among: readonly TestedTransport[] = testedTransports,
 ): Promise<void> {
-  for (const { name, services, profile, prepare } of among) {
+  // Copying a database costs far less than migrating one.
+  let template: Promise<TestDatabase> | undefined
+  afterAll(async () => {
+    await (await template)?.[Symbol.asyncDispose]()
+  })
+  for (const [turn, { name, services, profile, prepare }] of among.entries()) {
     await describeWithServices(`${title} (${name})`, ['postgres', ...services], (provided) => {
       const resources = new AsyncDisposableStack()
       let broker: PreparedBroker | undefined
@@ -51,7 +61,12 @@ export async function describeTransports(
           return address
         },
         membership: async (source) => prepared().membership?.(source),
-        withPath: (work) => openPath({ postgres: provided.postgres, open: prepared().open }, work),
+        share: (cases) => cases.filter((_, index) => isLong || index % 2 === turn % 2),
+        async withPath(work) {
+          template ??= migratedDatabase(provided.postgres)
+          const database = await provided.postgres.copyDatabase(await template)
+          await openPath({ database, open: prepared().open }, work)
+        },
       })
     })
   }

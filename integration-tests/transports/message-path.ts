@@ -2,7 +2,7 @@ import { withScope, type Scope, type TransportFixture } from '@litebus/conforman
 import { defineContract, type MessageContract, type MessageRecord } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
-import type { PostgresService } from '../services/services.ts'
+import type { PostgresService, TestDatabase } from '../services/services.ts'
 
 /** The message of the matrices. */
 export interface Order {
@@ -51,18 +51,25 @@ export interface MessagePath {
   inboxRows(): Promise<readonly MessageRecord[]>
 }
 
-/** Opens a path, runs a test with it, and closes everything that was opened. */
+/** A fresh database with the schema of the store. */
+export async function migratedDatabase(postgres: PostgresService): Promise<TestDatabase> {
+  const database = await postgres.createDatabase()
+  await using storage = postgresStorage({ connection: database.url, listen: false })
+  await storage.schema.migrate()
+  return database
+}
+
+/** Opens a path on a migrated database, runs a test with it, and closes everything, the database too. */
 export function openPath(
-  parts: { readonly postgres: PostgresService; readonly open: (scope: Scope) => Promise<TransportFixture> },
+  parts: { readonly database: TestDatabase; readonly open: (scope: Scope) => Promise<TransportFixture> },
   work: (path: MessagePath) => Promise<void>,
 ): Promise<void> {
   return withScope(async (scope) => {
-    const database = scope.use(await parts.postgres.createDatabase())
+    const database = scope.use(parts.database)
     const pool = new pg.Pool({ connectionString: database.url, max: 8 })
     scope.defer(() => pool.end())
     pool.on('error', () => undefined)
     const storage = scope.use(postgresStorage({ pool }))
-    await storage.schema.migrate()
     const fixture = await parts.open(scope)
     await work({
       scope,

@@ -1,4 +1,4 @@
-import { Client, DatabaseError } from 'pg'
+import { Client, DatabaseError, escapeIdentifier } from 'pg'
 import type { RunningService } from '../service-definition.ts'
 
 const objectInUse = '55006'
@@ -7,11 +7,11 @@ const objectInUse = '55006'
 export function postgresDatabases(url: string, end: () => Promise<void>): RunningService {
   return {
     url,
-    async openSpace(name) {
+    async openSpace(name, template = 'template0') {
       /* template0 has no sessions, so that many databases can be made at a time, and takes any encoding. */
       await administer(
         url,
-        `create database ${name} template template0 encoding 'UTF8' lc_collate 'C' lc_ctype 'C'`,
+        `create database ${name} template ${escapeIdentifier(template)} encoding 'UTF8' lc_collate 'C' lc_ctype 'C'`,
       )
       const own = new URL(url)
       own.pathname = `/${name}`

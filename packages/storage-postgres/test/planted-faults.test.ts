@@ -30,7 +30,8 @@ function caseWith(titlePart: string, plant: (definition: string) => string): Bou
         return fixture
       },
     },
-    { checkerMs: 45_000 },
+    // The checker ends at the first fault. A race shows by chance, on a busy machine about three times a minute.
+    { checkerMs: 240_000 },
   )
   const found = cases.find(({ title }) => title.includes(titlePart))
   if (found === undefined) throw new Error(`expected a case in the suite, found none with ${titlePart}`)
@@ -43,7 +44,7 @@ it('the checker notices a lease of ordering keys that looks and locks under one 
     replaced(replaced(definition, lanes, 'true'), locking, '$& and (select pg_sleep(0.002) is not null)'),
   )
   await expect(checker.run()).rejects.toThrow(/has a run while|before/u)
-}, 90_000)
+}, 300_000)
 
 it('the suite notices a position in an ordering key that does not wait for those who write below it', async () => {
   const lateCommit = caseWith('does not skip what commits late', (definition) =>

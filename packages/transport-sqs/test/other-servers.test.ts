@@ -38,14 +38,14 @@ for (const { name, service, kinds, options } of servers) {
     })
 
     for (const kind of kinds) {
-      registerSuite(
-        transportConformance({
-          adapter: `${name}, ${kind} queue`,
-          profile: sqsProfile(kind, options),
-          open: (scope) => openSqsFixture(scope, { url: server.url, prefix: 'suite-' }, kind, options),
-        }),
-        { describe, it },
-      )
+      const suite = transportConformance({
+        adapter: `${name}, ${kind} queue`,
+        profile: sqsProfile(kind, options),
+        open: (scope) => openSqsFixture(scope, { url: server.url, prefix: 'suite-' }, kind, options),
+      })
+      // Without long mode, only where this server tells more than the default one.
+      const cases = suite.cases.filter(({ title }) => long || title.startsWith('ordering:'))
+      registerSuite({ ...suite, cases }, { describe, it })
     }
   })
 }
