@@ -35,8 +35,12 @@ await describeTransports(
     const { delayedDelivery, maxDelayMs, deduplication } = profile.kinds.plain
     // The next process makes the same hop, which a place that deduplicates takes once.
     const copiesOf = ({ copies }: (typeof steps)[number]): readonly number[] => (deduplication ? [1] : copies)
-    const cases = share(hops).flatMap((hop) =>
-      steps.map((step) => ({ ...hop, ...step, copies: copiesOf(step) })),
+    const cases = hops.flatMap((hop, index) =>
+      share(index === 0 ? steps : steps.toReversed()).map((step) => ({
+        ...hop,
+        ...step,
+        copies: copiesOf(step),
+      })),
     )
     it.each(cases)(
       'by a $hop copy, $step, leaves $copies copies, and the original no more',

@@ -25,8 +25,9 @@ const modes = [
 await describeTransports(
   'a process that dies by SIGKILL while it takes deliveries into its inbox',
   ({ address, share, withPath }) => {
-    describe.each(share(modes))('$mode', ({ batchSize }) => {
-      it.each(steps)(
+    const cases = share(modes.flatMap((mode) => steps.map((step) => ({ ...mode, ...step }))))
+    describe.each(modes)('$mode', ({ batchSize }) => {
+      it.each(cases.filter((one) => one.batchSize === batchSize))(
         '$step loses nothing, and each message is one row',
         ({ step, writes, hears }) =>
           withPath(async (path) => {

@@ -8,7 +8,7 @@ export function postgresDatabases(url: string, end: () => Promise<void>): Runnin
   return {
     url,
     async openSpace(name, template = 'template0') {
-      /* template0 has no sessions, so that many databases can be made at a time, and takes any encoding. */
+      /* A template must have no sessions; template0 never has any, and takes any encoding. */
       await administer(
         url,
         `create database ${name} template ${escapeIdentifier(template)} encoding 'UTF8' lc_collate 'C' lc_ctype 'C'`,

@@ -15,11 +15,8 @@ export function rabbitmqVhosts({ url, ctl, end }: RabbitmqServer): RunningServic
     url,
     openSpace: async (name) => (await stock?.take(name)) ?? prefixOnly(url, name),
     async [Symbol.asyncDispose]() {
-      try {
-        await stock?.clear()
-      } finally {
-        await end()
-      }
+      await stock?.clear()
+      await end()
     },
   }
 }
@@ -51,12 +48,13 @@ function vhostStock(url: string, ctl: NonNullable<RabbitmqServer['ctl']>): Vhost
       { length: Math.min(fills, mostAtOnce) },
       (_, index) => `${prefix}_${String(fills)}_${String(index)}`,
     )
+    const old = used.splice(0)
     try {
-      await run([...used.splice(0).map(remove), ...names.map(add)])
+      await run([...old.map(remove), ...names.map(add)])
       await Promise.all(names.map((name) => probeRabbitmq(urlOf(name))))
       unused.push(...names)
     } catch (error) {
-      await run(names.map(remove))
+      used.push(...old, ...names)
       throw error
     } finally {
       filling = undefined
@@ -79,7 +77,8 @@ function vhostStock(url: string, ctl: NonNullable<RabbitmqServer['ctl']>): Vhost
     async clear() {
       await filling?.catch(() => undefined)
       const left = [...used.splice(0), ...unused.splice(0)]
-      if (left.length > 0) await run(left.map(remove))
+      // Where `rabbitmqctl` does not reach the server, none of them was made.
+      if (left.length > 0) await run(left.map(remove)).catch(() => undefined)
     },
   }
 }

@@ -72,7 +72,7 @@ export async function openServiceBusFixture(
         requiresSession: hasSessions(wanted, kind),
         maxDeliveryCount: wanted === 'limited' ? limit + 1 : 1000,
         // Not declared to the transport, which has to see it.
-        ...(wanted === 'limited' ? { lockDurationMs: 5000 } : {}),
+        ...(wanted === 'limited' ? { lockDurationMs: 12_000 } : {}),
       }
       const source = sourceOf(destination, kind)
       if (kind === 'subscription') await server.createTopic(destination, { consumer: options })

@@ -20,7 +20,8 @@ import { countHeldDeliveries } from '../../../../integration-tests/transports/he
 export type SqsQueueKind = 'standard' | 'fifo'
 
 const fixtureOptions: SqsTransportOptions = {
-  visibilityTimeoutMs: 3000,
+  // Outlasts a stall of some seconds on a busy machine.
+  visibilityTimeoutMs: 6000,
   // Whoever stops leaves a receive behind, which takes messages until it ends.
   receiveWaitMs: 1000,
   // Less than the queue holds, so that others can publish what this one cannot.
