@@ -51,26 +51,31 @@ begin
   ${isolationGuard}
   select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
   return query with due as materialized (
-    select q.ctid as tid from ${names.queue} q
-    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
-      and ${isOrdinary} and ${filterOf(names)}
-    order by q.due_at limit p_due_limit for update skip locked
-  ), ready as materialized (
-    select q.ctid as tid from ${names.queue} q
-    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
-    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
+    select array(
+      select q.ctid from ${names.queue} q
+      where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+        and ${isOrdinary} and ${filterOf(names)}
+      order by q.due_at limit p_due_limit for update skip locked) as tids
+  ), locked as materialized (
+    select d.tids || array(
+      select q.ctid from ${names.queue} q
+      where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
+      order by q.seq limit p_limit - cardinality(d.tids) for update skip locked) as tids
+    from due d
   ), found as materialized (
-    select set_config('litebus.found', ((select count(*) from due) + (select count(*) from ready))::text, true) as told
+    select set_config('litebus.found', cardinality(k.tids)::text, true) as told from locked k
   ), l as (
+    -- By an array: a join would start a scan for each row, and each scan asks the file system for the size of the table.
     update ${names.queue} q
     set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner,
       generation = v_generation, attempts = q.attempts + 1
-    from (select d.tid from due d union all select r.tid from ready r) c
-    where q.ctid = c.tid
+    where q.ctid = any ((select k.tids from locked k)::tid[])
     returning q.seq, q.attempts, q.first_failure_at, q.due_at
   )
   select ${selectionWith(`l.attempts::text || coalesce(':' || ${micros('l.due_at')}::text, '')`)}
-  from l join ${names.message} m on m.seq = l.seq where (select f.told from found f) is not null;
+  from (select l.* from l order by l.due_at, l.seq) l
+    cross join lateral (select m.* from ${names.message} m where m.seq = l.seq offset 0) m
+  where (select f.told from found f) is not null;
   get diagnostics v_leased = row_count;
   -- Spares the caller a second statement when no row has an ordering key.
   if p_lanes and (p_lanes_if_full or v_leased < p_limit) then
