@@ -6,11 +6,14 @@ import type { BrokerRound, BrokerSides, IngressRound, OwnSide, RelayRound } from
 const relay = { batch: 500, window: 1000 }
 const ingress = { batch: 100, prefetch: 500 }
 
+/** At most 1.2 times the processor time of the floor. */
+export const processorBar = 0.83
+
 /** Outbox rows to confirmed publishes to settled rows. */
 export function relayBenchmark(sides: BrokerSides<RelayRound>): Benchmark {
   return {
     summary: 'outbox row → confirmed → settled / hand-written loop with the same batch and window',
-    bar: 0.85,
+    bar: sides.seconds === 'processor' ? processorBar : 0.85,
     ...(sides.broker === undefined ? {} : { broker: sides.broker }),
     run: (context) => bothKinds(context, relay, sides),
   }
@@ -20,7 +23,7 @@ export function relayBenchmark(sides: BrokerSides<RelayRound>): Benchmark {
 export function ingressBenchmark(sides: BrokerSides<IngressRound>): Benchmark {
   return {
     summary: 'delivery → committed row → acknowledged, batch accept / hand-written loop',
-    bar: 0.8,
+    bar: sides.seconds === 'processor' ? processorBar : 0.8,
     ...(sides.broker === undefined ? {} : { broker: sides.broker }),
     run: (context) => bothKinds(context, ingress, sides),
   }

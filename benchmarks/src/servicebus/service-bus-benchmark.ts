@@ -1,5 +1,5 @@
 import { startServiceBusProcess, type ServiceBusProcess } from '@litebus/integration-tests/services'
-import { ingressBenchmark, relayBenchmark } from '../broker/broker-benchmark.ts'
+import { ingressBenchmark, processorBar, relayBenchmark } from '../broker/broker-benchmark.ts'
 import type { BrokerRound, BrokerSides, OwnSide } from '../broker/broker-round.ts'
 import type { Benchmark } from '../harness/benchmark.ts'
 import { serviceBusIngressSides } from './ingress-sides.ts'
@@ -19,7 +19,7 @@ export const serviceBusIngressBenchmark: Benchmark = withServer((server) =>
 function withServer(make: (server: ServiceBusProcess) => Benchmark): Benchmark {
   return {
     summary: 'processor time and requests of a message / hand-written loop, on the Service Bus for tests',
-    bar: 0.83,
+    bar: processorBar,
     async run(context) {
       await using server = await startServiceBusProcess()
       return await make(server).run({ ...context, brokerUrl: () => server.connectionString })

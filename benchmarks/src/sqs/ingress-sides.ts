@@ -10,6 +10,9 @@ import { openBenchQueue } from './bench-queue.ts'
 /** Receives at a time, of every side. */
 const receivers = 4
 
+/** The default of an ingress: the server for tests needs about 50 ms to deliver a batch. */
+const batchWaitMs = 200
+
 /** The sides of an ingress from SQS. */
 export const sqsIngressSides: BrokerSides<IngressRound> = {
   broker: 'sqs',
@@ -19,7 +22,7 @@ export const sqsIngressSides: BrokerSides<IngressRound> = {
   async product(round) {
     const { client, requests } = benchClient(round.brokerUrl)
     const transport = sqsTransport({ client, maxConcurrentReceives: receivers, receiveWaitMs: 1000 })
-    return { ...(await ingressProduct(round, transport)), requests }
+    return { ...(await ingressProduct(round, transport, batchWaitMs)), requests }
   },
   async floor(round) {
     const inbox = await openFloorInbox(round.databaseUrl, round.queue.name)
