@@ -143,48 +143,83 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       expect(await messages()).not.toContain(id)
     })
 
-    it.each(['inner', 'outer'])(
-      'takes back with a nested one what nobody awaited in it, through its %s handle',
-      async (which) => {
+    it.each([
+      ['inner', 'at once'],
+      ['inner', 'before the commit'],
+      ['inner', 'after the commit'],
+      ['outer', 'at once'],
+      ['outer', 'before the commit'],
+      ['outer', 'after the commit'],
+    ])(
+      'takes back with a nested one what nobody awaited in it, through its %s handle, ready %s',
+      async (which, when) => {
         const { nested } = library
         if (nested === undefined) return
         const id = nextId()
         const { promise: isLate, resolve } = Promise.withResolvers<undefined>()
         ready = isLate
         let late: Promise<unknown> | undefined
+        const settle = (): Promise<unknown> => {
+          resolve(undefined)
+          return Promise.allSettled([late])
+        }
         await library.transaction(async (transaction) => {
           const work = nested(transaction, (within) => {
-            late = outbox.enqueue(slow, { id }, { transaction: which === 'inner' ? within : transaction })
+            const options = { transaction: which === 'inner' ? within : transaction }
+            late = outbox.enqueue(when === 'at once' ? placed : slow, { id }, options)
+            late.catch(() => undefined)
             return Promise.reject(undone)
           })
           await expectUndone(work)
+          if (when !== 'after the commit') await settle()
         })
-        resolve(undefined)
-        await Promise.allSettled([late])
-        // These do not tell that an inner transaction is open in an outer one.
-        expect((await messages()).includes(id)).toBe(
-          which === 'outer' && ['Knex', 'Sequelize 7'].includes(name),
-        )
+        await settle()
+        expect(await messages()).not.toContain(id)
       },
     )
 
-    it('has what nobody awaited written after its commit, or says that it was dropped', async () => {
-      const id = nextId()
-      const { promise: isLate, resolve } = Promise.withResolvers<undefined>()
-      ready = isLate
-      let late: Promise<unknown> | undefined
+    it('keeps what was written in a nested one around another that was rolled back', async () => {
+      const { nested } = library
+      if (nested === undefined) return
+      const [before, after] = [nextId(), nextId()]
       await library.transaction(async (transaction) => {
-        late = outbox.enqueue(slow, { id }, { transaction })
-        await library.insert(transaction, id)
+        await nested(transaction, async (within) => {
+          await outbox.enqueue(placed, { id: before }, { transaction })
+          await expectUndone(nested(within, () => Promise.reject(undone)))
+          await outbox.enqueue(placed, { id: after }, { transaction })
+        })
       })
-      resolve(undefined)
-      const [result] = await Promise.allSettled([late])
-      const saysNothing = ['Drizzle on postgres.js', 'Kysely by hand'].includes(name)
-      expect(result).toMatchObject(
-        saysNothing ? { status: 'rejected', reason: { code: 'INVALID_OPERATION' } } : { status: 'fulfilled' },
-      )
-      expect((await messages()).includes(id)).toBe(!saysNothing)
+      expect(await messages()).toEqual(expect.arrayContaining([before, after]))
     })
+
+    it.each(['used', 'new'])(
+      'has what nobody awaited written after its commit, or says that it was dropped, by a %s store',
+      async (age) => {
+        await using fresh = postgresStorage({ pool: admin, listen: false, logger: silentLogger })
+        const writer =
+          age === 'new' ? createOutbox({ store: library.storage(fresh).outbox, contracts }) : outbox
+        const id = nextId()
+        const { promise: isLate, resolve } = Promise.withResolvers<undefined>()
+        ready = isLate
+        let late: Promise<unknown> | undefined
+        await library.transaction(async (transaction) => {
+          late = writer.enqueue(slow, { id }, { transaction })
+          await library.insert(transaction, id)
+          // A nested one that begins later has no part in it.
+          const { nested } = library
+          if (nested !== undefined) await expectUndone(nested(transaction, () => Promise.reject(undone)))
+        })
+        resolve(undefined)
+        const [result] = await Promise.allSettled([late])
+        const saysNothing = ['Drizzle on postgres.js', 'Kysely by hand'].includes(name)
+        expect(result).toMatchObject(
+          saysNothing
+            ? { status: 'rejected', reason: { code: 'INVALID_OPERATION' } }
+            : { status: 'fulfilled' },
+        )
+        expect((await messages()).includes(id)).toBe(!saysNothing)
+      },
+    )
 
     it('is refused once it has ended, as is the connection itself', async () => {
       const id = nextId()

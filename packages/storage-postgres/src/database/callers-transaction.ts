@@ -17,7 +17,11 @@ const refusal =
  * written, and then the next statement of the same client stands alone or in a transaction of somebody else.
  */
 export interface HeldTransaction {
-  /** Runs a statement that writes nothing. */
+  /**
+   * Runs a statement that writes nothing.
+   *
+   * @throws HeldTransactionEnded when a library takes no statement in the transaction any more.
+   */
   readonly run: Run
   /**
    * Runs a statement that writes, and answers its value.
@@ -131,6 +135,12 @@ export function holdTransaction(
   }
   // Libraries refuse late statements, or run them outside of the transaction that they say is open.
   const isWhole = !(client instanceof LibraryClient) || client.isCommittedWhole()
+  const watch = client instanceof LibraryClient ? client.watchSavepoints() : undefined
+  const isRolledBack = (): boolean => watch?.isRolledBack() === true
+  const endedIfRefused = (error: unknown, { transactionId }: Guard): unknown =>
+    error instanceof LibraryTransactionOver
+      ? new HeldTransactionEnded(isWhole && !isRolledBack() ? transactionId : undefined, { isEnding: true })
+      : error
   let guard = !atOnce || status !== 'T' ? markTransaction(client, nextMark(), doing) : undefined
   // Whoever needs the transaction awaits it; a call that fails before does not.
   guard?.catch(() => undefined)
@@ -141,9 +151,14 @@ export function holdTransaction(
   }
   return {
     async run(text, values) {
-      if (guard === undefined) look()
-      else await guard
-      return send(text, values)
+      if (guard === undefined) {
+        look()
+        return send(text, values)
+      }
+      const known = await guard
+      return send(text, values).catch((error: unknown) => {
+        throw endedIfRefused(error, known)
+      })
     },
     async write(textOf, values, { marks: isMarking = false } = {}) {
       if (guard === undefined) {
@@ -156,21 +171,25 @@ export function holdTransaction(
         guard.catch(() => undefined)
         return (await first)[0]?.[0] ?? ''
       }
-      const { condition, fate, transactionId } = await guard
+      const known = await guard
+      // The rollback may have overtaken the mark, which then is outside of the savepoint.
+      if (isRolledBack()) throw new HeldTransactionEnded(undefined)
+      const { condition, fate, transactionId } = known
       const [row] = await send(textOf(condition, `, ${fate}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
           // Where the session cannot be asked any more, the commit decides, as it does behind a pooler.
           return error.readAfterwards(`select null, ${fate}`).then((row) => [row ?? [null, 'shared']])
-        throw error instanceof LibraryTransactionOver
-          ? new HeldTransactionEnded(isWhole ? transactionId : undefined, { isEnding: true })
-          : error
+        throw endedIfRefused(error, known)
       })
       if (row?.[0] == null) {
-        throw new HeldTransactionEnded(row?.[1] != null && isWhole ? transactionId : undefined)
+        throw new HeldTransactionEnded(
+          row?.[1] != null && isWhole && !isRolledBack() ? transactionId : undefined,
+        )
       }
       return row[0]
     },
     release() {
+      watch?.stop()
       if (hasMark) openCalls -= 1
       hasMark = false
     },

@@ -1,5 +1,6 @@
 import { textArray } from './array-literal.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from './postgres-client.ts'
+import type { SavepointWatch } from './savepoint-watch.ts'
 
 /** The library takes no statement in this transaction any more, or not yet. Never seen outside. */
 export class LibraryTransactionOver extends Error {
@@ -20,11 +21,17 @@ export class LibraryClient implements PostgresTransaction {
   readonly #run: RunInLibrary
   /** Whether the commit of the transaction will say that what is written by this handle now was committed. */
   readonly isCommittedWhole: () => boolean
+  /** Follows the savepoints for a call that begins now, where the library needs that. */
+  readonly watchSavepoints: () => SavepointWatch | undefined
 
   /** `run` belongs to one transaction. */
-  constructor(run: RunInLibrary, isCommittedWhole: () => boolean) {
+  constructor(
+    run: RunInLibrary,
+    { isCommittedWhole, watchSavepoints }: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints'>,
+  ) {
     this.#run = run
     this.isCommittedWhole = isCommittedWhole
+    this.watchSavepoints = watchSavepoints
   }
 
   query(

@@ -1,5 +1,6 @@
 /* `@litebus/storage-postgres/knex` */
 import type { RunInLibrary } from '../database/library-client.ts'
+import { notifyWatches, watchStatements, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import { lentPool } from './lent-pool.ts'
@@ -35,10 +36,30 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
     isOpen: isOpenKnex,
     clientOf: runInKnex,
     isCommittedWhole: (handle) => !('parentTransaction' in handle) || handle.parentTransaction === undefined,
+    watchSavepoints: watchKnex,
     ...(knex === undefined
       ? {}
       : { lend: (client, work) => knex.transaction(work, { connection: lentPool(client) }) }),
   })
+}
+
+/** The client of one transaction: it reports the statements of nested ones as well. */
+interface TransactionClient {
+  on(event: 'query', listener: (query: { readonly sql?: unknown }) => void): unknown
+}
+
+const watchedClients = new WeakSet<TransactionClient>()
+
+/** A transaction does not tell whether a nested one is open in it. */
+function watchKnex(handle: KnexTransaction): SavepointWatch {
+  const { client } = handle as unknown as { readonly client: TransactionClient }
+  if (!watchedClients.has(client)) {
+    watchedClients.add(client)
+    client.on('query', ({ sql }) => {
+      notifyWatches(client, sql)
+    })
+  }
+  return watchStatements(client)
 }
 
 /** Whether a transaction of Knex on PostgreSQL has not ended. */

@@ -2,6 +2,7 @@ import { InvalidOperationError, type MessageStore } from '@litebus/core'
 import type { AppendOptions, DedupStore } from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
+import type { SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 
 /** How a library is used: what an entry point for one provides. */
@@ -18,6 +19,11 @@ export interface TransactionLibrary<TTransaction> {
    * call. @defaultValue always
    */
   readonly isCommittedWhole?: (handle: TTransaction) => boolean
+  /**
+   * Follows the savepoints for a call that begins now. Needed where a handle does not tell that a nested transaction is open,
+   * or where a rollback can overtake a statement. @defaultValue no watch
+   */
+  readonly watchSavepoints?: (handle: TTransaction) => SavepointWatch | undefined
   /** What the transaction is known by, where one handle stands for several in turn. @defaultValue the handle */
   readonly identityOf?: (handle: TTransaction) => object
   /**
@@ -60,7 +66,10 @@ export function storageFor<TTransaction extends object>(
     const behind = library.clientOf(handle)
     const client =
       typeof behind === 'function'
-        ? new LibraryClient(behind, () => library.isCommittedWhole?.(handle) ?? true)
+        ? new LibraryClient(behind, {
+            isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
+            watchSavepoints: () => library.watchSavepoints?.(handle),
+          })
         : behind
     clients.set(identity, client)
     return client

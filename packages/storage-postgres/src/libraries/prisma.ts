@@ -1,4 +1,5 @@
 /* `@litebus/storage-postgres/prisma` */
+import { notifyWatches, watchEvents, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
@@ -19,7 +20,8 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
     isOpen: (handle) => typeof handle.$queryRawUnsafe === 'function' && !('$connect' in handle),
-    isCommittedWhole: (handle) => openScopes(handle) <= 1,
+    isCommittedWhole: (handle) => scopesOf(handle).open.length <= 1,
+    watchSavepoints: watchPrisma,
     clientOf: (handle) => (text, values) =>
       handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
   })
@@ -27,11 +29,42 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
 
 const scopes = Symbol.for('prisma.client.transaction.scope_context')
 
-/** How many transactions are open in each other; none before version 7, which has no nested ones. */
-function openScopes(handle: object): number {
+/** The transactions that are open in each other, the outermost first; none before version 7, which has no nested ones. */
+function scopesOf(handle: object): { readonly id: unknown; readonly open: readonly unknown[] } {
   const context = (handle as Record<symbol, unknown>)[scopes]
-  const { scopeState } = (context ?? {}) as { readonly scopeState?: { readonly stack?: readonly unknown[] } }
-  return scopeState?.stack?.length ?? 0
+  const { txId, scopeState } = (context ?? {}) as {
+    readonly txId?: unknown
+    readonly scopeState?: { readonly stack?: readonly unknown[] }
+  }
+  return { id: txId, open: scopeState?.stack ?? [] }
+}
+
+/** What begins and ends the transactions of a client. */
+interface Engine {
+  transaction: (action: string, headers: unknown, info?: { readonly id?: unknown }) => unknown
+}
+
+const watchedEngines = new WeakSet<Engine>()
+
+/**
+ * Prisma holds a statement back until the next tick, so the rollback of a nested transaction can overtake it. It has no event
+ * for a rollback: the method of its engine is wrapped, with the first call from within a nested transaction.
+ */
+function watchPrisma(handle: PrismaTransaction): SavepointWatch | undefined {
+  const { id, open } = scopesOf(handle)
+  const nested = open.slice(1)
+  if (nested.length === 0) return undefined
+  const { _engine: engine } = handle as { readonly _engine?: Engine }
+  if (typeof engine?.transaction !== 'function') return undefined
+  if (!watchedEngines.has(engine)) {
+    watchedEngines.add(engine)
+    const original = engine.transaction.bind(engine)
+    engine.transaction = (...values) => {
+      notifyWatches(values[2]?.id, values[0])
+      return original(...values)
+    }
+  }
+  return watchEvents(id, (action) => action === 'rollback' && nested.includes(open.at(-1)))
 }
 
 export type { LibraryStorage } from './library.ts'

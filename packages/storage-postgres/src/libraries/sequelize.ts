@@ -1,4 +1,5 @@
 /* `@litebus/storage-postgres/sequelize` */
+import { notifyWatches, watchStatements, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
@@ -14,12 +15,27 @@ export interface SequelizeTransaction {
 
 /** What its types leave out. */
 interface Internals {
+  /** The same for a transaction and those that are nested in it. */
+  readonly id: string
   readonly finished?: string
   readonly parent?: unknown
+  /** Private from version 7 on. */
   readonly savepoints?: readonly Internals[]
   readonly sequelize: {
     query(text: string, options: object): Promise<readonly [object[], unknown]>
+    /** From version 7 on. */
+    readonly hooks?: Hooks
   }
+}
+
+interface Hooks {
+  addListener(
+    name: 'afterQuery',
+    listener: (
+      options: { readonly transaction?: Internals | null },
+      query: { readonly sql?: unknown },
+    ) => void,
+  ): unknown
 }
 
 /**
@@ -42,6 +58,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
       const { parent, savepoints } = handle as unknown as Internals
       return parent == null && savepoints?.every(({ finished }) => finished !== undefined) !== false
     },
+    watchSavepoints: watchSequelize,
     clientOf: (transaction) => async (text, values) => {
       const { sequelize } = transaction as unknown as Internals
       const options = { ...plainQuery, transaction, ...(values.length === 0 ? {} : { bind: values }) }
@@ -49,6 +66,22 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
       return rows
     },
   })
+}
+
+const watchedHooks = new WeakSet<Hooks>()
+
+/** A transaction of version 7 does not tell whether a nested one is open in it. */
+function watchSequelize(handle: SequelizeTransaction): SavepointWatch | undefined {
+  const { id, savepoints, sequelize } = handle as unknown as Internals
+  const { hooks } = sequelize
+  if (savepoints !== undefined || hooks === undefined) return undefined
+  if (!watchedHooks.has(hooks)) {
+    watchedHooks.add(hooks)
+    hooks.addListener('afterQuery', ({ transaction }, { sql }) => {
+      notifyWatches(transaction?.id, sql)
+    })
+  }
+  return watchStatements(id)
 }
 
 export type { LibraryStorage } from './library.ts'

@@ -1,0 +1,55 @@
+/** Follows the savepoints of a transaction for one call, where the mark of the call cannot tell what became of them. */
+export interface SavepointWatch {
+  /** Whether a savepoint that was open when the call began has been rolled back. */
+  isRolledBack(): boolean
+  /** Has to be called at the end of the call. */
+  stop(): void
+}
+
+/** Listeners of the calls that are under way, by transaction. */
+const listeners = new Map<unknown, Set<(event: string) => void>>()
+
+/** Tells the watches of a transaction what its library does in it. */
+export function notifyWatches(transaction: unknown, event: unknown): void {
+  if (typeof event !== 'string') return
+  for (const listener of listeners.get(transaction) ?? []) listener(event)
+}
+
+/** Watches for an event that rolls back a savepoint of the call. */
+export function watchEvents(transaction: unknown, rollsBack: (event: string) => boolean): SavepointWatch {
+  let isRolledBack = false
+  const listener = (event: string): void => {
+    isRolledBack ||= rollsBack(event)
+  }
+  const all = listeners.get(transaction) ?? new Set()
+  listeners.set(transaction, all.add(listener))
+  return {
+    isRolledBack: () => isRolledBack,
+    stop() {
+      if (all.delete(listener) && all.size === 0) listeners.delete(transaction)
+    },
+  }
+}
+
+const savepointStatement = /^\s*(savepoint|release|rollback\s+to)\s+(?:savepoint\s+)?([^\s;]+)/i
+
+/** Watches statements for a rollback to a savepoint that is older than the call. */
+export function watchStatements(transaction: unknown): SavepointWatch {
+  const newer: string[] = []
+  return watchEvents(transaction, (sql) => {
+    const [, command, name] = savepointStatement.exec(sql) ?? []
+    if (command === undefined || name === undefined) return false
+    const place = newer.lastIndexOf(name)
+    switch (command.toLowerCase()) {
+      case 'savepoint':
+        newer.push(name)
+        return false
+      case 'release':
+        newer.length = Math.max(place, 0)
+        return false
+      default:
+        newer.length = place + 1
+        return place === -1
+    }
+  })
+}
