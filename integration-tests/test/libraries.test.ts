@@ -1,9 +1,11 @@
+import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, defineTransactionalHandler, silentLogger } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
+import { transactionLibraries } from '../architecture/rules.ts'
 import { takesOnlyItsOwn } from '../libraries/accepted-handles.ts'
 import { describeLibrary } from '../libraries/library-suite.ts'
 import { testedLibraries } from '../libraries/tested-libraries.ts'
@@ -16,6 +18,18 @@ const backoff = { initialDelayMs: 3_600_000, maxDelayMs: 3_600_000, jitter: 'non
 describe('the type of a transaction', () => {
   it('is that of one library', () => {
     expect(Object.keys(takesOnlyItsOwn)).toHaveLength(7)
+  })
+})
+
+describe.each(['package.json', 'packages/storage-postgres/package.json'])('%s', (file) => {
+  it('has each library as an optional peer of any version', async () => {
+    const manifest: unknown = JSON.parse(await readFile(new URL(`../../${file}`, import.meta.url), 'utf8'))
+    const forEach = (value: unknown): object =>
+      Object.fromEntries(transactionLibraries.map((name) => [name, value]))
+    expect(manifest).toMatchObject({
+      peerDependencies: forEach('*'),
+      peerDependenciesMeta: forEach({ optional: true }),
+    })
   })
 })
 
