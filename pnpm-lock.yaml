@@ -14,18 +14,9 @@ importers:
       '@azure/service-bus':
         specifier: '>=7.9.5'
         version: 7.10.0(supports-color@8.1.1)
-      '@mikro-orm/core':
-        specifier: '*'
-        version: 7.2.5
       '@opentelemetry/api':
         specifier: ^1.9.0
         version: 1.10.0
-      '@prisma/client':
-        specifier: '*'
-        version: 7.10.1(typescript@6.0.3)
-      '@sequelize/core':
-        specifier: '*'
-        version: 7.0.0-alpha.48(supports-color@8.1.1)
       '@standard-schema/spec':
         specifier: ^1.1.0
         version: 1.1.0
@@ -38,27 +29,12 @@ importers:
       commander:
         specifier: ^15.1.0
         version: 15.1.0
-      drizzle-orm:
-        specifier: '*'
-        version: 0.45.4(@opentelemetry/api@1.10.0)(@prisma/client@7.10.1(typescript@6.0.3))(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1)(supports-color@8.1.1))(kysely@0.29.9)(pg@8.23.1)(postgres@3.4.11)
       kafkajs:
         specifier: '>=2.2.4'
         version: 2.2.4
-      knex:
-        specifier: '*'
-        version: 3.3.0(pg@8.23.1)(supports-color@8.1.1)
-      kysely:
-        specifier: '*'
-        version: 0.29.9
       pg:
         specifier: '>=8.12'
         version: 8.23.1
-      sequelize:
-        specifier: '*'
-        version: 6.37.8(pg@8.23.1)(supports-color@8.1.1)
-      typeorm:
-        specifier: '*'
-        version: 1.1.4(pg@8.23.1)(supports-color@8.1.1)
     devDependencies:
       '@swc/core':
         specifier: 1.16.22
