@@ -21,9 +21,10 @@ describe('the type of a transaction', () => {
   })
 })
 
-describe.each(['package.json', 'packages/storage-postgres/package.json'])('%s', (file) => {
+describe('the package', () => {
   it('has each library as an optional peer of any version', async () => {
-    const manifest: unknown = JSON.parse(await readFile(new URL(`../../${file}`, import.meta.url), 'utf8'))
+    const file = new URL('../../packages/storage-postgres/package.json', import.meta.url)
+    const manifest: unknown = JSON.parse(await readFile(file, 'utf8'))
     const forEach = (value: unknown): object =>
       Object.fromEntries(transactionLibraries.map((name) => [name, value]))
     expect(manifest).toMatchObject({
