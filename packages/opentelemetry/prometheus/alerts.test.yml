@@ -56,21 +56,21 @@ tests:
           - exp_labels: { severity: page, job: billing }
             exp_annotations:
               summary: 'The oldest due message of the inbox of billing waits for 720k ms'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#messages-wait-too-long'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alertname: LiteBusOutboxBehind
         eval_time: 12m
         exp_alerts:
           - exp_labels: { severity: page, job: billing }
             exp_annotations:
               summary: 'The oldest due message of the outbox of billing waits for 720k ms'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#messages-wait-too-long'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alertname: LiteBusDestinationUnavailable
         eval_time: 6m
         exp_alerts:
           - exp_labels: { severity: page, job: billing, litebus_transport_broker: amqp }
             exp_annotations:
               summary: '1 destinations take no messages of billing'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#a-destination-takes-nothing'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#a-destination-takes-nothing'
   - name: dead letters, and discards from the first one on
     interval: 1m
     input_series:
@@ -94,21 +94,21 @@ tests:
           - exp_labels: { severity: ticket, job: billing }
             exp_annotations:
               summary: '3 messages of the inbox of billing are dead letters'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alertname: LiteBusOutboxDeadLetters
         eval_time: 3m
         exp_alerts:
           - exp_labels: { severity: ticket, job: billing }
             exp_annotations:
               summary: '2 messages of the outbox of billing are dead letters'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alertname: LiteBusMessagesGivenUp
         eval_time: 6m
         exp_alerts:
           - exp_labels: { severity: ticket, job: billing, litebus_given_up_place: orders }
             exp_annotations:
               summary: 'Messages of orders were discarded by billing'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#discarded-messages'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#discarded-messages'
       - { alertname: LiteBusMessagesGivenUp, eval_time: 30m }
   - name: intake stands still, leases are lost, the store is gone
     interval: 1m
@@ -130,21 +130,21 @@ tests:
           - exp_labels: { severity: page, job: billing, messaging_destination_name: orders, reason: store }
             exp_annotations:
               summary: 'billing takes nothing from orders: store'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#intake-stands-still'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#intake-stands-still'
       - alertname: LiteBusLeasesLost
         eval_time: 25m
         exp_alerts:
           - exp_labels: { severity: ticket, job: billing }
             exp_annotations:
               summary: '10% of the leases of billing are lost: handlers run twice'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#leases-are-lost'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#leases-are-lost'
       - alertname: LiteBusStoreUnavailable
         eval_time: 10m
         exp_alerts:
           - exp_labels: { severity: page, job: billing }
             exp_annotations:
               summary: 'The database does not answer billing'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#the-store-does-not-answer'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#the-store-does-not-answer'
   - name: messages are skipped for longer than a deployment takes
     interval: 1m
     input_series:
@@ -164,7 +164,7 @@ tests:
           - exp_labels: { severity: ticket, job: billing, litebus_given_up_place: inbox }
             exp_annotations:
               summary: 'Messages of inbox have no handler or route in billing'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#skipped-messages'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
   - name: metrics that came by OTLP have their unit in their name
     interval: 1m
     input_series:
@@ -192,5 +192,5 @@ tests:
           - exp_labels: { severity: ticket, job: billing, litebus_given_up_place: orders }
             exp_annotations:
               summary: 'Messages of orders became dead letters of billing at the broker'
-              runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters-at-a-broker'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters-at-a-broker'
       - { alertname: LiteBusBrokerDeadLetters, eval_time: 30m }

@@ -1,4 +1,4 @@
-# Alerts for services that use LiteBus. What each of them means and what helps: RUNBOOK.md of this package.
+# Alerts for services that use LiteBus. What each of them means and what helps: RUNBOOK.md beside this file.
 # A metric with a unit has two names: that of the Prometheus exporter of the SDK, and by OTLP one that ends in its unit.
 groups:
   - name: litebus
@@ -9,26 +9,26 @@ groups:
         labels: { severity: page }
         annotations:
           summary: 'The oldest due message of the inbox of {{ $labels.job }} waits for {{ $value | humanize }} ms'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#messages-wait-too-long'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alert: LiteBusOutboxBehind
         expr: max by (job) (litebus_outbox_queue_oldest_age or litebus_outbox_queue_oldest_age_milliseconds) > 300000
         for: 5m
         labels: { severity: page }
         annotations:
           summary: 'The oldest due message of the outbox of {{ $labels.job }} waits for {{ $value | humanize }} ms'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#messages-wait-too-long'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alert: LiteBusInboxDeadLetters
         expr: max by (job) (litebus_inbox_queue_depth{litebus_inbox_status="DeadLettered"}) > 0
         labels: { severity: ticket }
         annotations:
           summary: '{{ $value }} messages of the inbox of {{ $labels.job }} are dead letters'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alert: LiteBusOutboxDeadLetters
         expr: max by (job) (litebus_outbox_queue_depth{litebus_outbox_status="DeadLettered"}) > 0
         labels: { severity: ticket }
         annotations:
           summary: '{{ $value }} messages of the outbox of {{ $labels.job }} are dead letters'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alert: LiteBusBrokerDeadLetters
         # No gauge shows what lies at a broker, so this ends ten minutes after the last one came.
         expr: |-
@@ -37,7 +37,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} became dead letters of {{ $labels.job }} at the broker'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#dead-letters-at-a-broker'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters-at-a-broker'
       - alert: LiteBusMessagesGivenUp
         # A counter is there from its first increase on, which increase() does not see.
         expr: |-
@@ -46,7 +46,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} were discarded by {{ $labels.job }}'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#discarded-messages'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#discarded-messages'
       - alert: LiteBusMessagesSkipped
         # They are put off again and again, so the age of the oldest due message does not show them.
         expr: sum by (job, litebus_given_up_place) (rate(litebus_messages_given_up_total{litebus_given_up_as="skipped"}[5m])) > 0
@@ -54,21 +54,21 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} have no handler or route in {{ $labels.job }}'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#skipped-messages'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
       - alert: LiteBusIntakePaused
         expr: max by (job, messaging_destination_name, reason) (litebus_consumer_intake_paused) == 1
         for: 5m
         labels: { severity: page }
         annotations:
           summary: '{{ $labels.job }} takes nothing from {{ $labels.messaging_destination_name }}: {{ $labels.reason }}'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#intake-stands-still'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#intake-stands-still'
       - alert: LiteBusDestinationUnavailable
         expr: max by (job, litebus_transport_broker) (litebus_transport_circuit_breaker_open) > 0
         for: 5m
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} destinations take no messages of {{ $labels.job }}'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#a-destination-takes-nothing'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#a-destination-takes-nothing'
       - alert: LiteBusLeasesLost
         expr: |-
           sum by (job) (rate(litebus_inbox_processor_lease_lost_total[10m]))
@@ -79,7 +79,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: '{{ $value | humanizePercentage }} of the leases of {{ $labels.job }} are lost: handlers run twice'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#leases-are-lost'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#leases-are-lost'
       - alert: LiteBusStoreUnavailable
         expr: |-
           sum by (job) (rate(litebus_inbox_processor_loop_errors_total[5m])) > 0
@@ -90,4 +90,4 @@ groups:
         labels: { severity: page }
         annotations:
           summary: 'The database does not answer {{ $labels.job }}'
-          runbook: '@litebus/opentelemetry/RUNBOOK.md#the-store-does-not-answer'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#the-store-does-not-answer'
