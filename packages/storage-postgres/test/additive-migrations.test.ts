@@ -6,24 +6,16 @@ import { postgresStorage, type PostgresStorage } from '../src/index.ts'
 import { migrations, type Migration } from '../src/schema/migrations.ts'
 import { namesOf } from '../src/schema/names.ts'
 import { createSchemaManager, type SchemaManager } from '../src/schema/schema-manager.ts'
+import { eventually } from '../../../integration-tests/services/index.ts'
+import { loadNextPackage } from './next-package.ts'
+import { additiveAfter } from './planted-migration.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const message = () => ({ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })
 const request = { owner: 'w', limit: 9, leaseMs: 60_000, maxAttempts: 3 }
 const last = migrations.at(-1)?.version ?? 0
 
-/** What the next package may bring: a column, a table, and another body of a function. */
-const additive: Migration = {
-  version: last + 1,
-  name: 'planted',
-  isAdditive: true,
-  relations: 'inbox_extra',
-  statements: ({ schema, inbox }) => [
-    `alter table ${inbox.done} add column extra integer`,
-    `create table ${schema}.inbox_extra (n integer)`,
-    `create or replace function ${inbox.fn('append_waiting')}() returns text language sql as 'select null'`,
-  ],
-}
+const additive = additiveAfter(last)
 const breaking: Migration = { version: last + 2, name: 'planted', statements: () => [] }
 
 let schema: string
@@ -65,36 +57,56 @@ describe('an additive migration', () => {
     expect((await restarted.inbox.lease(request)).envelopes).toHaveLength(2)
   })
 
-  it('comes while instances work, beside which others start: each message is handled once', async () => {
+  it('is applied by the next package while this one works, and each handles the messages of both, once', async () => {
+    const nextPackage = await loadNextPackage()
     await storage.schema.migrate()
-    await using next = postgresStorage({ pool, schema, listen: false })
-    const written: string[] = []
-    const handled: string[] = []
-    let isWritten = false
-    const write = async (store: PostgresStorage, count: number): Promise<void> => {
-      for (let batch = 0; batch < count; batch += 1) {
-        const messages = Array.from({ length: 20 }, message)
-        await store.inbox.append(messages)
-        written.push(...messages.map(({ id }) => id))
-      }
+    const writers = new Map<string, string>()
+    const handled: { readonly id: string; readonly by: string }[] = []
+    const write = async ({ inbox }: PostgresStorage, name: string): Promise<void> => {
+      const messages = Array.from({ length: 10 }, message)
+      for (const { id } of messages) writers.set(id, name)
+      await inbox.append(messages)
     }
-    const work = async (store: PostgresStorage, owner: string): Promise<void> => {
-      while (!isWritten || handled.length < written.length) {
-        const { envelopes } = await store.inbox.lease({ ...request, owner })
-        handled.push(...envelopes.map((envelope) => envelope.message.id))
-        const ends = await store.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
-        expect(ends.every((end) => end === 'applied')).toBe(true)
-      }
+    const handle = async ({ inbox }: PostgresStorage, name: string): Promise<void> => {
+      const { envelopes } = await inbox.lease({ ...request, owner: name })
+      const ends = await inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+      expect(ends.filter((end) => end !== 'applied')).toEqual([])
+      handled.push(...envelopes.map((envelope) => ({ id: envelope.message.id, by: name })))
     }
-    const before = work(storage, 'before')
-    await write(storage, 20)
-    await managerWith(additive).migrate()
-    const after = work(next, 'after')
-    await Promise.all([write(storage, 20), write(next, 20)])
-    isWritten = true
-    await Promise.all([before, after])
-    expect(handled).toHaveLength(written.length)
-    expect(new Set(handled)).toEqual(new Set(written))
+    let isLoaded = true
+    const work = async (instance: PostgresStorage, name: string): Promise<void> => {
+      while (isLoaded) await Promise.all([write(instance, name), handle(instance, name)])
+      while (handled.length < writers.size) await handle(instance, name)
+    }
+    const untilEachHandledAll = (...names: readonly string[]) =>
+      eventually(
+        () => {
+          const ways = new Set(handled.map(({ id, by }) => `${String(writers.get(id))} to ${by}`))
+          expect(ways).toEqual(new Set(names.flatMap((from) => names.map((to) => `${from} to ${to}`))))
+        },
+        { expectation: `${names.join(', ')} to handle messages of each other` },
+      )
+
+    await using next = nextPackage.postgresStorage({ connection: databaseUrl(), schema, listen: false })
+    await using restarted = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+    const working = [work(storage, 'present')]
+    try {
+      await untilEachHandledAll('present')
+      await expect(next.inbox.probe()).rejects.toThrow('migrate first')
+      expect(await next.schema.migrate()).toEqual({ installed: last + 1, expected: last + 1 })
+      working.push(work(next, 'next'))
+      await untilEachHandledAll('present', 'next')
+      expect(await restarted.schema.migrate()).toEqual({ installed: last + 1, expected: last })
+      working.push(work(restarted, 'restarted'))
+      await untilEachHandledAll('present', 'next', 'restarted')
+    } finally {
+      isLoaded = false
+      await Promise.all(working)
+    }
+    expect(handled.map(({ id }) => id).sort()).toEqual([...writers.keys()].sort())
+    for (const instance of [storage, next]) {
+      expect(await instance.schema.validate()).toEqual({ valid: true, faults: [] })
+    }
   })
 
   it('ends with one that older packages cannot work with', async () => {
