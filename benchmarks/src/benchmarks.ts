@@ -8,6 +8,7 @@ import { sqsIngressSides } from './sqs/ingress-sides.ts'
 import { sqsRelaySides } from './sqs/relay-sides.ts'
 import { serviceBusIngressBenchmark, serviceBusRelayBenchmark } from './servicebus/service-bus-benchmark.ts'
 import { enqueueBenchmark } from './store/enqueue-benchmark.ts'
+import { gaugesBenchmark } from './store/gauges-benchmark.ts'
 import { memoryBenchmark } from './store/memory-benchmark.ts'
 import { peersBenchmark } from './store/peers-benchmark.ts'
 import { storeBacklogBenchmark } from './store/store-backlog-benchmark.ts'
@@ -23,6 +24,7 @@ export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
   ['store-held', storeHeldBenchmark],
   ['store-backlog', storeBacklogBenchmark],
   ['store-ordered', storeOrderedBenchmark],
+  ['gauges', gaugesBenchmark],
   ['telemetry', telemetryBenchmark],
   ['peers', peersBenchmark],
   ['enqueue', enqueueBenchmark],

@@ -86,4 +86,36 @@ describe('the statistics of a queue', () => {
     expect(statistics?.awaiting).toBeGreaterThan(45_000)
     expect(statistics?.awaiting).toBeLessThan(55_000)
   })
+
+  it.each([
+    ['ready', 'null'],
+    ['delayed', "now() + interval '1 day'"],
+  ])(
+    'read little more than 10 000 rows of each table, with 30 000 %s and as many parked',
+    async (_, dueAt) => {
+      await pool.query(
+        `insert into "${schema}".inbox_queue (seq, due_at) select n, ${dueAt} from generate_series(1, 30000) n;
+      insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
+      select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', 'A', '[]' from generate_series(30001, 60000) n;
+      analyze "${schema}".inbox_queue, "${schema}".inbox_dead`,
+      )
+      // One session, which counts what it reads.
+      const session = new pg.Pool({ connectionString: databaseUrl(), max: 1, idleTimeoutMillis: 0 })
+      await using scope = new AsyncDisposableStack()
+      scope.defer(() => session.end())
+      const { inbox } = scope.use(postgresStorage({ pool: session, schema, listen: false }))
+      expect(await inbox.queueStatistics?.()).toMatchObject({ keysBlocked: 100 })
+      await session.query('select pg_stat_force_next_flush()')
+      const { rows } = await session.query<{ read: number }>(
+        `select (seq_tup_read + (select sum(i.idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid))::integer as read
+      from pg_stat_user_tables t where schemaname = $1 and relname in ('inbox_queue', 'inbox_dead')`,
+        [schema],
+      )
+      expect(rows).toHaveLength(2)
+      for (const { read } of rows) {
+        expect(read).toBeGreaterThan(10_000)
+        expect(read).toBeLessThan(12_500)
+      }
+    },
+  )
 })

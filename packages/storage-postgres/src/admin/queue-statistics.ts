@@ -9,6 +9,9 @@ const sharedMs = 10_000
 /** Rows that are counted one by one. */
 const exact = 10_000
 
+/** Read once for the statement, not for each row. */
+const now = '(select clock_timestamp())'
+
 /**
  * Counts for gauges, in bounded time however long the queue is. Of all instances one asks, and leaves its answer where
  * short-lived facts of instances are kept; undefined until the first answer is there.
@@ -41,7 +44,8 @@ export async function queueStatistics(
 
 /**
  * Messages are leased in the order in which they came, so those with an attempt stand at the head of the queue: beyond
- * it only their number is needed, which the planner's figures give.
+ * it only their number is needed, which the planner's figures give. The time goes into the rows that are counted, so
+ * they are neither stored nor sorted on their way: `count(distinct …)` would sort.
  */
 async function count(database: Database, { queue, dead, message }: AxisNames): Promise<StatusCounts> {
   const head = String(exact + 1)
@@ -52,14 +56,15 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
       where q.due_at is not null and ${condition} and q.lease_expires_at is null order by q.due_at limit 1)`
   const [row] = await database.read(
     'count messages',
-    `with head as materialized (select q.seq, q.attempts, q.due_at, q.lease_expires_at from ${queue} q order by q.seq limit ${head}),
-    letters as materialized (select x.lane, x.blocks from ${dead} x limit ${head}),
-    counted as (select count(*) as n, count(*) filter (where h.lease_expires_at > clock_timestamp()) as leased,
-        count(*) filter (where h.attempts > 0 and (h.lease_expires_at > clock_timestamp()) is not true) as retried,
-        min(h.lease_expires_at) filter (where h.lease_expires_at <= clock_timestamp()) as expired,
+    `with head as (select q.seq, q.attempts, q.due_at, q.lease_expires_at from ${queue} q order by q.seq limit ${head}),
+    counted as (select count(*) as n, count(*) filter (where h.lease_expires_at > ${now}) as leased,
+        count(*) filter (where h.attempts > 0 and (h.lease_expires_at > ${now}) is not true) as retried,
+        min(h.lease_expires_at) filter (where h.lease_expires_at <= ${now}) as expired,
         min(h.seq) filter (where h.due_at is null and h.lease_expires_at is null) as first
       from head h),
-    parked as (select count(*) as n, count(distinct l.lane) filter (where l.lane is not null and l.blocks) as keys from letters l)
+    letters as (select case when x.blocks then x.lane end as lane from ${dead} x limit ${head}),
+    lanes as (select l.lane, count(*) as n from letters l group by l.lane),
+    parked as (select coalesce(sum(k.n::integer), 0) as n, count(k.lane) as keys from lanes k)
     select (case when c.n > ${String(exact)} then greatest(c.n, ${sizeOf(queue)}) else c.n end)::bigint::text,
       c.leased::text, c.retried::text,
       (case when p.n > ${String(exact)} then greatest(p.n, ${sizeOf(dead)}) else p.n end)::bigint::text, p.keys::text,
