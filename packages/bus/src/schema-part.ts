@@ -1,5 +1,5 @@
-import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
-import { errorFields, sleep } from '@litebus/core/adapter'
+import type { Clock, Logger } from '@litebus/core'
+import { absenceOf, errorFields } from '@litebus/core/adapter'
 
 /** Brings a schema up to date, also when the database comes later than the service. */
 export interface SchemaPart {
@@ -9,8 +9,6 @@ export interface SchemaPart {
   stop(): Promise<void>
 }
 
-const retryMs = 2000
-
 /** Starts nothing yet. */
 export function createSchemaPart(
   schema: { migrate(): Promise<unknown> },
@@ -19,30 +17,29 @@ export function createSchemaPart(
   const stopping = new AbortController()
   let retrying: Promise<void> | undefined
 
-  const retry = async (): Promise<void> => {
-    for (;;) {
-      await sleep(clock, retryMs, stopping.signal)
-      if (stopping.signal.aborted) return
-      try {
-        await schema.migrate()
-        logger.info('the schema is up to date')
-        return
-      } catch (error) {
-        if (isLiteBusError(error, 'STORE_UNAVAILABLE')) continue
-        logger.error('the schema cannot be brought up to date', errorFields(error))
-        return
-      }
-    }
-  }
   return {
     async start() {
-      try {
-        await schema.migrate()
-      } catch (error) {
-        if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
-        logger.warn('the schema cannot be brought up to date yet: trying again', errorFields(error))
-        retrying = retry()
-      }
+      const missing = Promise.withResolvers<undefined>()
+      let isLate = false
+      const migrated = absenceOf(schema, { logger, clock }).retry(() => schema.migrate(), {
+        message: 'the schema cannot be brought up to date yet: trying again',
+        signal: stopping.signal,
+        onMissing() {
+          isLate = true
+          missing.resolve(undefined)
+        },
+      })
+      const ended = migrated.then(
+        () => {
+          if (isLate) logger.info('the schema is up to date')
+        },
+        (error: unknown) => {
+          if (isLate && !stopping.signal.aborted)
+            logger.error('the schema cannot be brought up to date', errorFields(error))
+        },
+      )
+      await Promise.race([migrated, missing.promise])
+      retrying = ended
     },
     async stop() {
       stopping.abort()

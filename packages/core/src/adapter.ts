@@ -142,6 +142,7 @@ export {
   type GivenUpLogOptions,
   type GivenUpMessage,
 } from './ports/given-up-log.ts'
+export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './ports/absence.ts'
 export { reportMissingBroker, type MissingBrokerOptions } from './ports/report-missing-broker.ts'
 export { isolateLogger, isolateTelemetry } from './ports/isolate.ts'
 export { isolateSubscriber, type SubscriberEvents } from './ports/isolate-subscriber.ts'

@@ -10,6 +10,7 @@ import {
   type BackoffOptions,
 } from '@litebus/core'
 import {
+  absenceOf,
   errorFields,
   inTime,
   reportMissingBroker,
@@ -92,6 +93,7 @@ const eventRestarting = 3002
 export function createIntake(options: IntakeOptions): Intake {
   const { source, logger, clock } = options
   const consumer = recordedConsumer(options.transport.consumer, options.telemetry)
+  const absence = absenceOf(options.transport, options)
   const stopping = new AbortController()
   const reasons = new Set<PauseReason>()
   let phase: 'idle' | 'subscribed' | 'suspended' | 'recovering' = 'idle'
@@ -137,6 +139,7 @@ export function createIntake(options: IntakeOptions): Intake {
     // A stop that began while subscribing has missed this subscription.
     if (stopping.signal.aborted) await quietly('stop', () => made.stop({ budgetMs: 0 }))
     else progress.made = true
+    absence.end()
     subscription = made
     end = () => {
       resolve(undefined)
@@ -153,11 +156,15 @@ export function createIntake(options: IntakeOptions): Intake {
       logger.warn('a subscription operation failed', { source, what, ...errorFields(error) })
     }
   }
-  const recover = async (message: string, fields: LogFields = {}): Promise<void> => {
+  const recover = (message: string, fields: LogFields = {}): void => {
     phase = 'recovering'
     logger.warn(message, { ...fields, eventId: eventRestarting, source })
-    await sleep(clock, options.restartDelayMs, stopping.signal)
   }
+  const recoverFrom = (error: unknown, message: string): void => {
+    if (absence.isNews(error)) recover(message, errorFields(error))
+    else phase = 'recovering'
+  }
+  const beforeRestart = (): Promise<void> => sleep(clock, options.restartDelayMs, stopping.signal)
   const untilMaySubscribe = async (): Promise<void> => {
     for (const until of conditions) {
       if (stopping.signal.aborted) return
@@ -168,8 +175,10 @@ export function createIntake(options: IntakeOptions): Intake {
   }
   const afterEnd = async (): Promise<void> => {
     if (stopping.signal.aborted) return
-    if (conditions.size === 0) await recover('subscription lost, restarting')
-    else {
+    if (conditions.size === 0) {
+      recover('subscription lost, restarting')
+      await beforeRestart()
+    } else {
       phase = 'suspended'
       const ending = subscription
       await quietly('stop', () =>
@@ -186,14 +195,15 @@ export function createIntake(options: IntakeOptions): Intake {
   }
   const keepSubscribed = async (first: Subscribed | undefined): Promise<void> => {
     let subscribed = first
-    if (subscribed === undefined) await sleep(clock, options.restartDelayMs, stopping.signal)
+    if (subscribed === undefined) await beforeRestart()
     while (!stopping.signal.aborted) {
       try {
         if (subscribed === undefined) await untilMaySubscribe()
         if (isStopping()) return
         subscribed ??= await subscribe()
       } catch (error) {
-        await recover('subscribing failed, trying again', { ...errorFields(error) })
+        recoverFrom(error, 'subscribing failed, trying again')
+        await beforeRestart()
         continue
       }
       await subscribed.ended
@@ -211,12 +221,7 @@ export function createIntake(options: IntakeOptions): Intake {
       first = await subscribe()
     } catch (error) {
       if (!isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) throw error
-      phase = 'recovering'
-      logger.warn('subscribing failed at start, trying again', {
-        eventId: eventRestarting,
-        source,
-        ...errorFields(error),
-      })
+      recoverFrom(error, 'subscribing failed at start, trying again')
     } finally {
       slow.cancel()
       answered.abort()

@@ -63,7 +63,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   store.recordedBy?.(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
   const stopping = new AbortController()
-  const trouble = createTroubleLog(options.logger, clock, options.name)
+  const trouble = createTroubleLog(options)
   const givenUp = createGivenUpLog({
     ...options,
     scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',

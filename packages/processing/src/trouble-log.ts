@@ -1,5 +1,5 @@
 import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
-import { errorFields } from '@litebus/core/adapter'
+import { absenceOf, errorFields } from '@litebus/core/adapter'
 
 /** The store operations of a processor. */
 export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release'
@@ -44,12 +44,22 @@ const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
   unfinished: 'UNFINISHED_AT_STOP',
 }
 
+/** What a trouble log works with. */
+interface TroubleLogOptions {
+  readonly logger: Logger
+  readonly clock: Clock
+  /** Name of the processor. */
+  readonly name: string
+  readonly store: object
+}
+
 const repeatMs = 10_000
 /** Limit on tracked kinds of error, since handlers can supply any number of codes. */
 const maxKinds = 1000
 
 /** Starts without trouble. */
-export function createTroubleLog(logger: Logger, clock: Clock, processor: string): TroubleLog {
+export function createTroubleLog({ logger, clock, name: processor, store }: TroubleLogOptions): TroubleLog {
+  const absence = absenceOf(store, { logger, clock })
   const loggedAt = new Map<string, number>()
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()
@@ -63,7 +73,7 @@ export function createTroubleLog(logger: Logger, clock: Clock, processor: string
     return true
   }
   const log = (what: string, error: unknown): boolean => {
-    if (!isDue(what)) return false
+    if (!isDue(what) || !absence.isNews(error)) return false
     logger.error(`${what} failed`, { processor, ...errorFields(error) })
     return true
   }
@@ -75,6 +85,7 @@ export function createTroubleLog(logger: Logger, clock: Clock, processor: string
       failing.set(operation, log(operation, error) || failing.get(operation) === true)
     },
     recovered(operation) {
+      absence.end()
       const wasLogged = failing.get(operation) === true
       failing.delete(operation)
       if (wasLogged) logger.info(`${operation} works again`, { processor })

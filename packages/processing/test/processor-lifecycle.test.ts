@@ -22,8 +22,7 @@ describe('the loop', () => {
 
   it('survives store errors, logs each state change once and a repeated error every ten seconds', async () => {
     const { add, clock, logged, processor, seen, storage } = bench()
-    await add(undefined)
-    let down = true
+    let down = false
     const store: typeof storage.inbox = {
       ...storage.inbox,
       lease: (request): Promise<LeaseBatch> =>
@@ -31,6 +30,9 @@ describe('the loop', () => {
     }
     const subject = processor(succeed, { store })
     subject.start()
+    await clock.advance(10)
+    down = true
+    await add(undefined)
     await clock.advance(60_000)
     expect(seen).toEqual([])
     expect(logged.length).toBeGreaterThan(1)

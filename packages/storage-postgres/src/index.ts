@@ -8,4 +8,4 @@ export {
 export { type PostgresConnection } from './connection.ts'
 export { type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
-export { type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'
+export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

@@ -2,8 +2,11 @@ import { randomUUID } from 'node:crypto'
 import pg from 'pg'
 import { StoreUnavailableError, type Clock, type MessageStore, type Telemetry } from '@litebus/core'
 import {
+  absenceOf,
   createGivenUpLog,
   inTime,
+  readOptions,
+  shareAbsence,
   SuspectGate,
   type Axis,
   type DedupStore,
@@ -61,7 +64,19 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   const database = createDatabase(source)
   const maintenance = createDatabase({ ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs })
   const housekeeping = createHousekeeping(database, resolved.telemetry)
-  const schema = createSchemaManager(maintenance, names)
+  const closed = new AbortController()
+  const manager = createSchemaManager(maintenance, names)
+  const schema: SchemaManager = {
+    ...manager,
+    async migrate(given = {}) {
+      const { wait = false } = readOptions('migrate', given, { shape: { wait: 'boolean?' } })
+      if (!wait) return manager.migrate()
+      return absenceOf(pool, resolved).retry(() => manager.migrate(), {
+        message: 'the schema cannot be brought up to date yet: trying again',
+        signal: closed.signal,
+      })
+    },
+  }
   const wakers = { inbox: new Wakers(clock), outbox: new Wakers(clock) }
   const raiseAll = (): void => {
     wakers.inbox.raise()
@@ -166,6 +181,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
       check,
     })
   const end = async (): Promise<void> => {
+    closed.abort()
     givenUp.inbox.close()
     givenUp.outbox.close()
     const tidying = Promise.all([
@@ -192,9 +208,10 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   }
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => (closing ??= end())
+  const stores = { inbox: storeOf('inbox'), outbox: storeOf('outbox') }
+  shareAbsence(pool, [stores.inbox, stores.outbox, schema])
   return {
-    inbox: storeOf('inbox'),
-    outbox: storeOf('outbox'),
+    ...stores,
     dedup: createDedupStore({
       database,
       maintenance,

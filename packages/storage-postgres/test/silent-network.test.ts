@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger, uuidV7 } from '@litebus/core'
@@ -55,6 +55,20 @@ describe('a network that drops packets in silence', () => {
     expect(told).toEqual([expect.stringContaining('PostgreSQL does not answer yet')])
     await clock.advance(5000)
     expect(await attempts).toMatchObject([{ reason: unavailable }, { reason: unavailable }])
+    expect(told).toHaveLength(1)
+  })
+
+  it('is waited for by a migration with `wait`, which says so once and ends with the storage', async () => {
+    const clock = manualClock()
+    const told: string[] = []
+    const logger = { ...silentLogger, warn: (text: string) => told.push(text) }
+    const connect = jest.fn()
+    const storage = postgresStorage({ pool: { connect }, schema, listen: false, clock, logger })
+    const attempts = Promise.allSettled([storage.schema.migrate({ wait: true })])
+    for (let second = 0; second < 23; second += 1) await clock.advance(1000)
+    expect(connect).toHaveBeenCalledTimes(2)
+    await storage.close()
+    expect(await attempts).toMatchObject([{ reason: unavailable }])
     expect(told).toHaveLength(1)
   })
 

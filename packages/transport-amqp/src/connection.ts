@@ -1,4 +1,4 @@
-import { backoffDelayMs, sleep, untilAborted, within, withinOr } from '@litebus/core/adapter'
+import { absenceOf, backoffDelayMs, sleep, untilAborted, within, withinOr } from '@litebus/core/adapter'
 import { boundDriver, type BoundConnection } from './bounded-driver.ts'
 import { ConnectionLossError } from './connection-loss.ts'
 import type { AmqpDriverConnection } from './driver.ts'
@@ -58,6 +58,7 @@ export function createAmqpConnection(
   prepare: (driver: AmqpDriverConnection) => Promise<void>,
 ): AmqpConnection {
   const { clock, logger } = options
+  const absence = absenceOf(options, options)
   const secrets = secretsOf(options)
   const listeners = new Set<() => void>()
   const over = new AbortController()
@@ -158,6 +159,7 @@ export function createAmqpConnection(
         const openedAt = clock.monotonic()
         current = opened
         logger.info('the AMQP connection is open', { role })
+        absence.end()
         told = undefined
         changed()
         await lossOf(opened)
@@ -172,7 +174,8 @@ export function createAmqpConnection(
         if (isOver()) return
         const reason = safeText(error, secrets)
         failure = unavailable('the broker cannot be reached', reason, error)
-        if (reason !== told?.reason || clock.monotonic() - told.atMs >= repeatMs) {
+        const isDue = reason !== told?.reason || clock.monotonic() - told.atMs >= repeatMs
+        if (isDue && absence.isNews(failure)) {
           logger.warn('the AMQP connection cannot be opened; trying again', { role, attempt, reason })
           told = { reason, atMs: clock.monotonic() }
         }

@@ -1,5 +1,11 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { createTransportConsumer, within, withinOr, transportInstruments } from '@litebus/core/adapter'
+import {
+  createTransportConsumer,
+  shareAbsence,
+  within,
+  withinOr,
+  transportInstruments,
+} from '@litebus/core/adapter'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
 import type { AmqpDriverConnection } from './driver.ts'
@@ -65,7 +71,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   }
   const close = (): Promise<void> => (closing ??= shut())
 
-  return {
+  const transport: Transport = {
     system: 'rabbitmq',
     keepsHeaderTypes: true,
     capabilitiesOf: (destination) => amqpCapabilities(options, destination, { deadLetters, defaultLimit }),
@@ -96,6 +102,8 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     close,
     [Symbol.asyncDispose]: close,
   }
+  shareAbsence(options, [transport])
+  return transport
 }
 
 function queueOf(topology: AmqpTopology, destination: string | undefined): AmqpQueue | undefined {

@@ -18,7 +18,11 @@ const pool = openPool({ url: config.databaseUrl, max: 20, logger })
 
 const storage = postgresStorage({ pool, schema: 'billing_messages', logger })
 const { queue, discarded } = config
-const { transport: broker, start: declareQueues } = openBroker(config, [queue, discarded], logger)
+const {
+  transport: broker,
+  start: declareQueues,
+  stop: closeBroker,
+} = openBroker(config, [queue, discarded], logger)
 const ingress = createIngress({
   transport: broker,
   source: queue,
@@ -46,8 +50,8 @@ const host: Host = createHost({
     {
       name: 'database',
       start: async () => {
+        await storage.schema.migrate({ wait: true })
         await createBillingTables(pool)
-        await storage.schema.migrate()
       },
       stop: async () => {
         await storage.close()
@@ -58,7 +62,7 @@ const host: Host = createHost({
     {
       name: 'broker',
       start: declareQueues,
-      stop: () => broker.close(),
+      stop: closeBroker,
       probe: () => broker.probe(queue),
     },
     {

@@ -17,7 +17,11 @@ const logger = jsonLogger('orders')
 const pool = openPool({ url: config.databaseUrl, max: 10, logger })
 
 const storage = postgresStorage({ pool, schema: 'orders_messages', logger })
-const { transport: broker, start: declareQueues } = openBroker(config, [config.queue], logger)
+const {
+  transport: broker,
+  start: declareQueues,
+  stop: closeBroker,
+} = openBroker(config, [config.queue], logger)
 const outbox = createOutbox({ store: storage.outbox, contracts: [orderPlaced], requireTransaction: true })
 const relay = createOutboxProcessor({
   retention: true,
@@ -36,8 +40,8 @@ const host: Host = createHost({
     {
       name: 'database',
       start: async () => {
+        await storage.schema.migrate({ wait: true })
         await createOrderTable(pool)
-        await storage.schema.migrate()
       },
       stop: async () => {
         await storage.close()
@@ -48,7 +52,7 @@ const host: Host = createHost({
     {
       name: 'broker',
       start: declareQueues,
-      stop: () => broker.close(),
+      stop: closeBroker,
       probe: () => broker.probe(config.queue),
     },
     { name: 'relay', start: relay.start, stop: (budget) => relay.stop(budget), probe: () => relay.probe() },

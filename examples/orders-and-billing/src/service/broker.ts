@@ -1,4 +1,5 @@
-import type { Logger, Transport } from '@litebus/core'
+import { systemClock, type Logger, type Transport } from '@litebus/core'
+import { absenceOf } from '@litebus/core/adapter'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { declareSqsQueues, sqsTransport, type SqsTransportOptions } from '@litebus/transport-sqs'
@@ -8,8 +9,10 @@ import type { ServiceConfig } from './config.ts'
 export interface Broker {
   /** Publishes and consumes. */
   readonly transport: Transport
-  /** Makes the queues that are missing. */
+  /** Makes the queues that are missing; waits for a broker that is not there yet. */
   readonly start: () => Promise<void>
+  /** Ends that wait, and closes the transport. */
+  readonly stop: () => Promise<void>
 }
 
 /** Connects to RabbitMQ, SQS or Azure Service Bus, whichever the environment names; the rest of a service does not know which it is. */
@@ -21,18 +24,30 @@ export function openBroker(
   if (serviceBus !== undefined) {
     // Queues of Service Bus are made by whoever has the right to.
     const transport = azureServiceBusTransport({ connectionString: serviceBus, logger })
-    return { transport, start: () => Promise.resolve() }
+    return { transport, start: () => Promise.resolve(), stop: () => transport.close() }
   }
   if (sqsUrl === undefined) {
     const topology = { queues: queues.map((name) => ({ name, kind: 'quorum' as const })) }
     const transport = amqpTransport({ url: amqpUrl ?? '', topology, logger })
     // RabbitMQ gets its queues with the first connection.
-    return { transport, start: () => Promise.resolve() }
+    return { transport, start: () => Promise.resolve(), stop: () => transport.close() }
   }
   const clientOptions = sqsClientOptions(new URL(sqsUrl))
+  const transport = sqsTransport({ clientOptions, logger })
+  const stopping = new AbortController()
+  const declare = (): Promise<void> =>
+    declareSqsQueues({ clientOptions, queues: queues.map((name) => ({ name })) })
   return {
-    transport: sqsTransport({ clientOptions, logger }),
-    start: () => declareSqsQueues({ clientOptions, queues: queues.map((name) => ({ name })) }),
+    transport,
+    start: () =>
+      absenceOf(transport, { logger, clock: systemClock }).retry(declare, {
+        message: 'the queues cannot be declared yet: trying again',
+        signal: stopping.signal,
+      }),
+    stop() {
+      stopping.abort()
+      return transport.close()
+    },
   }
 }
 

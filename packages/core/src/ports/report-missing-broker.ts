@@ -1,8 +1,7 @@
 import { errorFields } from '../errors/error-type.ts'
-import { TransportUnavailableError } from '../errors/errors.ts'
 import { unrecorded } from '../telemetry/unrecorded.ts'
-import { inTime } from '../time/in-time.ts'
 import { untilAborted } from '../time/until-aborted.ts'
+import { absenceOf } from './absence.ts'
 import type { Clock } from './clock.ts'
 import type { Logger } from './logger.ts'
 import type { Telemetry } from './telemetry.ts'
@@ -20,28 +19,26 @@ export interface MissingBrokerOptions {
   readonly clock: Clock
 }
 
-const limitMs = 3500
+const message = 'the broker is not available yet; work begins when it is'
 
 /**
- * Probes a broker once, and warns if it refuses or stays silent, unless `over` has aborted by then. For the start of a
- * service: clients wait far longer for a host behind a firewall, and an idle relay would not connect at all. Never rejects.
+ * Probes a broker once, and warns if it refuses or stays silent, unless `over` has aborted by then or another part has
+ * said so. For the start of a service: clients wait far longer for a host behind a firewall, and an idle relay would not
+ * connect at all. Never rejects.
  */
 export async function reportMissingBroker(
   { transport, logger, telemetry, clock }: MissingBrokerOptions,
   over: AbortSignal,
 ): Promise<void> {
-  const onLate = (): Error =>
-    new TransportUnavailableError(
-      `expected the broker to answer within ${String(limitMs)} ms, found no answer; check its address and the way to it`,
-    )
+  const absence = absenceOf(transport, { logger, clock })
+  const { system } = transport
+  const reason = 'expected the broker to answer, found no answer; check its address and the way to it'
+  const silence = absence.warnOfSilence(message, { system, reason })
   try {
-    const probed = Promise.resolve(unrecorded(telemetry, () => transport.probe()))
-    await inTime(untilAborted(probed, over), { clock, limitMs, onLate })
+    await untilAborted(Promise.resolve(unrecorded(telemetry, () => transport.probe())), over)
   } catch (error) {
-    if (over.aborted) return
-    logger.warn('the broker is not available yet; work begins when it is', {
-      system: transport.system,
-      ...errorFields(error),
-    })
+    if (!over.aborted && absence.isNews(error)) logger.warn(message, { system, ...errorFields(error) })
+  } finally {
+    silence.cancel()
   }
 }

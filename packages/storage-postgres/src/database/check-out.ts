@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
+import { absenceOf } from '@litebus/core/adapter'
 import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
 
 /** How a client is taken from a pool. */
@@ -30,16 +31,20 @@ export function checkOut(
     let late = false
     const timer = clock.schedule(limitMs, () => {
       late = true
+      silence?.cancel()
       reject(
         new StoreUnavailableError(
           `expected to ${doing}, found no connection of the pool within ${String(limitMs)} ms`,
         ),
       )
     })
-    const answered = known.has(pool) ? undefined : watchFirstAnswer(pool, { doing, clock, logger, limitMs })
+    const silence = connected.has(pool)
+      ? undefined
+      : absenceOf(pool, { logger, clock }).warnOfSilence(silent, { doing })
     pool.connect((error, client) => {
       timer.cancel()
-      answered?.(client !== undefined)
+      silence?.cancel()
+      if (client !== undefined) connected.add(pool)
       if (client === undefined) reject(error ?? new Error('the pool answered no client'))
       else if (late) giveBack(client)
       else {
@@ -50,33 +55,9 @@ export function checkOut(
   })
 }
 
-/** A host behind a firewall refuses nothing: a service that starts says so after this, not only when it gives up. */
-const patienceMs = 4000
-/** Pools that have given a client, or whose silence was told. */
-const known = new WeakSet<PostgresPool>()
-
-/** Tells once of a pool that has never given a client and takes long for it. Returns what hears of the answer. */
-function watchFirstAnswer(
-  pool: PostgresPool,
-  { doing, clock, logger, limitMs }: Omit<CheckOutOptions, 'onError'>,
-): ((isConnected: boolean) => void) | undefined {
-  if (limitMs <= patienceMs) return undefined
-  const timer = clock.schedule(patienceMs, () => {
-    if (known.has(pool)) return
-    known.add(pool)
-    logger.warn(
-      'PostgreSQL does not answer yet: check its address, the way to it, and the size of the pool',
-      {
-        doing,
-        waitedMs: patienceMs,
-      },
-    )
-  })
-  return (isConnected) => {
-    timer.cancel()
-    if (isConnected) known.add(pool)
-  }
-}
+const silent = 'PostgreSQL does not answer yet: check its address, the way to it, and the size of the pool'
+/** Pools that have given a client. */
+const connected = new WeakSet<PostgresPool>()
 
 const outside = AsyncLocalStorage.snapshot()
 

@@ -16,6 +16,16 @@ export interface SchemaValidation {
   readonly faults: readonly string[]
 }
 
+/** Options of {@link SchemaManager.migrate}. */
+export interface MigrateOptions {
+  /**
+   * For the start of a service: in place of `StoreUnavailableError` it logs the cause and goes on trying, until it succeeds
+   * or the storage is closed.
+   * @defaultValue false
+   */
+  readonly wait?: boolean
+}
+
 /** Installs, checks and explains the schema of one installation. */
 export interface SchemaManager {
   /**
@@ -25,7 +35,7 @@ export interface SchemaManager {
    * @throws StoreUnavailableError when the schema is newer, its tables are not of this package, or the server is not
    * PostgreSQL 15 or later with a database in UTF-8; nothing is touched.
    */
-  migrate(): Promise<SchemaInfo>
+  migrate(options?: MigrateOptions): Promise<SchemaInfo>
   /** Compares what is installed with what was migrated, object by object. */
   validate(): Promise<SchemaValidation>
   /** The SQL that `migrate` would run now, for review or for another tool. */
@@ -36,6 +46,9 @@ export interface SchemaManager {
   version(): Promise<SchemaInfo>
 }
 
+/** A schema manager that tries each thing once. */
+export type PlainSchemaManager = Omit<SchemaManager, 'migrate'> & { migrate(): Promise<SchemaInfo> }
+
 /**
  * Builds the schema manager of an installation, with the migrations of this package. An older package goes on with a schema
  * that has only additive migrations more.
@@ -44,7 +57,7 @@ export function createSchemaManager(
   database: Database,
   names: Names,
   migrations: readonly Migration[] = released,
-): SchemaManager {
+): PlainSchemaManager {
   const read: Run = (text, values) => database.read('read the schema', text, values)
   const expected = migrations.at(-1)?.version ?? 0
   return {

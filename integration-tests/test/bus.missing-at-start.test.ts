@@ -1,0 +1,111 @@
+import { expect, test } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, silentLogger, type Logger } from '@litebus/core'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { amqpTransport } from '@litebus/transport-amqp'
+import { describeWithServices } from '../services/describe-with-services.ts'
+import { eventually } from '../services/eventually.ts'
+import { startTcpProxy } from '../services/tcp-proxy.ts'
+
+const orderPlaced = defineContract<{ id: string }>({ name: 'order-placed', version: 1 })
+
+/** Keeps warnings and errors, each with its fields. */
+function keptIn(lines: string[]): Logger {
+  const keep: Logger['warn'] = (message, fields) => lines.push(`${message} ${JSON.stringify(fields)}`)
+  return { ...silentLogger, warn: keep, error: keep }
+}
+
+const wireTo = (url: string) => startTcpProxy({ port: Number(new URL(url).port) })
+
+await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], ({ postgres, rabbitmq }) => {
+  test.concurrent.each([
+    ['database', [/PostgreSQL/]],
+    ['migration', [/migrate first/]],
+    ['broker', [/AMQP|broker/]],
+    ['database and broker', [/PostgreSQL/, /AMQP|broker/]],
+  ])(
+    'misses its %s: one line for each, and it works when they come',
+    async (missing, expected) => {
+      await using database = await postgres.createDatabase()
+      await using vhost = await rabbitmq.createVhost()
+      await using toDatabase = await wireTo(database.url)
+      await using toBroker = await wireTo(vhost.url)
+      if (missing.includes('database')) toDatabase.refuse()
+      if (missing.includes('broker')) toBroker.refuse()
+      const lines: string[] = []
+      const logger = keptIn(lines)
+      const handled = Promise.withResolvers<string>()
+      const storage = postgresStorage({ connection: toDatabase.through(database.url), logger })
+      await using bus = createBus({
+        storage,
+        migrate: missing !== 'migration',
+        transport: amqpTransport({
+          url: toBroker.through(vhost.url),
+          topology: { queues: [{ name: 'billing' }] },
+          logger,
+        }),
+        source: 'billing',
+        handlers: [
+          defineHandler({
+            contract: orderPlaced,
+            handle: ({ id }) => {
+              handled.resolve(id)
+            },
+          }),
+        ],
+        sends: [orderPlaced],
+        routing: { resolve: () => ({ destination: 'billing' }) },
+        logger,
+      })
+      const untilDown = (names: readonly string[]) =>
+        eventually(
+          async () => {
+            const down = (await bus.health()).parts.filter(({ status }) => status === 'down')
+            expect(down.map(({ name }) => name)).toEqual(names)
+          },
+          { expectation: `the parts that are down to be [${names.join(', ')}]`, timeoutMs: 40_000 },
+        )
+      const lacks = { store: missing !== 'broker', broker: missing.includes('broker') }
+      await bus.start()
+      await untilDown([
+        ...(lacks.store ? ['storage'] : []),
+        ...(lacks.broker ? ['transport'] : []),
+        ...(lacks.store ? ['relay', 'worker'] : []),
+        ...(lacks.broker ? ['ingress'] : []),
+      ])
+
+      toDatabase.accept()
+      toBroker.accept()
+      if (missing === 'migration') await storage.schema.migrate()
+      await untilDown([])
+      await bus.send(orderPlaced, { id: '7' })
+      expect(await handled.promise).toBe('7')
+      expect(lines).toEqual(expected.map((line): unknown => expect.stringMatching(line)))
+    },
+    120_000,
+  )
+
+  test.concurrent(
+    'waits in migrate() for its database only when it is asked to',
+    async () => {
+      await using database = await postgres.createDatabase()
+      await using wire = await wireTo(database.url)
+      wire.refuse()
+      const lines: string[] = []
+      await using storage = postgresStorage({ connection: wire.through(database.url), logger: keptIn(lines) })
+      await expect(storage.schema.migrate()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+      const migrated = storage.schema.migrate({ wait: true })
+      await eventually(
+        () => {
+          expect(lines).toHaveLength(1)
+        },
+        { expectation: 'a line about the database' },
+      )
+      wire.accept()
+      await migrated
+      expect(await storage.schema.validate()).toMatchObject({ valid: true })
+      expect(lines).toEqual([expect.stringContaining('PostgreSQL')])
+    },
+    120_000,
+  )
+})

@@ -1,0 +1,49 @@
+import { describe, expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { absenceOf, shareAbsence } from '../src/adapter.ts'
+import { consoleLogger, silentLogger, StoreUnavailableError } from '../src/index.ts'
+
+const failed = (doing: string, cause: string) =>
+  new StoreUnavailableError(`expected to ${doing}`, { cause: new Error(cause) })
+const refused = failed('lease', 'connect ECONNREFUSED')
+
+function arrange() {
+  const clock = manualClock()
+  const reporter = { clock, logger: consoleLogger }
+  const [inbox, outbox] = [{}, {}]
+  shareAbsence(inbox, [outbox])
+  return { clock, reporter, inbox, worker: absenceOf(inbox, reporter), relay: absenceOf(outbox, reporter) }
+}
+
+describe('something that is missing at the start', () => {
+  it('is news once a minute for all its parts, however the network fails', async () => {
+    const { clock, worker, relay } = arrange()
+    expect(worker.isNews(refused)).toBe(true)
+    expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
+    expect(worker.isNews(refused)).toBe(false)
+    await clock.advance(60_000)
+    expect(relay.isNews(refused)).toBe(true)
+  })
+
+  it('hides no other cause, no other error and no other thing', () => {
+    const { reporter, worker, relay } = arrange()
+    worker.isNews(refused)
+    expect(relay.isNews(failed('lease', 'wrong password'))).toBe(true)
+    expect(worker.isNews(failed('migrate', 'wrong password'))).toBe(false)
+    expect(relay.isNews(new Error('connect ECONNREFUSED'))).toBe(true)
+    expect(absenceOf({}, reporter).isNews(refused)).toBe(true)
+  })
+
+  it('hides no later outage', () => {
+    const { worker } = arrange()
+    worker.isNews(refused)
+    worker.end()
+    expect(worker.isNews(refused)).toBe(true)
+  })
+
+  it('is not left to a part that logs nothing', () => {
+    const { clock, inbox, worker } = arrange()
+    absenceOf(inbox, { clock, logger: silentLogger }).isNews(refused)
+    expect(worker.isNews(refused)).toBe(true)
+  })
+})
