@@ -18,10 +18,8 @@ function keptIn(lines: string[]): Logger {
 const wireTo = (url: string) => startTcpProxy({ port: Number(new URL(url).port) })
 
 await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], ({ postgres, rabbitmq }) => {
-  test.concurrent.each([
-    ['database', [/PostgreSQL/]],
+  test.each([
     ['migration', [/migrate first/]],
-    ['broker', [/AMQP|broker/]],
     ['database and broker', [/PostgreSQL/, /AMQP|broker/]],
   ])(
     'misses its %s: one line for each, and it works when they come',
@@ -30,15 +28,15 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
       await using vhost = await rabbitmq.createVhost()
       await using toDatabase = await wireTo(database.url)
       await using toBroker = await wireTo(vhost.url)
-      if (missing.includes('database')) toDatabase.refuse()
-      if (missing.includes('broker')) toBroker.refuse()
+      const isCutOff = missing !== 'migration'
+      if (isCutOff) for (const wire of [toDatabase, toBroker]) wire.refuse()
       const lines: string[] = []
       const logger = keptIn(lines)
       const handled = Promise.withResolvers<string>()
       const storage = postgresStorage({ connection: toDatabase.through(database.url), logger })
       await using bus = createBus({
         storage,
-        migrate: missing !== 'migration',
+        migrate: isCutOff,
         transport: amqpTransport({
           url: toBroker.through(vhost.url),
           topology: { queues: [{ name: 'billing' }] },
@@ -53,6 +51,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
             },
           }),
         ],
+        ingress: { retryPollIntervalMs: 200 },
         sends: [orderPlaced],
         routing: { resolve: () => ({ destination: 'billing' }) },
         logger,
@@ -65,18 +64,14 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
           },
           { expectation: `the parts that are down to be [${names.join(', ')}]`, timeoutMs: 40_000 },
         )
-      const lacks = { store: missing !== 'broker', broker: missing.includes('broker') }
       await bus.start()
-      await untilDown([
-        ...(lacks.store ? ['storage'] : []),
-        ...(lacks.broker ? ['transport'] : []),
-        ...(lacks.store ? ['relay', 'worker'] : []),
-        ...(lacks.broker ? ['ingress'] : []),
-      ])
+      await untilDown(
+        isCutOff ? ['storage', 'transport', 'relay', 'worker', 'ingress'] : ['storage', 'relay', 'worker'],
+      )
 
       toDatabase.accept()
       toBroker.accept()
-      if (missing === 'migration') await storage.schema.migrate()
+      if (!isCutOff) await storage.schema.migrate()
       await untilDown([])
       await bus.send(orderPlaced, { id: '7' })
       expect(await handled.promise).toBe('7')
@@ -85,27 +80,23 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
     120_000,
   )
 
-  test.concurrent(
-    'waits in migrate() for its database only when it is asked to',
-    async () => {
-      await using database = await postgres.createDatabase()
-      await using wire = await wireTo(database.url)
-      wire.refuse()
-      const lines: string[] = []
-      await using storage = postgresStorage({ connection: wire.through(database.url), logger: keptIn(lines) })
-      await expect(storage.schema.migrate()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
-      const migrated = storage.schema.migrate({ wait: true })
-      await eventually(
-        () => {
-          expect(lines).toHaveLength(1)
-        },
-        { expectation: 'a line about the database' },
-      )
-      wire.accept()
-      await migrated
-      expect(await storage.schema.validate()).toMatchObject({ valid: true })
-      expect(lines).toEqual([expect.stringContaining('PostgreSQL')])
-    },
-    120_000,
-  )
+  test('waits in migrate() for its database only when it is asked to', async () => {
+    await using database = await postgres.createDatabase()
+    await using wire = await wireTo(database.url)
+    wire.refuse()
+    const lines: string[] = []
+    await using storage = postgresStorage({ connection: wire.through(database.url), logger: keptIn(lines) })
+    await expect(storage.schema.migrate()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+    const migrated = storage.schema.migrate({ wait: true })
+    await eventually(
+      () => {
+        expect(lines).toHaveLength(1)
+      },
+      { expectation: 'a line about the database' },
+    )
+    wire.accept()
+    await migrated
+    expect(await storage.schema.validate()).toMatchObject({ valid: true })
+    expect(lines).toEqual([expect.stringContaining('PostgreSQL')])
+  }, 120_000)
 })

@@ -1,27 +1,34 @@
 import { describe, expect, it } from '@jest/globals'
-import { manualClock } from '@litebus/conformance'
 import { absenceOf, shareAbsence } from '../src/adapter.ts'
-import { consoleLogger, silentLogger, StoreUnavailableError } from '../src/index.ts'
+import { consoleLogger, silentLogger, StoreUnavailableError, systemClock } from '../src/index.ts'
 
 const failed = (doing: string, cause: string) =>
   new StoreUnavailableError(`expected to ${doing}`, { cause: new Error(cause) })
 const refused = failed('lease', 'connect ECONNREFUSED')
 
 function arrange() {
-  const clock = manualClock()
+  const time = { nowMs: 0 }
+  const clock = { ...systemClock, monotonic: () => time.nowMs }
   const reporter = { clock, logger: consoleLogger }
   const [inbox, outbox] = [{}, {}]
   shareAbsence(inbox, [outbox])
-  return { clock, reporter, inbox, worker: absenceOf(inbox, reporter), relay: absenceOf(outbox, reporter) }
+  return {
+    time,
+    clock,
+    reporter,
+    inbox,
+    worker: absenceOf(inbox, reporter),
+    relay: absenceOf(outbox, reporter),
+  }
 }
 
 describe('something that is missing at the start', () => {
-  it('is news once a minute for all its parts, however the network fails', async () => {
-    const { clock, worker, relay } = arrange()
+  it('is news once a minute for all its parts, however the network fails', () => {
+    const { time, worker, relay } = arrange()
     expect(worker.isNews(refused)).toBe(true)
     expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
     expect(worker.isNews(refused)).toBe(false)
-    await clock.advance(60_000)
+    time.nowMs += 60_000
     expect(relay.isNews(refused)).toBe(true)
   })
 
