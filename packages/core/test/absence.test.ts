@@ -27,6 +27,7 @@ describe('something that is missing at the start', () => {
     const { time, worker, relay } = arrange()
     expect(worker.isNews(refused)).toBe(true)
     expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
+    expect(relay.isNews(failed('subscribe', 'expected an answer, found no connection'))).toBe(false)
     expect(worker.isNews(refused)).toBe(false)
     time.nowMs += 60_000
     expect(relay.isNews(refused)).toBe(true)

@@ -113,7 +113,7 @@ const unreachable = 'unreachable'
 
 /** One missing server is refused, reset or silent from one attempt to the next. */
 const ofTheNetwork =
-  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|socket closed|timeout exceeded|within \d+ ms/i
+  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|found no connection|socket closed|timeout exceeded|within \d+ ms/i
 
 const maxDepth = 8
 
