@@ -1,12 +1,16 @@
-import { randomBytes } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger, uuidV7 } from '@litebus/core'
-import { createRedrive, storePlace, type RedriveReport } from '@litebus/redrive'
+import { hopHeaders } from '@litebus/core/adapter'
+import { brokerPlace, createRedrive, memoryAudit, storePlace, type RedriveReport } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { describeWithServices } from '../services/describe-with-services.ts'
+import { eventually } from '../services/index.ts'
+import { describeTransports } from '../transports/describe-transports.ts'
+import { testedTransports } from '../transports/tested-transports.ts'
 
 const count = 10_000
 const portion = 500
@@ -17,6 +21,8 @@ setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
 /** Bytes that are in use, and not only not collected yet. */
 const inUse = (): number => {
+  // The second one ends the freeing of buffers, which the first leaves to another thread.
+  collect()
   collect()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
@@ -93,3 +99,113 @@ await describeWithServices('a redrive of 10 000 dead letters', ['postgres'], ({ 
     expect(settled.size).toBe(count)
   }, 600_000)
 })
+
+const digestOf = (body: Uint8Array): string => createHash('sha256').update(body).digest('hex')
+
+await describeTransports(
+  'a redrive from a broker',
+  ({ withPath }) => {
+    it.each([
+      { letters: count, bytes: bodyBytes, limit: count, maxHeldBytes: 64_000_000 },
+      { letters: 200, bytes: 400_000, limit: count, maxHeldBytes: 20_000_000 },
+      { letters: 400, bytes: 200_000, limit: 150, maxHeldBytes: 10_000_000 },
+    ])(
+      'of $letters letters of $bytes bytes with a limit of $limit holds one window of bodies, and leaves other causes',
+      ({ letters, bytes, limit, maxHeldBytes }) =>
+        withPath(async ({ fixture }) => {
+          const [orders, dead] = [
+            await fixture.createDestination('plain'),
+            await fixture.createDestination('plain'),
+          ]
+          await using transport = fixture.connect()
+          const digests = new Map<string | undefined, string>()
+          for (let parked = 0; parked < letters; parked += 20) {
+            const messages = Array.from({ length: 20 }, (_, index) => ({
+              destination: dead.destination,
+              messageId: uuidV7(),
+              body: randomBytes(bytes),
+              headers: {
+                [hopHeaders.originDestination]: orders.destination,
+                [hopHeaders.failureCode]: index % 10 === 0 ? 'STAYS' : `MENDED_${String(index % 2)}`,
+              },
+            }))
+            await transport.publisher.publish(messages)
+            for (const { messageId, body, headers } of messages)
+              if (headers[hopHeaders.failureCode] !== 'STAYS') digests.set(messageId, digestOf(body))
+          }
+          const before = inUse()
+          let most = 0
+          const measure = (): void => {
+            most = Math.max(most, inUse() - before)
+          }
+          const audit = memoryAudit()
+          const tool = createRedrive({
+            places: [
+              brokerPlace({
+                transport,
+                source: dead.source,
+                principal: 'operator',
+                keepsReturned: true,
+                maxHeldBytes,
+              }),
+            ],
+            audit: {
+              ...audit,
+              // It is asked while a place is open, also for a plan.
+              countRedrives(...asked) {
+                measure()
+                return audit.countRedrives(...asked)
+              },
+            },
+            credentials: { application: ['orders'] },
+          })
+          const { groups } = await tool.groups({ limit })
+          const mended = groups
+            .filter(({ failure }) => failure.code !== 'STAYS')
+            .map(({ groupId }) => groupId)
+          const report = await tool.execute(await tool.plan({ groups: mended, limit }), {
+            approval: {
+              approver: 'a',
+              reason: 'b',
+              scope: [dead.source],
+              expiresAt: new Date(Date.now() + 600_000),
+            },
+            watchMs: 0,
+            ratePerSecond: 10_000,
+            onProgress: measure,
+            ...(limit < letters ? { stages: [] } : {}),
+          })
+          // One window, the buffers of the client, and what is known and audited of each letter.
+          expect(most).toBeLessThan(maxHeldBytes + 15_000_000 + letters * 5000)
+          const moved = report.groups.reduce((sum, group) => sum + group.moved, 0)
+          // Partitions are read in no fixed order, so the first letters of a topic differ a little each time.
+          if (limit < letters) expect(moved).toBeGreaterThan(limit / 2)
+          else expect(moved).toBe(digests.size)
+          expect(audit.records.filter(({ step }) => step === 'settled')).toHaveLength(moved)
+          expect(audit.records.filter(({ step }) => step === 'kept')).toEqual([])
+
+          const arrived: (readonly [string | undefined, string])[] = []
+          const reader = await transport.consumer.subscribe(
+            { source: orders.source, maxInFlight: 100 },
+            (delivery) => {
+              arrived.push([delivery.message.messageId, digestOf(delivery.message.body)])
+              void delivery.accept()
+            },
+          )
+          await eventually(
+            () => {
+              expect(arrived.length).toBe(moved)
+            },
+            { expectation: 'all copies to arrive' },
+          )
+          await reader.stop({ budgetMs: 5000 })
+          expect(new Map(arrived).size).toBe(moved)
+          expect(arrived.filter(([id, digest]) => digests.get(id) !== digest)).toEqual([])
+          const left = await tool.groups()
+          expect(left.groups.reduce((sum, group) => sum + group.count, 0)).toBe(letters - moved)
+        }),
+      600_000,
+    )
+  },
+  testedTransports.filter(({ package: name }) => name === 'transport-amqp' || name === 'transport-kafka'),
+)

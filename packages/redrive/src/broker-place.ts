@@ -15,21 +15,24 @@ import {
   type PublishOutcome,
   type SettlementResult,
   type TransportBrowser,
+  type TransportConsumer,
 } from '@litebus/core/adapter'
 import { redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
 import { HeldLetters } from './held-letters.ts'
-import { Patience } from './patience.ts'
 import { readRecords } from './read-records.ts'
+import { readPlace } from './reading.ts'
 import { aftermathOf } from './store-place.ts'
 
 /** Options of {@link brokerPlace}. */
 export interface BrokerPlaceOptions {
   /**
    * The broker, with a connection of its own. On Kafka with a group of its own as well, which begins at the oldest record.
+   * Its `scanner`, which RabbitMQ and Kafka have, is a consumer that keeps no message that it has handed out, and whose next
+   * subscription brings again what was not accepted.
    */
-  readonly transport: Transport
+  readonly transport: Transport & { readonly scanner?: TransportConsumer }
   /** Queue, topic or sub-queue of dead letters. */
   readonly source: string
   /** Name for operators. @defaultValue the source */
@@ -44,8 +47,8 @@ export interface BrokerPlaceOptions {
    */
   readonly keepsReturned?: boolean
   /**
-   * Most bytes of bodies in memory: a broker gives what it has delivered no second time. With more of them a smaller
-   * `limit` is asked for. @defaultValue 512 MiB
+   * Most bytes of bodies in memory. With a `scanner` the place is read again for each such window; without one, more of them
+   * are refused, and a smaller `limit` is asked for. @defaultValue 64 MiB with a `scanner`, else 512 MiB
    */
   readonly maxHeldBytes?: number
   /**
@@ -75,6 +78,7 @@ const shape: OptionShape<BrokerPlaceOptions> = {
 /** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
 const roomForReturns = { least: 100, most: 1000 }
 const defaultMaxHeldBytes = 512 * 1024 * 1024
+const defaultWindowBytes = 64 * 1024 * 1024
 const done: MoveResult = { kind: 'done' }
 
 function roomFor(limit: number): number {
@@ -112,7 +116,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
           `expected to know that ${source} keeps what is looked at, found a queue of RabbitMQ, which may drop it after 20 times: make it a classic queue or set its x-delivery-limit to -1, and say so with keepsReturned`,
         )
       }
-      return openBroker(options, name, limit)
+      return openBroker(options, { name, limit, onlyLooks })
     },
   }
 }
@@ -129,8 +133,8 @@ async function browse(
   { transport, source, maxHeldBytes: maxBytes = defaultMaxHeldBytes }: BrokerPlaceOptions,
   { name, limit }: { readonly name: string; readonly limit: number },
 ): Promise<OpenPlace> {
-  const seen = new HeldLetters()
-  for (const delivery of await browser.browse(source, limit + 1, { maxBytes })) seen.add(delivery, name)
+  const seen = new HeldLetters(name)
+  for (const delivery of await browser.browse(source, limit + 1, { maxBytes })) seen.add(delivery)
   if (seen.bytes > maxBytes) throw tooMuch(source, { maxBytes, letters: seen.size })
   const refuse = (): Promise<never> =>
     Promise.reject(new InvalidOperationError(`expected ${name} to be looked at only, found a change of it`))
@@ -186,39 +190,32 @@ function pathOf(name: string): readonly string[] {
 }
 
 async function openBroker(
-  {
-    transport,
-    source,
-    inbox,
-    quietMs = 1000,
-    maxHeldBytes = defaultMaxHeldBytes,
-    clock = systemClock,
-  }: BrokerPlaceOptions,
-  place: string,
-  limit: number,
+  options: BrokerPlaceOptions,
+  { name, limit, onlyLooks }: { readonly name: string; readonly limit: number; readonly onlyLooks: boolean },
 ): Promise<OpenPlace> {
-  const held = new HeldLetters()
+  const { transport, source, inbox, quietMs = 1000, clock = systemClock } = options
+  const { scanner } = transport
+  const { maxHeldBytes = scanner === undefined ? defaultMaxHeldBytes : defaultWindowBytes } = options
+  const windowBytes = onlyLooks ? 0 : maxHeldBytes
+  const held = new HeldLetters(name, scanner === undefined ? undefined : windowBytes)
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
   const heldUntil =
     clock.monotonic() + (transport.capabilitiesOf(source).maxHoldMs ?? Number.POSITIVE_INFINITY)
-  const patience = new Patience(quietMs, clock)
-  const subscription = await transport.consumer.subscribe(
-    {
-      source,
-      maxInFlight,
-      onRevoked: () => {
-        held.revoked()
-      },
-    },
-    (delivery) => {
-      held.add(delivery, place)
-      patience.came()
-    },
-  )
-  patience.begin()
+  const how = { consumer: scanner ?? transport.consumer, source, maxInFlight, quietMs, clock }
   const isTooMuch = (): boolean => held.bytes > maxHeldBytes
-  while (held.size < limit && !patience.isOver() && !patience.isSpent() && !isTooMuch()) await patience.wait()
+  // One more than the limit tells that there are more.
+  let reading = await readPlace(
+    held,
+    how,
+    (patience) => held.size > limit || patience.isSpent() || isTooMuch(),
+  )
   const close = async (): Promise<void> => {
+    const { subscription } = reading
+    // All goes back to where it was. A quorum queue would put what is returned by name at its end.
+    if (scanner !== undefined) {
+      await subscription.stop({ budgetMs: 0 })
+      return
+    }
     await subscription.pause()
     // Some brokers would keep from others what is not given back by name.
     const left = held.all().filter(({ letter }) => letter.staysReadable !== true)
@@ -230,7 +227,7 @@ async function openBroker(
     await close()
     throw tooMuch(source, { maxBytes: maxHeldBytes, letters: size })
   }
-  const mayHaveMore = held.size >= limit || !patience.isOver()
+  const hasMore = held.size > limit || !reading.isComplete
   const letters = held
     .all()
     .slice(0, limit)
@@ -243,23 +240,33 @@ async function openBroker(
   /** An ingress names rows by where it received and what. */
   const idInInbox = (letter: DeadLetter, target?: string): string =>
     idOfDelivery(targetOf(letter, target) ?? '', idOfCopy(letter))
+  const load = async (upcoming: readonly DeadLetter[]): Promise<number> => {
+    const [first] = upcoming
+    const next = first === undefined ? undefined : held.get(first.letterId)
+    if (next !== undefined && next.message === undefined) {
+      await close()
+      held.want(upcoming)
+      // A log mixes its partitions in another way each time: other records may come before those that are known.
+      const room = first?.staysReadable === true ? 2 * maxInFlight : maxInFlight
+      reading = await readPlace(held, { ...how, maxInFlight: room }, () => held.awaited === 0)
+      held.forgetAwaited()
+    }
+    const outside = upcoming.findIndex(({ letterId }) => held.get(letterId)?.message === undefined)
+    // One that is gone is a batch of its own, and takes no others with it.
+    return outside === -1 ? upcoming.length : Math.max(1, outside)
+  }
   const settle: OpenPlace['settle'] = (chosen) =>
-    Promise.all(
-      chosen.map(async ({ letterId }) => {
-        const answer = (await held.get(letterId)?.delivery.accept()) ?? 'revoked'
-        if (answer === 'settled') held.delete(letterId)
-        return settledResult(answer)
-      }),
-    )
+    Promise.all(chosen.map(async ({ letterId }) => settledResult(await held.accept(letterId))))
   return {
     letters,
-    hasMore: mayHaveMore,
+    hasMore,
     // Where all room is taken, nothing more comes.
     get seesReturns() {
-      return held.size < maxInFlight
+      return held.size < reading.maxInFlight
     },
     targetOf,
     isItself: isItselfFor(transport, source),
+    ...(scanner === undefined ? {} : { load }),
     async publish(chosen, { redriveId, target }) {
       // After its consumer timeout a broker takes the letters back, and a copy published then would be a duplicate.
       if (clock.monotonic() >= heldUntil)
@@ -267,10 +274,10 @@ async function openBroker(
       const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
       const handled = await handledBefore(inbox, chosen.map(idOf))
       const copies = chosen.flatMap((letter) => {
-        const [found, destination] = [held.get(letter.letterId), targetOf(letter, target)]
-        if (found === undefined || destination === undefined) return []
+        const [message, destination] = [held.get(letter.letterId)?.message, targetOf(letter, target)]
+        if (message === undefined || destination === undefined) return []
         const { letterId } = letter
-        return redriveCopy(found.delivery.message, idOfCopy(letter), { destination, redriveId, letterId })
+        return redriveCopy(message, idOfCopy(letter), { destination, redriveId, letterId })
       })
       // A letter without a target is none that a plan lets through.
       if (copies.length < chosen.length)

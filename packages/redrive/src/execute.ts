@@ -41,6 +41,8 @@ export interface StageParts extends BatchParts {
   readonly groupId: string
   /** Letters of it that were planned and are not there any more. */
   readonly missing: number
+  /** Letters of the groups that follow in this place. */
+  readonly later: readonly DeadLetter[]
   readonly pace: Required<RedrivePace>
   /** Shared by all groups: the limit is that of the whole redrive. */
   readonly limiter: RateLimiter
@@ -118,7 +120,9 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
   for (const size of [...pace.stages, letters.length]) {
     const end = Math.min(letters.length, next + size)
     while (next < end) {
-      const batch = letters.slice(next, Math.min(end, next + chunkSize))
+      // Before the limit and the guard, since it may take long.
+      const loaded = (await open.load?.([...letters.slice(next), ...parts.later])) ?? chunkSize
+      const batch = letters.slice(next, Math.min(end, next + Math.min(chunkSize, loaded)))
       await limiter.take(batch.length)
       guard(batch)
       const fresh: DeadLetter[] = []

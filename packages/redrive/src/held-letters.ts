@@ -1,44 +1,91 @@
-import type { Delivery } from '@litebus/core/adapter'
+import { types } from 'node:util'
+import type { InboundMessage } from '@litebus/core'
+import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { readDelivery } from './read-delivery.ts'
 
 /** A letter with the right to take it off its place. */
 export interface HeldLetter {
-  readonly delivery: Delivery
   readonly letter: DeadLetter
+  readonly delivery: Pick<Delivery, 'accept' | 'returnToQueue'>
+  /** Undefined where it is outside the window. */
+  readonly message: InboundMessage | undefined
 }
 
 /** Letters of a broker that are held, by their ids. What was lost with a connection comes again under the same ones. */
 export class HeldLetters {
+  readonly #place: string
+  readonly #windowBytes: number | undefined
   readonly #held = new Map<string, HeldLetter>()
   /** Letters that nothing tells apart are counted, in the order in which they come. */
   readonly #alike = new Map<string, number>()
-
+  /** Letters that were taken off. A log delivers them again where an earlier record is still open. */
+  readonly #gone = new Set<string>()
+  /** Letters whose deliveries were revoked, and have not come again. */
+  #awaited = new Set<string>()
+  /** Letters of the window; undefined where it takes the first that fit. */
+  #wanted: ReadonlySet<string> | undefined
   #bytes = 0
+
+  /** Without `windowBytes` all messages are kept. */
+  constructor(place: string, windowBytes?: number) {
+    this.#place = place
+    this.#windowBytes = windowBytes
+  }
 
   /** How many there are. */
   get size(): number {
     return this.#held.size
   }
 
-  /** Bytes of their bodies, which stay in memory for as long as a broker does not give them a second time. */
+  /** How many of them have not come again. */
+  get awaited(): number {
+    return this.#awaited.size
+  }
+
+  /** Bytes of the bodies in memory. */
   get bytes(): number {
     return this.#bytes
   }
 
   /** Takes a delivery in. */
-  add(delivery: Delivery, place: string): void {
-    const letter = readDelivery(delivery, place)
-    const count = (this.#alike.get(letter.letterId) ?? 0) + 1
-    this.#alike.set(letter.letterId, count)
-    const letterId = count === 1 ? letter.letterId : `${letter.letterId}#${String(count)}`
-    this.#bytes += letter.bytes - (this.#held.get(letterId)?.letter.bytes ?? 0)
-    this.#held.set(letterId, { delivery, letter: { ...letter, letterId } })
+  add(delivery: Delivery): void {
+    const read = readDelivery(delivery, this.#place)
+    if (read.staysReadable === true && this.#gone.has(read.letterId)) {
+      void delivery.accept()
+      return
+    }
+    const letter = { ...read, letterId: this.#nextId(read.letterId) }
+    this.#awaited.delete(letter.letterId)
+    this.#dropMessage(letter.letterId)
+    const held = this.#hold(letter, delivery)
+    if (held.message !== undefined) this.#bytes += letter.bytes
+    this.#held.set(letter.letterId, held)
   }
 
   /** All deliveries are revoked, and come again. */
   revoked(): void {
     this.#alike.clear()
+    this.#awaited = new Set(this.#held.keys())
+    if (this.#windowBytes !== undefined) for (const letterId of this.#awaited) this.#dropMessage(letterId)
+  }
+
+  /** Moves the window to the first of these letters, at least one: their messages are kept when they come again. */
+  want(letters: readonly DeadLetter[]): void {
+    const wanted = new Set<string>()
+    let room = this.#windowBytes ?? Number.POSITIVE_INFINITY
+    for (const { letterId, bytes } of letters) {
+      room -= bytes
+      if (room < 0 && wanted.size > 0) break
+      wanted.add(letterId)
+    }
+    this.#wanted = wanted
+    this.revoked()
+  }
+
+  /** Gives up those that have not come again: somebody else has them. */
+  forgetAwaited(): void {
+    for (const letterId of this.#awaited) this.#remove(letterId)
   }
 
   /** The newest delivery of a letter. */
@@ -46,14 +93,57 @@ export class HeldLetters {
     return this.#held.get(letterId)
   }
 
-  /** It has left its place. */
-  delete(letterId: string): void {
-    this.#bytes -= this.#held.get(letterId)?.letter.bytes ?? 0
-    this.#held.delete(letterId)
+  /** Takes a letter off its place. */
+  async accept(letterId: string): Promise<SettlementResult> {
+    const answer = (await this.#held.get(letterId)?.delivery.accept()) ?? 'revoked'
+    if (answer === 'settled') {
+      this.#remove(letterId)
+      this.#gone.add(letterId)
+    }
+    return answer
   }
 
   /** In the order in which they came first. */
   all(): readonly HeldLetter[] {
     return [...this.#held.values()]
   }
+
+  /** Passes over the ids of twins that are gone, so that the others keep theirs. */
+  #nextId(shared: string): string {
+    for (let count = (this.#alike.get(shared) ?? 0) + 1; ; count += 1) {
+      const letterId = count === 1 ? shared : `${shared}#${String(count)}`
+      if (this.#gone.has(letterId)) continue
+      this.#alike.set(shared, count)
+      return letterId
+    }
+  }
+
+  #hold(letter: DeadLetter, delivery: Delivery): HeldLetter {
+    if (this.#windowBytes === undefined) return { letter, delivery, message: delivery.message }
+    const { message, ...withoutMessage } = delivery
+    const isKept = this.#wanted?.has(letter.letterId) ?? this.#bytes + letter.bytes <= this.#windowBytes
+    return { letter, delivery: withoutMessage, message: isKept ? detached(message) : undefined }
+  }
+
+  #dropMessage(letterId: string): void {
+    const held = this.#held.get(letterId)
+    if (held?.message === undefined) return
+    this.#bytes -= held.letter.bytes
+    this.#held.set(letterId, { ...held, message: undefined })
+  }
+
+  #remove(letterId: string): void {
+    this.#dropMessage(letterId)
+    this.#held.delete(letterId)
+    this.#awaited.delete(letterId)
+  }
+}
+
+/** A copy with bytes of its own: a client hands out views, each of which keeps a whole fetch in memory. */
+function detached<T>(value: T): T
+function detached(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || types.isDate(value)) return value
+  if (types.isUint8Array(value)) return new Uint8Array(value)
+  if (Array.isArray(value)) return value.map(detached)
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, detached(inner)]))
 }

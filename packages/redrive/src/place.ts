@@ -30,6 +30,11 @@ export interface OpenPlace {
   targetOf(letter: DeadLetter, target?: string): string | undefined
   /** Whether a target is this place itself, under whatever name. */
   isItself(target: string): boolean
+  /**
+   * Is asked before each `publish`, with all letters that are still to move, in their order. Answers how many of the first
+   * can be published now, at least one. Absent where all can.
+   */
+  load?(upcoming: readonly DeadLetter[]): Promise<number>
   /** Publishes letters and waits for confirmation; answers slot by slot. They stay in their place. */
   publish(letters: readonly DeadLetter[], move: Move): Promise<readonly MoveResult[]>
   /** Takes letters off their place; answers slot by slot. */

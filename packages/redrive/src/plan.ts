@@ -45,6 +45,8 @@ export interface RedrivePlan {
   readonly refused: readonly RefusedLetter[]
   /** How many those are. */
   readonly refusedCount: number
+  /** Names of places with more letters than were looked at: those stay, whether they are meant or not. */
+  readonly cutOff: readonly string[]
   /** What an operator should know first. */
   readonly notes: readonly string[]
 }

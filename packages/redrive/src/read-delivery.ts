@@ -118,7 +118,11 @@ function timeOf({
 
 /** Only those count that a copy keeps. */
 function hasTypedHeaders(message: InboundMessage): boolean {
-  const { typedHeaders = {} } = redriveCopy(message, '', { destination: '', redriveId: '' })
+  // Without the body, of which a copy would take a digest.
+  const { typedHeaders = {} } = redriveCopy({ ...message, body: new Uint8Array() }, '', {
+    destination: '',
+    redriveId: '',
+  })
   return Object.values(typedHeaders).some((value) => !(value instanceof Uint8Array && isUtf8(value)))
 }
 

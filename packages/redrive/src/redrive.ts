@@ -228,9 +228,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
     },
     async plan(request = {}) {
       checkRequest(request)
-      const { redriveId = crypto.randomUUID(), limit = defaultLimit, target } = request
+      const { redriveId = crypto.randomUUID(), target } = request
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
+      const cutOff: string[] = []
       const notes: string[] = []
       for (const place of meant(request)) {
         for (const change of [place.trace, place.cost])
@@ -249,7 +250,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
             const begun = await countBegun(audit, { place: place.name, redriveId }, open.letters)
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
           }
-          if (open.hasMore) notes.push(`${place.name}: more letters lie behind the first ${String(limit)}`)
+          if (open.hasMore) {
+            cutOff.push(place.name)
+            notes.push(`${place.name}: more letters lie behind the first ${String(open.letters.length)}`)
+          }
         })
       }
       return {
@@ -259,6 +263,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         count: groups.reduce((sum, { count }) => sum + count, 0),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
+        cutOff,
         notes,
       }
     },
@@ -270,14 +275,17 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          for (const { groupId, count } of inOrder(groups.filter((group) => group.place === place.name))) {
-            // No more than were approved, however many have come since.
-            const letters = chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count)
+          const turns = inOrder(groups.filter((group) => group.place === place.name)).map((group) => ({
+            ...group,
+            letters: approvedOf(chosen, group),
+          }))
+          for (const [turn, { groupId, count, letters }] of turns.entries()) {
+            const later = turns.slice(turn + 1).flatMap((group) => group.letters)
             const missing = count - letters.length
             const guard = (batch: readonly DeadLetter[]): void => {
               assertBatch(place, open, { letters: batch, approval, target })
             }
-            const parts = { open, audit, history, approval, redriveId, target, clock, missing }
+            const parts = { open, audit, history, approval, redriveId, target, clock, missing, later }
             reports.push(await redriveGroup(letters, { ...parts, groupId, pace, limiter, guard, onProgress }))
           }
         })
@@ -291,10 +299,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          // No more than were approved, however many have come since.
-          const letters = groups.flatMap(({ groupId, count }) =>
-            chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count),
-          )
+          const letters = groups.flatMap((group) => approvedOf(chosen, group))
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
             assertAllowed({ place, count: batch.length, leadsBack: false }, { approval, credentials, clock })
@@ -318,6 +323,11 @@ const becomeText =
 
 const isNotHere =
   'letters that this redrive had begun with are not here: they are done, or come back when their broker takes them from who was ended (visibility timeout, lock)'
+
+/** No more of a group than were approved, however many have come since. */
+function approvedOf(chosen: readonly DeadLetter[], { groupId, count }: PlannedGroup): readonly DeadLetter[] {
+  return chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count)
+}
 
 /** What was parked only since it stood behind another one goes after that. */
 function inOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {

@@ -17,8 +17,8 @@ export interface SubscriptionSetup {
   readonly deadLetters: DeadLetters
   /** The limit of deliveries that the server sets by itself. */
   readonly defaultLimit: Pick<DefaultLimit, 'of'>
-  /** Options of this subscription. */
-  readonly request: SubscribeOptions
+  /** Options of this subscription; with `scans` it keeps nothing of a message that it has handed out. */
+  readonly request: SubscribeOptions & { readonly scans?: boolean }
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }

@@ -19,6 +19,8 @@ const waitingReturnsPerSlot = 8
 /** AMQP's prefetch count has 16 bits; 0 would mean unlimited. */
 const maxPrefetch = 65_535
 
+const noBody = new Uint8Array()
+
 /** Subscribes, and from then on consumes again after every loss, close and cancel. */
 export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<ManagedSubscription<Held>> {
   const { options, connection, deadLetters, request } = setup
@@ -63,7 +65,10 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       recorded: request.recorded,
       onMessage(channel, message) {
         checkOrder?.(message)
-        subscription.add({ channel, message }, readDelivery(message, source, declared?.kind))
+        // The client settles by the number of a delivery alone.
+        const kept =
+          request.scans === true ? { fields: message.fields, content: noBody, properties: {} } : message
+        subscription.add({ channel, message: kept }, readDelivery(message, source, declared?.kind))
       },
       onCancelled,
       onEnd,

@@ -1,5 +1,11 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { createTransportConsumer, within, withinOr, transportInstruments } from '@litebus/core/adapter'
+import {
+  createTransportConsumer,
+  within,
+  withinOr,
+  transportInstruments,
+  type TransportConsumer,
+} from '@litebus/core/adapter'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
 import type { AmqpDriverConnection } from './driver.ts'
@@ -20,9 +26,14 @@ import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
  * Connects to RabbitMQ, or a broker that speaks its AMQP 0-9-1: lazily, over one connection to publish and one to
  * consume, each opened again for ever when it is lost.
  *
+ * `scanner` is for `@litebus/redrive`: a consumer that keeps no message that it has handed out. What is not accepted comes
+ * again with the next subscription.
+ *
  * @throws OptionsError naming every wrong option.
  */
-export function amqpTransport(given: AmqpTransportOptions): Transport {
+export function amqpTransport(
+  given: AmqpTransportOptions,
+): Transport & { readonly scanner?: TransportConsumer } {
   const options = resolveAmqpOptions(given)
   const { clock, telemetry } = options
   let closing: Promise<void> | undefined
@@ -72,6 +83,12 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
     publisher,
     consumer,
+    scanner: {
+      subscribe(request, onDelivery) {
+        const scan = { ...request, scans: true }
+        return consumer.subscribe(scan, onDelivery)
+      },
+    },
     async probe(destination, { delayMs } = {}) {
       const { driver } = await publishing.ready()
       if (publishing.blocked) throw unavailable('the broker takes no publishes', 'the connection is blocked')

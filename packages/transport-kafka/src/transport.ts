@@ -1,5 +1,5 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { within, withinOr } from '@litebus/core/adapter'
+import { within, withinOr, type TransportConsumer } from '@litebus/core/adapter'
 import { kafkaCapabilities } from './capabilities.ts'
 import { createKafkaConsumer } from './consuming/consumer.ts'
 import { closedTransport, missingTopic, safeText, unavailable } from './errors.ts'
@@ -14,9 +14,14 @@ import { createTopics } from './publishing/topics.ts'
 /**
  * Connects to Kafka: lazily, and again for ever when a connection is lost.
  *
+ * `scanner` is for `@litebus/redrive`: a consumer that keeps no message that it has handed out. What is not accepted comes
+ * again with the next subscription.
+ *
  * @throws OptionsError naming every wrong option.
  */
-export function kafkaTransport(given: KafkaTransportOptions): Transport {
+export function kafkaTransport(
+  given: KafkaTransportOptions,
+): Transport & { readonly scanner?: TransportConsumer } {
   const options = resolveKafkaOptions(given)
   const { clock } = options
   const driver = driverOf(options)
@@ -70,6 +75,12 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     },
     publisher,
     consumer,
+    scanner: {
+      subscribe(request, onDelivery) {
+        const scan = { ...request, scans: true }
+        return consumer.subscribe(scan, onDelivery)
+      },
+    },
     probe,
     close,
     [Symbol.asyncDispose]: close,

@@ -23,8 +23,8 @@ export interface SubscriptionSetup {
   readonly options: ResolvedKafkaOptions
   /** Kafka. */
   readonly driver: KafkaDriver
-  /** Options of this subscription. */
-  readonly request: SubscribeOptions
+  /** Options of this subscription; with `scans` it keeps no record that it has handed out, and hands out none twice. */
+  readonly request: SubscribeOptions & { readonly scans?: boolean }
   /** Consumer group. */
   readonly group: string
   /** Receives the deliveries. */
@@ -37,7 +37,7 @@ export async function startKafkaSubscription(
 ): Promise<ManagedSubscription<RecordRef>> {
   const { options, driver, request, group } = setup
   const { clock, logger } = options
-  const { source, maxInFlight } = request
+  const { source, maxInFlight, scans = false } = request
   /** The assignment to deliver from; undefined during a rebalance or while disconnected. */
   let ready: Assignment | undefined
   let pumping = false
@@ -78,6 +78,8 @@ export async function startKafkaSubscription(
     for (let from = withRoom(); from !== undefined; from = withRoom()) {
       const next = from.next(clock.monotonic())
       if (next === undefined) break
+      // It leaves its line only: its offset stays open until it is accepted.
+      if (scans) from.partitions.get(next.ref.partition)?.line.finish(next.ref.offset)
       subscription.add(next.ref, next.facts)
     }
     pumping = false
@@ -88,7 +90,7 @@ export async function startKafkaSubscription(
   }
 
   const flow = createFlowControl({
-    most: request.prefetch ?? maxInFlight,
+    most: scans ? 1 : (request.prefetch ?? maxInFlight),
     waitMs: options.fetchMaxWaitMs,
     pause: (partition) => {
       member.pause(partition)

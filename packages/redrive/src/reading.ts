@@ -1,0 +1,40 @@
+import type { Clock } from '@litebus/core'
+import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
+import type { HeldLetters } from './held-letters.ts'
+import { Patience } from './patience.ts'
+
+/** What a place is read with. */
+interface ReadingOptions {
+  readonly consumer: TransportConsumer
+  readonly source: string
+  readonly maxInFlight: number
+  readonly quietMs: number
+  readonly clock: Clock
+}
+
+/** One subscription to a place, which goes on bringing letters until it is stopped. */
+export interface Reading {
+  readonly subscription: Subscription
+  readonly maxInFlight: number
+  /** Whether the broker had no more to deliver. */
+  readonly isComplete: boolean
+}
+
+/** Reads a place from its beginning, and resolves when there are enough letters or no more come. */
+export async function readPlace(
+  held: HeldLetters,
+  { consumer, source, maxInFlight, quietMs, clock }: ReadingOptions,
+  isEnough: (patience: Patience) => boolean,
+): Promise<Reading> {
+  const patience = new Patience(quietMs, clock)
+  const onRevoked = (): void => {
+    held.revoked()
+  }
+  const subscription = await consumer.subscribe({ source, maxInFlight, onRevoked }, (delivery) => {
+    held.add(delivery)
+    patience.came()
+  })
+  patience.begin()
+  while (!patience.isOver() && !isEnough(patience)) await patience.wait()
+  return { subscription, maxInFlight, isComplete: patience.isOver() }
+}

@@ -1,0 +1,78 @@
+import { expect, it } from '@jest/globals'
+import { systemClock } from '@litebus/core'
+import type { TransportConsumer } from '@litebus/core/adapter'
+import { brokerPlace } from '../src/index.ts'
+import { approval, bench, source } from './arrange.ts'
+
+const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
+const approvalLasts = approval().expiresAt.getTime()
+
+/** A place with a window of three parked letters. `onRead` hears the number of each reading before it begins. */
+function windowed(onRead: (reading: number) => unknown = () => undefined) {
+  const parts = bench()
+  const { transport } = parts
+  let readings = 0
+  const scanner: TransportConsumer = {
+    async subscribe(request, take) {
+      readings += 1
+      await onRead(readings)
+      return transport.consumer.subscribe(request, take)
+    },
+  }
+  const options = { source, principal: 'operator', quietMs: 20, maxHeldBytes: 150 }
+  const places = [brokerPlace({ transport: { ...transport, scanner }, ...options })]
+  return { ...parts, places, tool: parts.redrive({ places }), readings: () => readings }
+}
+
+it('reads a place again for each window, which several groups share', async () => {
+  const { park, tool, ready, readings } = windowed()
+  for (let round = 0; round < 4; round += 1)
+    for (const code of ['A', 'B']) await park(1, { 'msg.failure-code': code })
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups).toMatchObject([{ moved: 4 }, { moved: 4 }])
+  // The plan, the first window with two of A, then three letters each.
+  expect([ready('orders'), ready(source), readings()]).toEqual([8, 0, 4])
+})
+
+it('moves twins and letters that are larger than the window', async () => {
+  const { transport, tool, ready } = windowed()
+  const twin = { destination: source, messageId: 'a', body: Buffer.alloc(200), headers: {} }
+  await transport.publisher.publish([twin, twin, twin])
+  await tool.execute(await tool.plan({ target: 'orders' }), fast)
+  expect([ready('orders'), ready(source)]).toEqual([3, 0])
+})
+
+it('goes on without a letter that somebody else took between two windows', async () => {
+  const { park, tool, transport, ready } = windowed(async (reading) => {
+    if (reading === 3) await transport.consumer.subscribe({ source, maxInFlight: 1 }, () => undefined)
+  })
+  await park(6)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups).toMatchObject([{ moved: 5, kept: { LETTER_GONE: 1 } }])
+  expect(ready('orders')).toBe(5)
+  await transport.close()
+})
+
+it('asks the guard after a window was read, not before', async () => {
+  const { park, redrive, places, ready, readings } = windowed()
+  await park(6)
+  const clock = { ...systemClock, now: () => (readings() < 3 ? systemClock.now() : approvalLasts + 1) }
+  const tool = redrive({ places, clock })
+  await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow('approval')
+  expect([ready('orders'), ready(source)]).toEqual([3, 3])
+})
+
+it('stops a group whose letter comes back in a later window', async () => {
+  const { park, tool, transport } = windowed(async (reading) => {
+    const back = {
+      destination: source,
+      messageId: first,
+      body: Buffer.from('{}'),
+      headers: { 'msg.redrive-id': 'r' },
+    }
+    if (reading === 3) await transport.publisher.publish([back])
+  })
+  const [first = ''] = await park(12)
+  const { groups } = await tool.execute(await tool.plan({ redriveId: 'r' }), fast)
+  expect(groups).toMatchObject([{ moved: 6, failedAgain: 1 }])
+})
