@@ -125,6 +125,7 @@ async function openBrokers({
   sqs,
   servicebus,
   queue = [],
+  maxMessageBytes,
 }: Settings): Promise<readonly OpenBroker[]> {
   const named = [amqp, kafka, sqs, servicebus].filter((one) => one !== undefined)
   if (named.length > 0 && queue.length === 0) {
@@ -136,19 +137,21 @@ async function openBrokers({
     )
   }
   const logger = silentLogger
+  // SQS takes all that its queue takes, without being told.
+  const size = maxMessageBytes === undefined ? {} : { maxMessageBytes }
   const brokers: OpenBroker[] = []
   if (amqp !== undefined) {
     const { amqpTransport } = await import('@litebus/transport-amqp').catch(notInstalled('amqplib'))
     // The client of RabbitMQ is a guest where the URL names nobody.
     const user = userOf(amqp) ?? 'guest'
-    brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, logger }), user })
+    brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, logger, ...size }), user })
   }
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
     const { kafkaTransport } = await import('@litebus/transport-kafka').catch(notInstalled('kafkajs'))
     // A group that nobody else is in: looking commits nothing.
     const groupId = (topic: string): string => `litebus-redrive-${topic}`
-    const transport = kafkaTransport({ ...address, groupId, logger })
+    const transport = kafkaTransport({ ...address, groupId, logger, ...size })
     // Without SASL a cluster takes everybody for the same one, whom no list of ACLs can tell from the application.
     brokers.push({ name: 'kafka', transport, user: address.clientOptions.sasl?.username })
   }
@@ -175,7 +178,7 @@ async function openBrokers({
     const user = /SharedAccessKeyName=([^;]+)/i.exec(servicebus)?.[1]
     brokers.push({
       name: 'servicebus',
-      transport: azureServiceBusTransport({ connectionString: servicebus, logger }),
+      transport: azureServiceBusTransport({ connectionString: servicebus, logger, ...size }),
       user,
     })
   }

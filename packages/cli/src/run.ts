@@ -16,7 +16,7 @@ export const exitCodes: {
   readonly failed: 1
   /** It was asked for something that cannot be done; nothing was changed. */
   readonly usage: 2
-  /** A redrive or purge has left something where it was. */
+  /** A redrive or purge has left something where it was, or has not looked at all letters of a place. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -100,6 +100,9 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .option(
       '--keeps-returned',
       'queues of RabbitMQ keep what is looked at: classic ones, or with x-delivery-limit -1',
+    )
+    .addOption(
+      atLeast(1, '--max-message-bytes <n>', 'largest message that RabbitMQ, Kafka or Service Bus takes'),
     )
     .addOption(several('--queue <name>', 'queue or topic of dead letters; may be repeated (LITEBUS_QUEUES)'))
     .addOption(

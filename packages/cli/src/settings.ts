@@ -23,6 +23,8 @@ export interface Settings {
   readonly queue?: readonly string[]
   /** Whether queues of RabbitMQ keep what is looked at. */
   readonly keepsReturned?: boolean
+  /** Largest message that RabbitMQ, Kafka or Service Bus takes, in bytes. */
+  readonly maxMessageBytes?: number
   /** Users of the application, who may look only. */
   readonly application?: readonly string[]
 }
@@ -38,7 +40,7 @@ const variables = {
   servicebus: 'LITEBUS_SERVICEBUS_CONNECTION_STRING',
   queue: 'LITEBUS_QUEUES',
   application: 'LITEBUS_APPLICATION_USERS',
-} as const satisfies Record<Exclude<keyof Settings, 'keepsReturned'>, string>
+} as const satisfies Record<Exclude<keyof Settings, 'keepsReturned' | 'maxMessageBytes'>, string>
 
 /** What a file may give. */
 const fileShape: OptionShape<Settings> = {
@@ -51,6 +53,8 @@ const fileShape: OptionShape<Settings> = {
   servicebus: 'text?',
   queue: 'list?',
   keepsReturned: 'boolean?',
+  // The transports check it.
+  maxMessageBytes: 'any?',
   application: 'list?',
 }
 

@@ -120,6 +120,21 @@ describe('litebus', () => {
     expect((await own.storage.redriveAudit.countRedrives('inbox', [group])).size).toBe(0)
   })
 
+  it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(
+    'does not take a %s for done while letters lie behind its limit',
+    async (...command) => {
+      await using own = await openDatabase()
+      await own.park(4, 'MENDED')
+      const args = [...own.options, 'dead-letters', '--application', 'billing', ...command, ...act]
+      const limited = [...args, '--limit', '2', '--confirm', '2']
+      const dry = await litebus(['--json', ...limited, '--dry-run'])
+      expect([dry.code, JSON.parse(dry.out)]).toMatchObject([0, { cutOff: ['inbox'] }])
+      const { code, err } = await litebus(limited)
+      expect([code, err]).toEqual([3, expect.stringContaining('repeat this command, or raise --limit')])
+      expect((await litebus(limited)).code).toBe(0)
+    },
+  )
+
   it('does not take a redrive for done whose letters were refused', async () => {
     await database.park(1, 'X')
     const args = [...database.options, '--json', 'dead-letters', 'redrive', '--target', 'elsewhere']

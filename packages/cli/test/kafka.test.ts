@@ -4,7 +4,11 @@ import { describeWithServices } from '../../../integration-tests/services/descri
 import { litebus, openDatabase } from './arrange.ts'
 
 /** Makes a topic with so many dead letters, and the one that they are from. */
-async function parkRecords(topics: { readonly prefix: string; readonly url: string }, count: number) {
+async function parkRecords(
+  topics: { readonly prefix: string; readonly url: string },
+  count: number,
+  bytes = 1,
+) {
   const [orders, dead] = [`${topics.prefix}orders`, `${topics.prefix}dead`]
   const client = kafkaClient(topics.url)
   const admin = client.admin()
@@ -17,7 +21,7 @@ async function parkRecords(topics: { readonly prefix: string; readonly url: stri
   const headers = { 'x-original-topic': orders }
   await producer.send({
     topic: dead,
-    messages: Array.from({ length: count }, (_, n) => ({ value: String(n), headers })),
+    messages: Array.from({ length: count }, (_, n) => ({ value: String(n).padEnd(bytes), headers })),
   })
   await producer.disconnect()
   return { dead }
@@ -48,6 +52,20 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     })
     // The log still has them, and the audit knows that they are gone.
     expect(await redriveAs('orders')).toMatchObject({ code: 0, out: 'Nothing would move.' })
+  })
+
+  it('redrives a letter that is larger than its transport takes by default', async () => {
+    await using topics = await kafka.createTopics()
+    await using database = await openDatabase()
+    const { dead } = await parkRecords(topics, 1, 1_045_000)
+    const command = [
+      ...[...database.options, 'dead-letters', '--kafka', brokersOf(topics.url).join(), '--queue', dead],
+      ...['--application', 'orders', 'redrive', '--approver', 'ann', '--reason', 'mended'],
+      ...['--confirm', '1', '--watch', '0'],
+    ]
+    const { code, out } = await litebus(command)
+    expect([code, out]).toEqual([3, expect.stringContaining('MESSAGE_TOO_LARGE 1')])
+    expect(await litebus([...command, '--max-message-bytes', '1048000'])).toMatchObject({ code: 0 })
   })
 
   it('takes a range of offsets, and leaves the letters before and behind it', async () => {

@@ -159,7 +159,7 @@ export async function redrive(
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
   })
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
-    return options.dryRun === true || plan.refusedCount === 0
+    return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive' })
   // Who is killed in the middle needs it.
   terminal.err(
@@ -196,10 +196,10 @@ export async function redrive(
   }
   const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
   if (!isDone) terminal.err(`To go on later, repeat this command with --resume ${report.redriveId}`)
-  return isDone && plan.refusedCount === 0
+  return coversAll(plan, terminal) && isDone
 }
 
-/** Deletes letters. Answers whether all that were planned are deleted. */
+/** Deletes letters. Answers whether everything that was meant is deleted. */
 export async function purge(
   settings: Settings,
   terminal: Terminal,
@@ -207,7 +207,8 @@ export async function purge(
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal)
   const plan = await tool.redrive.plan({ ...filterOf(options), forPurge: true })
-  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' })) return true
+  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
+    return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
   const purged = await tool.redrive.purge(plan, {
     approval,
@@ -216,7 +217,14 @@ export async function purge(
     },
   })
   terminal.out(json ? toJson({ purged }) : `${String(purged)} dead letters deleted.`)
-  return purged === plan.count
+  return coversAll(plan, terminal) && purged === plan.count
+}
+
+/** Answers whether a plan has all letters that were meant, and says what to do about those that it has not seen. */
+function coversAll({ cutOff, refusedCount }: RedrivePlan, terminal: Terminal): boolean {
+  for (const place of cutOff)
+    terminal.err(`${plain(place)} has more than was looked at: repeat this command, or raise --limit`)
+  return cutOff.length === 0 && refusedCount === 0
 }
 
 /** Shows a plan, and answers whether that is all: it was asked for, or there is nothing to do. */
