@@ -1,10 +1,18 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { CreateQueueCommand, ReceiveMessageCommand, SendMessageCommand, SQSClient } from '@aws-sdk/client-sqs'
 import { expect, it } from '@jest/globals'
 import { connect as connectAmqp, type Channel, type GetMessage } from 'amqplib'
 import { createRedrive, brokerPlace, memoryAudit, type DeadLetterFilter } from '@litebus/redrive'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { brokersOf, createKafkaTopic, eventually, kafkaClient, startServiceBus } from '../services/index.ts'
+import {
+  brokersOf,
+  createKafkaTopic,
+  eventually,
+  kafkaClient,
+  sqsSettings,
+  startServiceBus,
+} from '../services/index.ts'
 import { connectTo, type BrokerAddress } from '../transports/broker-address.ts'
 
 /** No text, so that whoever reads it as one spoils it. */
@@ -132,6 +140,32 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     expect(again?.applicationProperties).toMatchObject(typed)
     expect(again?.applicationProperties).not.toHaveProperty('DeadLetterReason')
     await client.close()
+  })
+})
+
+await describeWithServices('dead letters of other programs', ['sqs'], ({ sqs }) => {
+  it('that a plain client parked on SQS go back with the types of their attributes', async () => {
+    await using queues = await sqs.createQueues()
+    const [orders, dead] = [`${queues.prefix}orders`, `${queues.prefix}dead`]
+    const client = new SQSClient(sqsSettings(queues.url))
+    const create = async (QueueName: string) =>
+      (await client.send(new CreateQueueCommand({ QueueName }))).QueueUrl
+    const [ordersUrl, deadUrl] = [await create(orders), await create(dead)]
+    const MessageAttributes = {
+      'x-original-topic': { DataType: 'String', StringValue: orders },
+      count: { DataType: 'Number', StringValue: '12345678901234567890123' },
+      share: { DataType: 'Number.float', StringValue: '0.5' },
+      tenant: { DataType: 'String.name', StringValue: 'café' },
+      signed: { DataType: 'Binary.sig', BinaryValue: Uint8Array.from(body) },
+      controls: { DataType: 'Binary', BinaryValue: Uint8Array.of(1, 2) },
+    }
+    await client.send(new SendMessageCommand({ QueueUrl: deadUrl, MessageBody: 'text', MessageAttributes }))
+    await redriveAll({ system: 'aws_sqs', url: queues.url }, dead)
+    const { Messages } = await client.send(
+      new ReceiveMessageCommand({ QueueUrl: ordersUrl, MessageAttributeNames: ['All'], WaitTimeSeconds: 20 }),
+    )
+    expect(Messages).toMatchObject([{ Body: 'text', MessageAttributes }])
+    client.destroy()
   })
 })
 

@@ -13,6 +13,10 @@ const maxNameBytes = 255
 export const packedAttribute = 'litebus-packed'
 
 const contentTypeAttribute = 'content-type'
+
+/** Begins the broker property that has the type of an attribute, where that is not `String`. */
+const typeProperty = 'sqs-type:'
+
 const defaultContentType = 'application/json'
 
 /** SQS takes no body without a character; a reader of base64 passes over a space. */
@@ -51,6 +55,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
     return undefined
   const packed: Packed = {}
   const named = new Map<string, string>()
+  const typed = typedAttributes(message)
   const packHeader = (name: string, value: string): void => {
     // Without a prototype there is no name that means something else.
     packed.headers ??= Object.create(null) as Record<string, string>
@@ -59,7 +64,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
   for (const name of Object.keys(headers)) {
     const value: unknown = headers[name]
     if (typeof value !== 'string' || !value.isWellFormed() || !isName(name)) return undefined
-    if (isAttributeName(name) && isCarriedText(value)) named.set(name, value)
+    if (isAttributeName(name) && (isCarriedText(value) || typed?.has(name) === true)) named.set(name, value)
     else packHeader(name, value)
   }
   carryProperty(named, packed, { name: wireHeaders.messageId, property: 'messageId', value: messageId })
@@ -70,7 +75,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
   // What is left for headers, beside the attribute that says how the body is written.
   const room = text === undefined ? maxAttributes - 1 : maxAttributes
   if (named.size + (isEmpty(packed) ? 0 : 1) > room) {
-    const names = [...first.filter((name) => named.has(name)), ...named.keys()]
+    const names = [...first.filter((name) => named.has(name)), ...(typed?.keys() ?? []), ...named.keys()]
     const kept = new Set([...new Set(names)].slice(0, room - 1))
     for (const [name, value] of named) {
       if (kept.has(name)) continue
@@ -80,7 +85,30 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
   }
   if (text === undefined) named.set(wireHeaders.contentEncoding, 'base64')
   if (!isEmpty(packed)) named.set(packedAttribute, jsonOf(packed))
-  return sized(text ?? (body.byteLength === 0 ? noBytes : base64Of(body)), named)
+  return sized(text ?? (body.byteLength === 0 ? noBytes : base64Of(body)), named, typed)
+}
+
+/** Attributes that a copy has with the types of its original, where its values still are of those. */
+function typedAttributes({
+  headers,
+  typedHeaders,
+  brokerProperties,
+}: OutboundMessage): ReadonlyMap<string, MessageAttributeValue> | undefined {
+  if (typedHeaders === undefined && brokerProperties === undefined) return undefined
+  const typed = new Map<string, MessageAttributeValue>()
+  for (const [name, text] of Object.entries(headers)) {
+    if (!isAttributeName(name)) continue
+    const type = String(brokerProperties?.[typeProperty + name] ?? '')
+    const value = typedHeaders?.[name]
+    if (value instanceof Uint8Array && value.byteLength > 0)
+      typed.set(name, { DataType: type.startsWith('Binary') ? type : 'Binary', BinaryValue: value })
+    else if (
+      isCarriedText(text) &&
+      (type.startsWith('String') || (type.startsWith('Number') && Number.isFinite(Number(text))))
+    )
+      typed.set(name, { DataType: type, StringValue: text })
+  }
+  return typed
 }
 
 /** What a message has beside its headers is an attribute, unless the application has a header of that name. */
@@ -95,12 +123,20 @@ function carryProperty(
   else packed[property] = value
 }
 
-function sized(body: string, named: ReadonlyMap<string, string>): WrittenMessage {
+function sized(
+  body: string,
+  named: ReadonlyMap<string, string>,
+  typed: ReadonlyMap<string, MessageAttributeValue> | undefined,
+): WrittenMessage {
   const attributes: Record<string, MessageAttributeValue> = {}
   let bytes = Buffer.byteLength(body)
   for (const [name, value] of named) {
-    attributes[name] = { DataType: 'String', StringValue: value }
-    bytes += name.length + 'String'.length + Buffer.byteLength(value)
+    const attribute = typed?.get(name) ?? { DataType: 'String', StringValue: value }
+    attributes[name] = attribute
+    bytes +=
+      name.length +
+      Buffer.byteLength(attribute.DataType ?? '') +
+      Buffer.byteLength(attribute.BinaryValue ?? value)
   }
   return { body, attributes, bytes }
 }
@@ -141,13 +177,17 @@ function base64Of(body: Uint8Array): string {
 }
 
 /** What a message of SQS says, without what only the service knows; total, whatever a publisher wrote. */
-export type ReadMessage = Pick<InboundMessage, 'body' | 'headers' | 'messageId' | 'contentType'>
+export type ReadMessage = Pick<
+  InboundMessage,
+  'body' | 'headers' | 'messageId' | 'contentType' | 'brokerProperties'
+>
 
 /** Reads body and attributes, also those of other publishers. */
 export function readMessage({ Body: text = '', MessageAttributes: attributes = {} }: Message): ReadMessage {
   const packed = unpack(attributes[packedAttribute]?.StringValue)
   const isEncoded = attributes[wireHeaders.contentEncoding]?.StringValue === 'base64'
   const headers: Record<string, HeaderValue> = {}
+  let types: Record<string, string> | undefined
   for (const [name, attribute] of Object.entries(attributes)) {
     if (
       (name === packedAttribute && packed !== undefined) ||
@@ -155,6 +195,8 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
     )
       continue
     setOwn(headers, name, attribute.BinaryValue ?? attribute.StringValue ?? '')
+    const { DataType = 'String' } = attribute
+    if (DataType !== 'String') types = { ...types, [typeProperty + name]: DataType }
   }
   for (const [name, value] of Object.entries(packed?.headers ?? {})) setOwn(headers, name, value)
   const read: Mutable<ReadMessage> = { body: Buffer.from(text, isEncoded ? 'base64' : 'utf8'), headers }
@@ -163,6 +205,7 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
   const contentType = packed?.contentType ?? readLenientText(headers, contentTypeAttribute) ?? implied
   if (messageId !== undefined) read.messageId = messageId
   if (contentType !== undefined) read.contentType = contentType
+  if (types !== undefined) read.brokerProperties = types
   return read
 }
 

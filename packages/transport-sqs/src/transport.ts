@@ -39,6 +39,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
 
   return {
     system: 'aws_sqs',
+    keepsHeaderTypes: true,
     capabilitiesOf: (destination) => sqsCapabilities(options, destination, queues.known(destination)),
     publisher: createSqsPublisher({
       options,

@@ -112,6 +112,16 @@ describe('what others publish', () => {
     expect(read).toEqual({
       body: Buffer.from('plain'),
       headers: { text: 'a', number: '42', bytes: Uint8Array.of(1, 2), [packedAttribute]: 'not ours' },
+      brokerProperties: { 'sqs-type:number': 'Number.int', 'sqs-type:bytes': 'Binary' },
     })
+  })
+
+  it('keeps the type of a number in a copy, also among more than ten, unless it is no number any more', () => {
+    const texts = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`h-${String(index)}`, 'v']))
+    const { attributes } = written({
+      headers: { changed: 'text', ...texts, count: '7' },
+      brokerProperties: { 'sqs-type:count': 'Number', 'sqs-type:changed': 'Number' },
+    })
+    expect(attributes).toMatchObject({ count: { DataType: 'Number' }, changed: { DataType: 'String' } })
   })
 })
