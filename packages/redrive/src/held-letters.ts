@@ -144,6 +144,6 @@ function detached<T>(value: T): T
 function detached(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || types.isDate(value)) return value
   if (types.isUint8Array(value)) return new Uint8Array(value)
-  if (Array.isArray(value)) return value.map(detached)
+  if (Array.isArray(value)) return value.map((inner: unknown) => detached(inner))
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, detached(inner)]))
 }
