@@ -138,6 +138,7 @@ await describeTransports(
           const measure = (): void => {
             most = Math.max(most, inUse() - before)
           }
+          let batches = 0
           const audit = memoryAudit()
           const tool = createRedrive({
             places: [
@@ -172,7 +173,11 @@ await describeTransports(
             },
             watchMs: 0,
             ratePerSecond: 10_000,
-            onProgress: measure,
+            onProgress() {
+              // A collection takes long: about ten of them, however many batches there are.
+              if (batches % Math.ceil(letters / 1000) === 0) measure()
+              batches += 1
+            },
             ...(limit < letters ? { stages: [] } : {}),
           })
           // One window, the buffers of the client, and what is known and audited of each letter.
