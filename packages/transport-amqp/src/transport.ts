@@ -78,6 +78,12 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
     publisher,
     consumer,
+    scanner: {
+      subscribe(request, onDelivery) {
+        const scan = { ...request, scans: true }
+        return consumer.subscribe(scan, onDelivery)
+      },
+    },
     async probe(destination, { delayMs } = {}) {
       const { driver } = await publishing.ready()
       if (publishing.blocked) throw unavailable('the broker takes no publishes', 'the connection is blocked')

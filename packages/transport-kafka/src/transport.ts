@@ -70,6 +70,12 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     },
     publisher,
     consumer,
+    scanner: {
+      subscribe(request, onDelivery) {
+        const scan = { ...request, scans: true }
+        return consumer.subscribe(scan, onDelivery)
+      },
+    },
     probe,
     close,
     [Symbol.asyncDispose]: close,

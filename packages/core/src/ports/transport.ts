@@ -172,6 +172,11 @@ export interface Transport extends AsyncDisposable {
   /** Looks without taking, where the broker can. */
   readonly browser?: TransportBrowser
   /**
+   * For redrive: a consumer that keeps no message that it has handed out. Only where the next subscription brings again, in
+   * the same order, what was not accepted.
+   */
+  readonly scanner?: TransportConsumer
+  /**
    * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs` the
    * destination includes the place where a publish with that delay waits.
    */
