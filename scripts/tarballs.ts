@@ -13,3 +13,4 @@ const tarballs = async (): Promise<readonly string[]> =>
 for (const name of await tarballs()) await rm(join(folder, name))
 await runOrExit(pnpmCommand(packArguments(folder)), { cwd: root, quiet: true })
 console.log(`${String((await tarballs()).length)} packages: npm install ${join(folder, '*.tgz')}`)
+console.log('Add the clients that you use, such as pg and amqplib, and @types/pg for TypeScript.')

@@ -80,6 +80,55 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
     120_000,
   )
 
+  test.each([
+    ['database', /PostgreSQL/, 'store is unavailable: intake is paused, deliveries are held'],
+    ['broker', /AMQP|broker/, 'destination is unavailable: its messages wait'],
+  ])(
+    'misses its %s while a message waits: still one line',
+    async (missing, expected, consequence) => {
+      await using database = await postgres.createDatabase()
+      await using vhost = await rabbitmq.createVhost()
+      await using wire = await wireTo(missing === 'broker' ? vhost.url : database.url)
+      const [lines, infos]: [string[], string[]] = [[], []]
+      const logger: Logger = { ...keptIn(lines), info: (message) => infos.push(message) }
+      const partsOf = (url: string, connection: string) => ({
+        storage: postgresStorage({ connection, logger }),
+        transport: amqpTransport({ url, topology: { queues: [{ name: 'billing' }] }, logger }),
+        sends: [orderPlaced],
+        routing: { resolve: () => ({ destination: 'billing' }) },
+        logger,
+      })
+      const sender = partsOf(vhost.url, database.url)
+      await using before = createBus(sender)
+      await sender.storage.schema.migrate()
+      await before.send(orderPlaced, { id: '7' })
+      // Its relay takes the message to the queue.
+      if (missing === 'database') await before.start()
+
+      wire.refuse()
+      const handled = Promise.withResolvers<unknown>()
+      await using bus = createBus({
+        ...(missing === 'broker'
+          ? partsOf(wire.through(vhost.url), database.url)
+          : partsOf(vhost.url, wire.through(database.url))),
+        source: 'billing',
+        handlers: [defineHandler({ contract: orderPlaced, handle: handled.resolve })],
+        ingress: { retryPollIntervalMs: 200 },
+      })
+      await bus.start()
+      await eventually(
+        () => {
+          expect([...infos, ...lines].join('\n')).toContain(consequence)
+        },
+        { expectation: 'the message to wait' },
+      )
+      wire.accept()
+      expect(await handled.promise).toEqual({ id: '7' })
+      expect(lines).toEqual([expect.stringMatching(expected)])
+    },
+    120_000,
+  )
+
   test('waits in migrate() for its database only when it is asked to', async () => {
     await using database = await postgres.createDatabase()
     await using wire = await wireTo(database.url)

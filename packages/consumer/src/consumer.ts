@@ -76,7 +76,8 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   const deduplication = (): Deduplication | undefined => {
     const { dedup } = options
     if (dedup === undefined) return undefined
-    const storeOutage = createStoreOutage({ ...options, probe: () => dedup.store.probe(), intake, stopping })
+    const { store } = dedup
+    const storeOutage = createStoreOutage({ ...options, store, probe: () => store.probe(), intake, stopping })
     return createDeduplication({ options, dedup, handlers, outage: storeOutage, stopping })
   }
   const context: Omit<ConsumeContext, 'takenAtMs'> = {

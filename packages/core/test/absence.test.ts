@@ -42,6 +42,18 @@ describe('something that is missing at the start', () => {
     expect(absenceOf({}, reporter).isNews(refused)).toBe(true)
   })
 
+  it('counts as reported for a minute, or until any part has worked', () => {
+    const { time, worker, relay } = arrange()
+    expect(relay.isReported()).toBe(false)
+    worker.isNews(refused)
+    expect(relay.isReported()).toBe(true)
+    time.nowMs += 60_000
+    expect(relay.isReported()).toBe(false)
+    worker.isNews(refused)
+    worker.end()
+    expect(relay.isReported()).toBe(false)
+  })
+
   it('hides no later outage', () => {
     const { worker } = arrange()
     worker.isNews(refused)

@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@litebus/core'
 import {
+  absenceOf,
   backoffDelayMs,
   isolateLogger,
   portRules,
@@ -38,6 +39,8 @@ export interface HoldStep {
 export interface StoreOutageOptions {
   /** The subscription. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
+  /** The store, or the inbox in front of it: no error is logged while another part has reported it as missing. */
+  readonly store?: object
   /** Resolves when the store can be used. */
   readonly probe?: (() => Promise<void>) | undefined
   /** Aborts as soon as a stop is asked for. */
@@ -54,6 +57,7 @@ export interface StoreOutageOptions {
 
 const shape: OptionShape<StoreOutageOptions> = {
   intake: { members: ['pause', 'resume', 'suspend'] },
+  store: 'any?',
   probe: 'function?',
   stopping: 'object',
   source: 'text',
@@ -69,6 +73,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
   const options = readOptions('store outage', given, { shape, open: true })
   const { intake, probe, stopping, source, clock, random } = options
   const logger = isolateLogger(options.logger)
+  const absence = absenceOf(options.store ?? {}, { logger, clock })
   let active = false
   const givingUp = createGivingUp(intake)
 
@@ -78,6 +83,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
   const ended = (): void => {
     if (!active) return
     active = false
+    absence.end()
     intake.resume('store')
     logger.info('store is available again: intake resumes', { source })
   }
@@ -89,7 +95,8 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
       if (active) return
       active = true
       intake.pause('store')
-      logger.error('store is unavailable: intake is paused, deliveries are held', { source })
+      const level = absence.isReported() ? 'info' : 'error'
+      logger[level]('store is unavailable: intake is paused, deliveries are held', { source })
     },
     ended,
     wait: ({ attempt, leftMs, givenUp }) =>

@@ -2,6 +2,7 @@ import type { Inbox, InboxReceipt } from '@litebus/core'
 import {
   createMessageWriter,
   receiptOf,
+  shareAbsence,
   toCaller,
   type AppendResult,
   type WriterOptions,
@@ -17,7 +18,7 @@ export type InboxOptions<TTransaction> = WriterOptions<TTransaction>
  */
 export function createInbox<TTransaction>(options: InboxOptions<TTransaction>): Inbox<TTransaction> {
   const writer = createMessageWriter('inbox', options)
-  return {
+  const inbox: Inbox<TTransaction> = {
     contracts: Object.freeze(options.contracts.map(({ name, version }) => Object.freeze({ name, version }))),
     requiresTransaction: options.requireTransaction === true,
     accept: (contract, message, write) =>
@@ -25,6 +26,8 @@ export function createInbox<TTransaction>(options: InboxOptions<TTransaction>): 
     acceptBatch: (items, batch) =>
       toCaller(writer.write(items, batch).then((results) => results.map(inboxReceipt))),
   }
+  shareAbsence(options.store, [inbox])
+  return inbox
 }
 
 function inboxReceipt({ status, receipt }: AppendResult): InboxReceipt {

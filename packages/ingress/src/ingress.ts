@@ -97,7 +97,7 @@ export function createIngress(given: IngressOptions): Ingress {
     deployment: createDeploymentWait({ ...waiting, maxInFlight: options.maxInFlightMessages }),
     end: createQueueEnd(waiting),
     requeues: createRequeueLog(waiting),
-    outage: createStoreOutage({ ...options, probe: options.probe, intake, stopping }),
+    outage: createStoreOutage({ ...options, store: options.inbox, probe: options.probe, intake, stopping }),
     stopping,
     budget,
     lines,

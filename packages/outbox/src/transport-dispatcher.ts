@@ -1,5 +1,6 @@
 import type { Clock, Failure, Logger, StoredMessage, Telemetry, Transport } from '@litebus/core'
 import {
+  absenceOf,
   classifyFailure,
   createGivenUpLog,
   deploymentDelayMs,
@@ -53,6 +54,7 @@ export interface TransportDispatcherOptions extends RoutingOptions {
 export function createTransportDispatcher(options: TransportDispatcherOptions): Dispatcher {
   const { transport, clock, random, logger, publishTimeoutMs } = options
   const places = createRefusingPlaces({ waits: options.breaker.waits, clock, random, logger })
+  const absence = absenceOf(transport, options)
   const breakers = createDestinationBreakers({
     ...options.breaker,
     system: transport.system,
@@ -62,8 +64,13 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     telemetry: options.telemetry,
     refusing: () => places.destinations(),
     onChange: (destination, open) => {
-      if (open) logger.warn('destination is unavailable: its messages wait', { destination })
-      else logger.info('destination is available again', { destination })
+      if (open) {
+        const level = absence.isReported() ? 'info' : 'warn'
+        logger[level]('destination is unavailable: its messages wait', { destination })
+      } else {
+        absence.end()
+        logger.info('destination is available again', { destination })
+      }
     },
   })
   const givenUp = createGivenUpLog({ ...options, scope: 'LiteBus.Outbox' })

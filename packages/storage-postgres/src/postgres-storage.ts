@@ -208,10 +208,9 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   }
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => (closing ??= end())
-  const stores = { inbox: storeOf('inbox'), outbox: storeOf('outbox') }
-  shareAbsence(pool, [stores.inbox, stores.outbox, schema])
-  return {
-    ...stores,
+  const stores = {
+    inbox: storeOf('inbox'),
+    outbox: storeOf('outbox'),
     dedup: createDedupStore({
       database,
       maintenance,
@@ -221,6 +220,10 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
       isReady,
       check,
     }),
+  }
+  shareAbsence(pool, [...Object.values(stores), schema])
+  return {
+    ...stores,
     redriveAudit: createRedriveAudit(maintenance, names, ready),
     schema,
     close,

@@ -11,6 +11,8 @@ import { silentLogger, type LogFields, type Logger } from './logger.ts'
 export interface Absence {
   /** Whether this part is to log an error; if so, its cause counts as logged for a minute. */
   isNews(error: unknown): boolean
+  /** Whether it was logged as missing within a minute, and no part has worked since: what follows from it needs no warning. */
+  isReported(): boolean
   /** This part has worked. */
   end(): void
   /** Logs the warning unless the timer is cancelled in time: a host behind a firewall refuses nothing. */
@@ -38,6 +40,7 @@ export interface AbsenceRetry {
 interface Shared {
   readonly loggedAt: Map<string, number>
   retrying: number
+  reportedUntil: number
 }
 
 const remindMs = 60_000
@@ -48,7 +51,11 @@ const maxCauses = 100
 const known = new WeakMap<object, Shared>()
 
 function sharedOf(thing: object): Shared {
-  const shared = known.get(thing) ?? { loggedAt: new Map<string, number>(), retrying: 0 }
+  const shared = known.get(thing) ?? {
+    loggedAt: new Map<string, number>(),
+    retrying: 0,
+    reportedUntil: Number.NEGATIVE_INFINITY,
+  }
   known.set(thing, shared)
   return shared
 }
@@ -72,12 +79,15 @@ export function absenceOf(
     if (now - (shared.loggedAt.get(cause) ?? Number.NEGATIVE_INFINITY) < remindMs) return false
     if (shared.loggedAt.size >= maxCauses) shared.loggedAt.clear()
     shared.loggedAt.set(cause, now)
+    shared.reportedUntil = now + remindMs
     return true
   }
   return {
     isNews: (error) => hasWorked || !isUnavailable(error) || (shared.retrying === 0 && claim(causeOf(error))),
+    isReported: () => clock.monotonic() < shared.reportedUntil,
     end() {
       hasWorked = true
+      shared.reportedUntil = Number.NEGATIVE_INFINITY
     },
     warnOfSilence: (message, fields) =>
       clock.schedule(patienceMs, () => {
@@ -100,6 +110,7 @@ export function absenceOf(
         }
       } finally {
         shared.retrying -= 1
+        shared.reportedUntil = Number.NEGATIVE_INFINITY
       }
     },
   }

@@ -1,5 +1,5 @@
 import { InvalidOperationError, type MessageStore } from '@litebus/core'
-import type { AppendOptions, DedupStore } from '@litebus/core/adapter'
+import { shareAbsence, type AppendOptions, type DedupStore } from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { SavepointWatch } from '../database/savepoint-watch.ts'
@@ -105,7 +105,7 @@ export function storageFor<TTransaction extends object>(
     }
   }
   const { dedup } = storage
-  return {
+  const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     [Symbol.asyncDispose]: () => storage.close(),
     inbox: storeOf(storage.inbox),
@@ -121,6 +121,8 @@ export function storageFor<TTransaction extends object>(
       completeInTransaction: (hold, work, options) => dedup.completeInTransaction(hold, lent(work), options),
     },
   }
+  shareAbsence(storage.inbox, [wrapped.inbox, wrapped.outbox, wrapped.dedup])
+  return wrapped
 }
 
 /** Total: a handle can be anything. */
