@@ -77,6 +77,8 @@ const shape: OptionShape<BrokerPlaceOptions> = {
 const roomForReturns = { least: 100, most: 1000 }
 const defaultMaxHeldBytes = 512 * 1024 * 1024
 const defaultWindowBytes = 64 * 1024 * 1024
+/** How often one window is read while connections are lost. */
+const readingsOfWindow = 3
 const done: MoveResult = { kind: 'done' }
 
 function roomFor(limit: number): number {
@@ -238,20 +240,32 @@ async function openBroker(
   /** An ingress names rows by where it received and what. */
   const idInInbox = (letter: DeadLetter, target?: string): string =>
     idOfDelivery(targetOf(letter, target) ?? '', idOfCopy(letter))
-  const load = async (upcoming: readonly DeadLetter[]): Promise<number> => {
-    const [first] = upcoming
-    const next = first === undefined ? undefined : held.get(first.letterId)
-    if (next !== undefined && next.message === undefined) {
+  const isGone = ({ letterId }: DeadLetter): boolean => held.get(letterId) === undefined
+  const isLoaded = ({ letterId }: DeadLetter): boolean => held.get(letterId)?.message !== undefined
+  const moveWindow = async (upcoming: readonly DeadLetter[]): Promise<void> => {
+    // A log mixes its partitions in another way each time: other records may come before those that are known.
+    const room = upcoming[0]?.staysReadable === true ? 2 * maxInFlight : maxInFlight
+    for (let tries = 0; tries < readingsOfWindow; tries += 1) {
       await close()
       held.want(upcoming)
-      // A log mixes its partitions in another way each time: other records may come before those that are known.
-      const room = first?.staysReadable === true ? 2 * maxInFlight : maxInFlight
-      reading = await readPlace(held, { ...how, maxInFlight: room }, () => held.awaited === 0)
-      held.forgetAwaited()
+      reading = await readPlace(
+        held,
+        { ...how, maxInFlight: room },
+        (patience) => held.awaited === 0 || patience.isSpent(),
+      )
+      // After a lost connection, silence does not say that somebody else has the letters.
+      if (held.awaited === 0 || !reading.wasRevoked) break
     }
-    const outside = upcoming.findIndex(({ letterId }) => held.get(letterId)?.message === undefined)
-    // One that is gone is a batch of its own, and takes no others with it.
-    return outside === -1 ? upcoming.length : Math.max(1, outside)
+    held.forgetAwaited()
+  }
+  const load = async (upcoming: readonly DeadLetter[]): Promise<number> => {
+    const [first] = upcoming
+    if (first === undefined) return 0
+    if (!isGone(first) && !isLoaded(first)) await moveWindow(upcoming)
+    // Those that are gone are a batch of their own, and take no others with them.
+    const isAlike = isGone(first) ? isGone : isLoaded
+    const other = upcoming.findIndex((letter) => !isAlike(letter))
+    return other === -1 ? upcoming.length : Math.max(1, other)
   }
   const settle: OpenPlace['settle'] = (chosen) =>
     Promise.all(chosen.map(async ({ letterId }) => settledResult(await held.accept(letterId))))

@@ -48,19 +48,20 @@ export class HeldLetters {
     return this.#bytes
   }
 
-  /** Takes a delivery in. */
-  add(delivery: Delivery): void {
+  /** Takes a delivery in, and answers whether its letter has come before. */
+  add(delivery: Delivery): boolean {
     const read = readDelivery(delivery, this.#place)
     if (read.staysReadable === true && this.#gone.has(read.letterId)) {
       void delivery.accept()
-      return
+      return true
     }
     const letter = { ...read, letterId: this.#nextId(read.letterId) }
-    this.#awaited.delete(letter.letterId)
+    const isKnown = this.#awaited.delete(letter.letterId)
     this.#dropMessage(letter.letterId)
     const held = this.#hold(letter, delivery)
     if (held.message !== undefined) this.#bytes += letter.bytes
     this.#held.set(letter.letterId, held)
+    return isKnown
   }
 
   /** All deliveries are revoked, and come again. */

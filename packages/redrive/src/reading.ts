@@ -18,6 +18,8 @@ export interface Reading {
   readonly maxInFlight: number
   /** Whether the broker had no more to deliver. */
   readonly isComplete: boolean
+  /** Whether deliveries were revoked while it was read, as with a lost connection. */
+  readonly wasRevoked: boolean
 }
 
 /** Reads a place from its beginning, and resolves when there are enough letters or no more come. */
@@ -27,14 +29,18 @@ export async function readPlace(
   isEnough: (patience: Patience) => boolean,
 ): Promise<Reading> {
   const patience = new Patience(quietMs, clock)
+  let wasRevoked = false
   const onRevoked = (): void => {
+    wasRevoked = true
     held.revoked()
   }
   const subscription = await consumer.subscribe({ source, maxInFlight, onRevoked }, (delivery) => {
-    held.add(delivery)
+    const isKnown = held.add(delivery)
     patience.came()
+    // Known letters have an end, so their time is not counted.
+    if (isKnown) patience.begin()
   })
   patience.begin()
   while (!patience.isOver() && !isEnough(patience)) await patience.wait()
-  return { subscription, maxInFlight, isComplete: patience.isOver() }
+  return { subscription, maxInFlight, isComplete: patience.isOver(), wasRevoked }
 }

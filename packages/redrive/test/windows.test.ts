@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { systemClock } from '@litebus/core'
+import { systemClock, type Clock } from '@litebus/core'
 import type { TransportConsumer } from '@litebus/core/adapter'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
@@ -7,19 +7,25 @@ import { approval, bench, source } from './arrange.ts'
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 const approvalLasts = approval().expiresAt.getTime()
 
-/** A place with a window of three parked letters. `onRead` hears the number of each reading before it begins. */
-function windowed(onRead: (reading: number) => unknown = () => undefined) {
+/**
+ * A place with a window of three parked letters. `onRead` hears the number of each reading before it begins; where it
+ * answers `revoked`, so are all deliveries of that reading.
+ */
+function windowed(onRead: (reading: number) => unknown = () => undefined, clock: Clock = systemClock) {
   const parts = bench()
   const { transport } = parts
   let readings = 0
   const scanner: TransportConsumer = {
     async subscribe(request, take) {
       readings += 1
-      await onRead(readings)
-      return transport.consumer.subscribe(request, take)
+      const isRevoked = (await onRead(readings)) === 'revoked'
+      return transport.consumer.subscribe(request, (delivery) => {
+        take(delivery)
+        if (isRevoked) request.onRevoked?.()
+      })
     },
   }
-  const options = { source, principal: 'operator', quietMs: 20, maxHeldBytes: 150 }
+  const options = { source, principal: 'operator', quietMs: 20, maxHeldBytes: 150, clock }
   const places = [brokerPlace({ transport: { ...transport, scanner }, ...options })]
   return { ...parts, places, tool: parts.redrive({ places }), readings: () => readings }
 }
@@ -75,4 +81,63 @@ it('stops a group whose letter comes back in a later window', async () => {
   const [first = ''] = await park(12)
   const { groups } = await tool.execute(await tool.plan({ redriveId: 'r' }), fast)
   expect(groups).toMatchObject([{ moved: 6, failedAgain: 1 }])
+})
+
+/** Time passes only while somebody waits; `onWait` runs before each wait ends. */
+function waitedClock(onWait: () => unknown): Clock {
+  let nowMs = 0
+  return {
+    ...systemClock,
+    monotonic: () => nowMs,
+    schedule: (delayMs, run) =>
+      systemClock.schedule(0, () => {
+        nowMs += delayMs / 2
+        void Promise.resolve(onWait()).then(() => {
+          nowMs += delayMs / 2
+          run()
+        })
+      }),
+  }
+}
+
+it('stops waiting for a letter that is gone, although new ones keep coming', async () => {
+  const most = 100
+  let came = 0
+  const clock = waitedClock(async () => {
+    if (readings() < 3 || came === most) return
+    came += 1
+    await park(1)
+  })
+  const { park, tool, transport, readings } = windowed(async (reading) => {
+    if (reading === 3) await transport.consumer.subscribe({ source, maxInFlight: 1 }, () => undefined)
+  }, clock)
+  await park(6)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups).toMatchObject([{ moved: 5, kept: { LETTER_GONE: 1 } }])
+  expect(came).toBeLessThan(most)
+  await transport.close()
+})
+
+it('reads a window again whose deliveries were revoked and do not come by themselves, as on Kafka', async () => {
+  const { park, tool, ready } = windowed((reading) => (reading === 3 ? 'revoked' : undefined))
+  await park(6)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups).toMatchObject([{ moved: 6 }])
+  expect([ready('orders'), ready(source)]).toEqual([6, 0])
+})
+
+it('passes over letters that are gone in batches, not one by one', async () => {
+  const { park, tool, transport } = windowed(async (reading) => {
+    if (reading === 3) await transport.consumer.subscribe({ source, maxInFlight: 20 }, () => undefined)
+  })
+  await park(25)
+  const gone = new Set<number | undefined>()
+  const { groups } = await tool.execute(await tool.plan(), {
+    ...fast,
+    stages: [],
+    onProgress: ({ kept }) => gone.add(kept['LETTER_GONE']),
+  })
+  expect(groups).toMatchObject([{ moved: 5 }])
+  expect([...gone]).toEqual([undefined, 20])
+  await transport.close()
 })
