@@ -54,4 +54,17 @@ describe('something that is missing at the start', () => {
     absenceOf(inbox, { clock, logger: silentLogger }).isNews(refused)
     expect(worker.isNews(refused)).toBe(true)
   })
+
+  it('is not left to a part that waits for it and logs nothing', async () => {
+    const { clock, inbox, worker } = arrange()
+    const stopping = new AbortController()
+    const waiting = absenceOf(inbox, { clock, logger: silentLogger }).retry(() => Promise.reject(refused), {
+      message: 'not yet',
+      signal: stopping.signal,
+    })
+    const isNews = worker.isNews(refused)
+    stopping.abort()
+    await expect(waiting).rejects.toBe(refused)
+    expect(isNews).toBe(true)
+  })
 })

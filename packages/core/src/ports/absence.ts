@@ -85,7 +85,9 @@ export function absenceOf(
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted
-      shared.retrying += 1
+      // One that logs nothing cannot report for the others.
+      const share = logger === silentLogger ? 0 : 1
+      shared.retrying += share
       try {
         for (;;) {
           try {
@@ -99,7 +101,7 @@ export function absenceOf(
           }
         }
       } finally {
-        shared.retrying -= 1
+        shared.retrying -= share
       }
     },
   }
