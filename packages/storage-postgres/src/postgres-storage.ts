@@ -23,7 +23,7 @@ import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptio
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
 import { literal, namesOf } from './schema/names.ts'
-import { createSchemaManager, type SchemaManager } from './schema/schema-manager.ts'
+import { createSchemaManager, type MigrateOptions, type SchemaManager } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
 import { Listener } from './signal/listener.ts'
@@ -68,8 +68,9 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   const manager = createSchemaManager(maintenance, names)
   const schema: SchemaManager = {
     ...manager,
-    async migrate(given = {}) {
-      const { wait = false } = readOptions('migrate', given, { shape: { wait: 'boolean?' } })
+    async migrate(given: MigrateOptions | null = null) {
+      // As a callback, such as that of `then`, it is handed anything: only `wait` is read of it.
+      const { wait } = readOptions('migrate', { wait: given?.wait ?? false }, { shape: { wait: 'boolean?' } })
       if (!wait) return manager.migrate()
       return absenceOf(pool, resolved).retry(() => manager.migrate(), {
         message: 'the schema cannot be brought up to date yet: trying again',

@@ -1,5 +1,5 @@
 import { InvalidOperationError, type MessageStore } from '@litebus/core'
-import type { AppendOptions, DedupStore } from '@litebus/core/adapter'
+import { shareAbsence, type AppendOptions, type DedupStore } from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { SavepointWatch } from '../database/savepoint-watch.ts'
@@ -105,11 +105,12 @@ export function storageFor<TTransaction extends object>(
     }
   }
   const { dedup } = storage
+  const stores = { inbox: storeOf(storage.inbox), outbox: storeOf(storage.outbox) }
+  shareAbsence(storage.schema, [stores.inbox, stores.outbox])
   return {
     schema: storage.schema,
     [Symbol.asyncDispose]: () => storage.close(),
-    inbox: storeOf(storage.inbox),
-    outbox: storeOf(storage.outbox),
+    ...stores,
     dedup: {
       ...dedup,
       complete: async (key, generation, { transaction } = {}) =>

@@ -32,10 +32,12 @@ export interface SchemaManager {
    * Brings the schema to the expected version, and sequences ahead of their tables; safe when any number of instances
    * start at once.
    *
+   * The form without options lets it be a callback that is handed something else, as by `then`.
+   *
    * @throws StoreUnavailableError when the schema is newer, its tables are not of this package, or the server is not
    * PostgreSQL 15 or later with a database in UTF-8; nothing is touched.
    */
-  migrate(options?: MigrateOptions): Promise<SchemaInfo>
+  migrate: (() => Promise<SchemaInfo>) & ((options?: MigrateOptions) => Promise<SchemaInfo>)
   /** Compares what is installed with what was migrated, object by object. */
   validate(): Promise<SchemaValidation>
   /** The SQL that `migrate` would run now, for review or for another tool. */
