@@ -95,7 +95,9 @@ export function absenceOf(
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted
-      shared.retrying += 1
+      // One that logs nothing cannot report for the others.
+      const share = logger === silentLogger ? 0 : 1
+      shared.retrying += share
       try {
         for (;;) {
           try {
@@ -109,7 +111,7 @@ export function absenceOf(
           }
         }
       } finally {
-        shared.retrying -= 1
+        shared.retrying -= share
         shared.reportedUntil = Number.NEGATIVE_INFINITY
       }
     },
