@@ -148,6 +148,8 @@ await describeTransports(
                 principal: 'operator',
                 keepsReturned: true,
                 maxHeldBytes,
+                // A reading ends after thirty times as long, and KafkaJS is slow within Jest.
+                quietMs: 5000,
               }),
             ],
             audit: {
@@ -164,7 +166,9 @@ await describeTransports(
           const mended = groups
             .filter(({ failure }) => failure.code !== 'STAYS')
             .map(({ groupId }) => groupId)
-          const report = await tool.execute(await tool.plan({ groups: mended, limit }), {
+          const plan = await tool.plan({ groups: mended, limit })
+          expect(plan.cutOff).toHaveLength(limit < letters ? 1 : 0)
+          const report = await tool.execute(plan, {
             approval: {
               approver: 'a',
               reason: 'b',
