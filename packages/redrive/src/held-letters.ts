@@ -19,6 +19,8 @@ export class HeldLetters {
   readonly #held = new Map<string, HeldLetter>()
   /** Letters that nothing tells apart are counted, in the order in which they come. */
   readonly #alike = new Map<string, number>()
+  /** Ids of letters by the id that their broker gave them: one whose visibility timeout ended comes again while it is held. */
+  readonly #byDeliveryId = new Map<string, string>()
   /** Letters that were taken off. A log delivers them again where an earlier record is still open. */
   readonly #gone = new Set<string>()
   /** Letters whose deliveries were revoked, and have not come again. */
@@ -55,7 +57,7 @@ export class HeldLetters {
       void delivery.accept()
       return true
     }
-    const letter = { ...read, letterId: this.#nextId(read.letterId) }
+    const letter = { ...read, letterId: this.#idOf(delivery, read.letterId) }
     const isKnown = this.#awaited.delete(letter.letterId)
     this.#dropMessage(letter.letterId)
     const held = this.#hold(letter, delivery)
@@ -67,6 +69,7 @@ export class HeldLetters {
   /** All deliveries are revoked, and come again. */
   revoked(): void {
     this.#alike.clear()
+    this.#byDeliveryId.clear()
     this.#awaited = new Set(this.#held.keys())
     if (this.#windowBytes !== undefined) for (const letterId of this.#awaited) this.#dropMessage(letterId)
   }
@@ -107,6 +110,15 @@ export class HeldLetters {
   /** In the order in which they came first. */
   all(): readonly HeldLetter[] {
     return [...this.#held.values()]
+  }
+
+  #idOf({ deliveryId, message }: Delivery, shared: string): string {
+    // An id that the publisher gave is that of its twins as well.
+    if (deliveryId === undefined || deliveryId === message.messageId) return this.#nextId(shared)
+    const key = `${deliveryId} ${shared}`
+    const letterId = this.#byDeliveryId.get(key) ?? this.#nextId(shared)
+    this.#byDeliveryId.set(key, letterId)
+    return letterId
   }
 
   /** Passes over the ids of twins that are gone, so that the others keep theirs. */
