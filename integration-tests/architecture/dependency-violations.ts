@@ -72,8 +72,7 @@ function reachableRoles(from: string, roles: ArchitectureRules['roles']): readon
 function thirdPartyViolations(one: PackageModel, rules: ArchitectureRules): readonly string[] {
   const peers = rules.sdkPeers[one.name] ?? []
   const breakers = rules.circuitBreakerUsers.test(one.name) ? rules.circuitBreakers : []
-  const types = (rules.typeOnly[one.name] ?? []).filter((name) => !peers.includes(name))
-  const carried = [...types, ...(rules.carriedBy[one.name] ?? []), ...breakers]
+  const carried = [...(rules.typeOnly[one.name] ?? []), ...(rules.carriedBy[one.name] ?? []), ...breakers]
   const own = (name: string): boolean => name.startsWith('@litebus/')
   const undeclaredPeer = one.peerDependencies.filter((name) => !own(name) && !peers.includes(name))
   const carriedSdk = [...one.dependencies, ...one.optionalDependencies].filter(

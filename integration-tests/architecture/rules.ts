@@ -19,18 +19,6 @@ const pureBuiltins = [
 const adapter: RoleRule = { mayDependOn: ['contracts'], builtins: 'any' }
 const domain = (...mayDependOn: readonly string[]): RoleRule => ({ mayDependOn, builtins: pureBuiltins })
 
-/** Libraries whose transactions the PostgreSQL stores take: optional peers, of which only types may be used. */
-export const transactionLibraries: readonly string[] = [
-  '@mikro-orm/core',
-  '@prisma/client',
-  '@sequelize/core',
-  'drizzle-orm',
-  'knex',
-  'kysely',
-  'sequelize',
-  'typeorm',
-]
-
 export interface ArchitectureRules {
   readonly roles: Readonly<Record<string, RoleRule>>
   /** Third-party packages of which only types may be used, by package. */
@@ -63,10 +51,10 @@ export const architectureRules: ArchitectureRules = {
     'telemetry-adapter': adapter,
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
   },
-  typeOnly: { '@litebus/core': ['@standard-schema/spec'], '@litebus/storage-postgres': transactionLibraries },
+  typeOnly: { '@litebus/core': ['@standard-schema/spec'] },
   carriedBy: { '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'] },
   sdkPeers: {
-    '@litebus/storage-postgres': ['pg', ...transactionLibraries],
+    '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],
     '@litebus/transport-kafka': ['kafkajs'],
     '@litebus/transport-sqs': ['@aws-sdk/client-sqs'],

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { transactionLibraries } from '../architecture/rules.ts'
 import { createInstalledProject } from '../packaging/installed-project.ts'
 import { runCommand } from '../services/run-command.ts'
 
@@ -35,11 +34,10 @@ async function lowestVersion(name: string, sdk: string): Promise<string> {
   return [major, minor, patch].join('.')
 }
 
-test('every package with an SDK as its peer is among the adapters', async () => {
+test('every package with a peer dependency is among the adapters', async () => {
   const found = []
   for (const name of await readdir(join(root, 'packages')))
-    for (const sdk of Object.keys(await peersOf(name)))
-      if (!transactionLibraries.includes(sdk)) found.push(`${name} ${sdk}`)
+    for (const sdk of Object.keys(await peersOf(name))) found.push(`${name} ${sdk}`)
   expect(adapters.map(([name, sdk]) => `${name} ${sdk}`).sort()).toEqual(found.sort())
 })
 

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { transactionLibraries } from '../architecture/rules.ts'
 import { createInstalledProject, sendThrough, type InstalledProject } from '../packaging/installed-project.ts'
 import { memoryPlace, transportOf } from '../packaging/open-place.ts'
 import { builtPackages } from '../packaging/pack-packages.ts'
@@ -47,11 +46,8 @@ test('the root asks for what the packages ask for, because an install from git r
   const foreign = Object.entries(all.dependencies).filter(
     ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),
   )
-  // npm would read the manifests of these twice for an install from git, and nothing of them is loaded.
-  const peers = Object.entries(all.peerDependencies).filter(([name]) => !transactionLibraries.includes(name))
   const { dependencies, peerDependencies } = await read('package.json')
-  expect(dependencies).toEqual(Object.fromEntries(foreign))
-  expect(peerDependencies).toEqual(Object.fromEntries(peers))
+  expect({ dependencies, peerDependencies }).toEqual({ ...all, dependencies: Object.fromEntries(foreign) })
 })
 
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {

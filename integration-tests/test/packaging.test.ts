@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { transform } from '@swc/core'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { transactionLibraries } from '../architecture/rules.ts'
 import { checkClassicTypes, checkTypes, compilers, prepareTypeCheck } from '../packaging/check-types.ts'
 import { program } from '../packaging/inbox-program.ts'
 import { closure, installConsumer } from '../packaging/install-consumer.ts'
@@ -61,9 +60,7 @@ describe.each(names)('%s from its tarball', (name) => {
 
   test('pulls in nothing but packages of ours, the libraries that they are known to use, and its own SDK', async () => {
     const ours = closure([name], packed)
-    const sdks = ours
-      .flatMap((one) => Object.keys(one.peerDependencies))
-      .filter((peer) => !packed.has(peer) && !transactionLibraries.includes(peer))
+    const sdks = ours.flatMap((one) => Object.keys(one.peerDependencies)).filter((peer) => !packed.has(peer))
     const allowed = new Set([
       ...ours.flatMap((one) => [one.name, ...(libraries.get(one.name) ?? [])]),
       '@standard-schema/spec',
