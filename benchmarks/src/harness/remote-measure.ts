@@ -7,7 +7,7 @@ import { registerHooks } from 'node:module'
 import type { BenchmarkContext, Side } from './benchmark.ts'
 import { rateOf, type Measured } from './measure.ts'
 
-export { medianRatio } from './measure.ts'
+export { median, medianRatio } from './measure.ts'
 
 /** What the parent asks for: a step of a round, or the next comparison. */
 export type Request = 'prepare' | 'run' | 'next'
