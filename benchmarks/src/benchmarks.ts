@@ -4,9 +4,6 @@ import { ingressBenchmark, relayBenchmark } from './broker/broker-benchmark.ts'
 import type { Benchmark } from './harness/benchmark.ts'
 import { kafkaIngressSides } from './kafka/ingress-sides.ts'
 import { kafkaRelaySides } from './kafka/relay-sides.ts'
-import { sqsIngressSides } from './sqs/ingress-sides.ts'
-import { sqsRelaySides } from './sqs/relay-sides.ts'
-import { serviceBusIngressBenchmark, serviceBusRelayBenchmark } from './servicebus/service-bus-benchmark.ts'
 import { enqueueBenchmark } from './store/enqueue-benchmark.ts'
 import { gaugesBenchmark } from './store/gauges-benchmark.ts'
 import { memoryBenchmark } from './store/memory-benchmark.ts'
@@ -15,17 +12,21 @@ import { storeBacklogBenchmark } from './store/store-backlog-benchmark.ts'
 import { storeBenchmark } from './store/store-benchmark.ts'
 import { storeHeldBenchmark } from './store/store-held-benchmark.ts'
 import { storeOrderedBenchmark } from './store/store-ordered-benchmark.ts'
-import { telemetryBenchmark } from './store/telemetry-benchmark.ts'
 import { wakeBenchmark } from './store/wake-benchmark.ts'
 
-/** Every benchmark by name. */
-export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
+/**
+ * Loaded only to be run. Large SDKs that lie unused in the heap make each full garbage collection of the other benchmarks
+ * slower, and with it their comparison with a checkout that has none of them.
+ */
+type OnDemand = () => Promise<Benchmark>
+
+const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['store', storeBenchmark],
   ['store-held', storeHeldBenchmark],
   ['store-backlog', storeBacklogBenchmark],
   ['store-ordered', storeOrderedBenchmark],
   ['gauges', gaugesBenchmark],
-  ['telemetry', telemetryBenchmark],
+  ['telemetry', async () => (await import('./store/telemetry-benchmark.ts')).telemetryBenchmark],
   ['peers', peersBenchmark],
   ['enqueue', enqueueBenchmark],
   ['wake', wakeBenchmark],
@@ -34,8 +35,23 @@ export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
   ['ingress-amqp', ingressBenchmark(amqpIngressSides)],
   ['relay-kafka', relayBenchmark(kafkaRelaySides)],
   ['ingress-kafka', ingressBenchmark(kafkaIngressSides)],
-  ['relay-sqs', relayBenchmark(sqsRelaySides)],
-  ['ingress-sqs', ingressBenchmark(sqsIngressSides)],
-  ['relay-servicebus', serviceBusRelayBenchmark],
-  ['ingress-servicebus', serviceBusIngressBenchmark],
+  ['relay-sqs', async () => relayBenchmark((await import('./sqs/relay-sides.ts')).sqsRelaySides)],
+  ['ingress-sqs', async () => ingressBenchmark((await import('./sqs/ingress-sides.ts')).sqsIngressSides)],
+  [
+    'relay-servicebus',
+    async () => (await import('./servicebus/service-bus-benchmark.ts')).serviceBusRelayBenchmark,
+  ],
+  [
+    'ingress-servicebus',
+    async () => (await import('./servicebus/service-bus-benchmark.ts')).serviceBusIngressBenchmark,
+  ],
 ])
+
+/** The names of all benchmarks. */
+export const benchmarkNames: readonly string[] = [...benchmarks.keys()]
+
+/** A benchmark by its name; undefined for an unknown one. */
+export async function loadBenchmark(name: string): Promise<Benchmark | undefined> {
+  const found = benchmarks.get(name)
+  return typeof found === 'function' ? found() : found
+}

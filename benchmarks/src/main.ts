@@ -1,7 +1,7 @@
 /* `pnpm bench <name> [--json] [--rounds N] [--keys N …]`: one ratio against a floor measured in the same run. */
 import { parseArgs } from 'node:util'
 import { kafka, postgres, rabbitmq, sqs, startKeeper } from '@litebus/integration-tests/services'
-import { benchmarks } from './benchmarks.ts'
+import { benchmarkNames, loadBenchmark } from './benchmarks.ts'
 import type { BenchmarkResult } from './harness/benchmark.ts'
 import { describeEnvironment } from './harness/environment.ts'
 
@@ -16,11 +16,13 @@ const { values, positionals } = parseArgs({
   },
 })
 const [name = ''] = positionals
-const benchmark = benchmarks.get(name)
+const benchmark = await loadBenchmark(name)
 if (benchmark === undefined) {
-  const list = [...benchmarks].map(
-    ([known, { summary, bar }]) => `  ${known.padEnd(16)} ${summary} (bar ${String(bar)})`,
-  )
+  const list: string[] = []
+  for (const known of benchmarkNames) {
+    const { summary = '', bar } = (await loadBenchmark(known)) ?? {}
+    list.push(`  ${known.padEnd(16)} ${summary} (bar ${String(bar)})`)
+  }
   process.stderr.write(
     `expected the name of a benchmark, found ${JSON.stringify(name)}:\n${list.join('\n')}\n`,
   )

@@ -14,6 +14,7 @@ interface Timing {
   readonly rows: number
   readonly firstMs: number
   readonly medianMs: number
+  /** Of those after the first. */
   readonly slowestMs: number
   readonly answer: StatusCounts | undefined
 }
@@ -31,7 +32,7 @@ export const gaugesBenchmark: Benchmark = {
       floor: small.medianMs,
       unit: 'ms',
       runs: context.rounds,
-      details: { large, small, limitMs, isUnderLimit: large.slowestMs < limitMs },
+      details: { large, small, limitMs, isUnderLimit: Math.max(large.firstMs, large.slowestMs) < limitMs },
     }
   },
 }
@@ -59,7 +60,13 @@ async function timeGauges(context: BenchmarkContext, rows: number): Promise<Timi
     answer = await inbox.queueStatistics?.()
     times.push(Math.round((performance.now() - startedAt) * 10) / 10)
   }
-  return { rows, firstMs: times[0] ?? 0, medianMs: median(times), slowestMs: Math.max(...times), answer }
+  return {
+    rows,
+    firstMs: times[0] ?? 0,
+    medianMs: median(times),
+    slowestMs: Math.max(...times.slice(1)),
+    answer,
+  }
 }
 
 /** The oldest tenth is completed. Of the others one in ten is delayed, one in eighteen parked, and the rest wait. */
