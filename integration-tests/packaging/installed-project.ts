@@ -44,7 +44,8 @@ export async function createInstalledProject(
     await runCommand('npm', ['install', '--no-audit', '--no-fund', ...more], {
       cwd: folder,
       env: userEnvironment,
-      timeoutMs: 100_000,
+      // An install from git builds all packages, beside other tests.
+      timeoutMs: 240_000,
     })
   }
   await install(...packages)

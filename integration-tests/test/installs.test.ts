@@ -78,7 +78,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     expect(await listDeadLetters(fromGit)).toBe('No dead letters.\n')
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
-  }, 150_000)
+  }, 330_000)
 
   test('runs unchanged on the tarballs of all packages', async () => {
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
