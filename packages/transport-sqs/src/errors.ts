@@ -51,11 +51,11 @@ export function readFault(error: unknown): RequestFault {
   const { httpStatusCode: status = 0, attempts = 1 } = $metadata
   const code = plainCode(typeof name === 'string' ? name : 'Error')
   if (message === 'Region is missing') return { kind: 'notSent', code: 'RegionMissing' }
+  const cause = typeof system === 'string' ? system : code
   // An earlier attempt of the client may have arrived, whatever became of the last one.
-  if (attempts > 1) return { kind: 'unknown', code }
+  if (attempts > 1) return { kind: 'unknown', code: status === 0 ? cause : code }
   if (isThrottle(code) || status === 429) return { kind: 'throttled', code }
   if (status >= 400 && status < 500) return { kind: 'refused', code, status }
-  const cause = typeof system === 'string' ? system : code
   // A host can also become unreachable behind a request that it has received.
   const wasConnected = /\b(?:read|write) E[A-Z]+/u.test(String(message))
   const isNotSent = code === 'CredentialsProviderError' || (neverConnected.has(cause) && !wasConnected)
