@@ -14,10 +14,7 @@ import { storeHeldBenchmark } from './store/store-held-benchmark.ts'
 import { storeOrderedBenchmark } from './store/store-ordered-benchmark.ts'
 import { wakeBenchmark } from './store/wake-benchmark.ts'
 
-/**
- * Loaded only to be run. Large SDKs that lie unused in the heap make each full garbage collection of the other benchmarks
- * slower, and with it their comparison with a checkout that has none of them.
- */
+/** Loaded only to be run, so that its SDK is not in the heap of benchmarks that are compared with an older checkout. */
 type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([

@@ -10,7 +10,7 @@ import { openBenchQueue } from './bench-queue.ts'
 /** Receives at a time, of every side. */
 const receivers = 4
 
-/** The default of an ingress: the server for tests needs about 50 ms to deliver a batch. */
+/** The default of an ingress: long enough for the server for tests to deliver a batch. */
 const batchWaitMs = 200
 
 /** The sides of an ingress from SQS. */

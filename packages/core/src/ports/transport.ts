@@ -172,8 +172,8 @@ export interface Transport extends AsyncDisposable {
   /** Looks without taking, where the broker can. */
   readonly browser?: TransportBrowser
   /**
-   * For redrive: a consumer that keeps no message that it has handed out. Only where the next subscription brings again, in
-   * the same order, what was not accepted.
+   * For redrive: a consumer that keeps no message that it has handed out. Only where the next subscription brings again
+   * what was not accepted, before newer messages of the same queue or partition.
    */
   readonly scanner?: TransportConsumer
   /**
