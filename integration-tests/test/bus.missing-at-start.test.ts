@@ -37,6 +37,8 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
       await using bus = createBus({
         storage,
         migrate: isCutOff,
+        // Retention begins at once, and meets what is missing as well.
+        worker: { random: () => 0 },
         transport: amqpTransport({
           url: toBroker.through(vhost.url),
           topology: { queues: [{ name: 'billing' }] },

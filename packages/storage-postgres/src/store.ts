@@ -178,6 +178,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async runRetention(request) {
       const wanted = readRetention(request)
       try {
+        await parts.ready(readSchema(context.database))
         return await runRetention(administration, wanted)
       } catch (error) {
         housekeeping.telemetry.count(axisInstruments[axis.axis].cleanupErrors, 1)
