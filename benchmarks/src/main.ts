@@ -1,6 +1,8 @@
 /* `pnpm bench <name> [--json] [--rounds N] [--keys N …]`: one ratio against a floor measured in the same run. */
 import { parseArgs } from 'node:util'
-import { kafka, postgres, rabbitmq, sqs, startKeeper } from '@litebus/integration-tests/services'
+// Not from the index of the services: the SDKs that it loads would make each full garbage collection slower.
+import { kafka, postgres, rabbitmq, sqs } from '@litebus/integration-tests/services/services'
+import { startKeeper } from '@litebus/integration-tests/services/start-keeper'
 import { benchmarkNames, loadBenchmark } from './benchmarks.ts'
 import type { BenchmarkResult } from './harness/benchmark.ts'
 import { describeEnvironment } from './harness/environment.ts'

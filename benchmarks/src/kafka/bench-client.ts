@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import { brokersOf } from '@litebus/integration-tests/services'
+import { brokersOf } from '@litebus/integration-tests/services/kafka/kafka-client'
 import { Kafka, logLevel } from 'kafkajs'
 
 /**

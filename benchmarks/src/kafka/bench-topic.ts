@@ -1,4 +1,4 @@
-import { createKafkaTopic } from '@litebus/integration-tests/services'
+import { createKafkaTopic } from '@litebus/integration-tests/services/kafka/kafka-client'
 import type { Message } from 'kafkajs'
 import { requiredHeaders, type BenchQueue } from '../broker/broker-round.ts'
 import { payload } from '../harness/payloads.ts'

@@ -1,4 +1,4 @@
-import { brokersOf } from '@litebus/integration-tests/services'
+import { brokersOf } from '@litebus/integration-tests/services/kafka/kafka-client'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import type { Consumer, EachBatchPayload } from 'kafkajs'
 import type { BrokerSides, IngressRound, OwnSide } from '../broker/broker-round.ts'

@@ -1,4 +1,4 @@
-import { brokersOf } from '@litebus/integration-tests/services'
+import { brokersOf } from '@litebus/integration-tests/services/kafka/kafka-client'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import type { BrokerSides, OwnSide, RelayRound } from '../broker/broker-round.ts'
 import { relayFloor } from '../broker/relay-floor.ts'
