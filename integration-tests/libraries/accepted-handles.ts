@@ -6,6 +6,7 @@ import type { PrismaTransaction } from '@litebus/storage-postgres/prisma'
 import type { SequelizeTransaction } from '@litebus/storage-postgres/sequelize'
 import type { TypeOrmTransaction } from '@litebus/storage-postgres/typeorm'
 import type { EntityManager as MikroManager } from '@mikro-orm/postgresql'
+import type { getPrismaClient, ITXClientDenyList } from '@prisma/client/runtime/client'
 import type { NodePgDatabase } from 'drizzle-orm/node-postgres'
 import type { Knex } from 'knex'
 import type { Kysely, Transaction as OfKysely } from 'kysely'
@@ -23,6 +24,8 @@ interface Wanted {
   sequelize: SequelizeTransaction
 }
 
+type PrismaClient = InstanceType<ReturnType<typeof getPrismaClient>>
+
 interface Handles {
   pg: PoolClient
   drizzle: Parameters<Parameters<NodePgDatabase['transaction']>[0]>[0]
@@ -31,21 +34,29 @@ interface Handles {
   kyselyItself: Kysely<object>
   knex: Knex.Transaction
   knexItself: Knex
+  prisma: Omit<PrismaClient, ITXClientDenyList>
+  prismaItself: PrismaClient
   typeorm: TypeOrmManager
   mikroOrm: MikroManager
   sequelize: OfSequelize
   sequelizeItself: Sequelize
 }
 
-type Exactly<A, B> = [A, B] extends [B, A] ? true : false
+/** Whether two types are the same. */
+export type Exactly<A, B> = [A, B] extends [B, A] ? true : false
 type AcceptedBy<Transaction> = {
   [Handle in keyof Handles]: Handles[Handle] extends Transaction ? Handle : never
 }[keyof Handles]
 
+/** The libraries whose stores take a handle. */
+export type Accepting<Handle> = {
+  [Library in keyof Wanted]: Handle extends Wanted[Library] ? Library : never
+}[keyof Wanted]
+
 /** Does not compile when a library takes the handle of another one, or its own connection, or not its transaction. */
 export const takesOnlyItsOwn: {
-  readonly [Library in Exclude<keyof Wanted, 'prisma'>]: Exactly<AcceptedBy<Wanted[Library]>, Library>
-} & { readonly prisma: Exactly<AcceptedBy<PrismaTransaction>, never> } = {
+  readonly [Library in keyof Wanted]: Exactly<AcceptedBy<Wanted[Library]>, Library>
+} = {
   drizzle: true,
   kysely: true,
   knex: true,
