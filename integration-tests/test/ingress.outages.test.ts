@@ -63,7 +63,13 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
         expect(dead === undefined ? 0 : await path.fixture.count(dead)).toBe(0)
         expect(handed.size).toBe(messages)
         // Held throughout, and given back by nobody: well below the three redeliveries that the limit allows.
-        expect(Math.max(...handed.values())).toBe(1)
+        // The counts tell a return by the ingress from a lock that the broker took back.
+        expect({ ...subject.ingress.counts(), mostHanded: Math.max(...handed.values()) }).toMatchObject({
+          mostHanded: 1,
+          returned: 0,
+          pending_redelivery: 0,
+          unresolved: 0,
+        })
       }),
     outageMs + 120_000,
   )
