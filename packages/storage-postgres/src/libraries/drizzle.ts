@@ -5,7 +5,6 @@ import type { RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { lentPool } from './lent-pool.ts'
 
 /** The `tx` of `db.transaction(async (tx) => …)`, on `pg` or postgres.js. */
 export interface DrizzleTransaction {
@@ -39,7 +38,7 @@ export function drizzleStorage<TTransaction extends DrizzleTransaction = Drizzle
     ...(open === undefined
       ? {}
       : {
-          lend: (client, work) => open(lentPool(client) as unknown as PoolClient).transaction(work),
+          lend: (pool, work) => open(pool as unknown as PoolClient).transaction(work),
         }),
   })
 }

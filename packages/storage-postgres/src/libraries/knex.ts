@@ -3,7 +3,6 @@ import type { RunInLibrary } from '../database/library-client.ts'
 import { notifyWatches, watchStatements, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { lentPool } from './lent-pool.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
 export interface KnexTransaction {
@@ -37,9 +36,7 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
     clientOf: runInKnex,
     isCommittedWhole: (handle) => !('parentTransaction' in handle) || handle.parentTransaction === undefined,
     watchSavepoints: watchKnex,
-    ...(knex === undefined
-      ? {}
-      : { lend: (client, work) => knex.transaction(work, { connection: lentPool(client) }) }),
+    ...(knex === undefined ? {} : { lend: (pool, work) => knex.transaction(work, { connection: pool }) }),
   })
 }
 

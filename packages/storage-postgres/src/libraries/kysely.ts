@@ -3,7 +3,6 @@ import type { Pool } from 'pg'
 import type { RunInLibrary } from '../database/library-client.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { lentPool } from './lent-pool.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
@@ -38,8 +37,8 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
     ...(open === undefined
       ? {}
       : {
-          lend: (client, work) =>
-            open(lentPool(client) as unknown as Pool)
+          lend: (pool, work) =>
+            open(pool as unknown as Pool)
               .transaction()
               .execute(work),
         }),

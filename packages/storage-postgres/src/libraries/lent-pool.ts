@@ -11,20 +11,31 @@ export interface LentPool extends PostgresTransaction {
 }
 
 const savepoint = 'litebus_lent'
+const rollback = `rollback to savepoint ${savepoint}`
 const replaced: readonly (readonly [RegExp, string])[] = [
   [/^\s*(?:begin|start\s+transaction)\b[^;]*;?\s*$/i, `savepoint ${savepoint}`],
   [/^\s*(?:commit|end)\b[^;]*;?\s*$/i, `release savepoint ${savepoint}`],
-  [/^\s*rollback\s*(?:transaction|work)?\s*;?\s*$/i, `rollback to savepoint ${savepoint}`],
+  [/^\s*rollback\s*(?:transaction|work)?\s*;?\s*$/i, rollback],
 ]
 
 /**
  * Disguises a client that has an open transaction: what a library takes for its own transaction is a savepoint in that one.
  * It would commit ours otherwise.
  */
-export function lentPool(client: PostgresTransaction): LentPool {
+export function lentPool(client: PostgresTransaction): {
+  readonly pool: LentPool
+  /** Whether what the library takes for its transaction was rolled back. */
+  readonly isRolledBack: () => boolean
+} {
   const send = client.query.bind(client) as (...values: unknown[]) => unknown
+  let isRolledBack = false
+  const withoutEnd = (text: string): string => {
+    const sent = replaced.find(([pattern]) => pattern.test(text))?.[1] ?? text
+    isRolledBack ||= sent === rollback
+    return sent
+  }
   const members = {
-    query: (...[first, ...rest]: unknown[]): unknown => send(withoutEnds(first), ...rest),
+    query: (...[first, ...rest]: unknown[]): unknown => send(withText(first, withoutEnd), ...rest),
     connect: () => Promise.resolve(pool),
     release: () => undefined,
     end: () => Promise.resolve(),
@@ -36,16 +47,12 @@ export function lentPool(client: PostgresTransaction): LentPool {
       return typeof value === 'function' && name !== 'constructor' ? (value.bind(target) as unknown) : value
     },
   }) as LentPool
-  return pool
+  return { pool, isRolledBack: () => isRolledBack }
 }
 
-function withoutEnds(query: unknown): unknown {
-  if (typeof query === 'string') return withoutEnd(query)
+function withText(query: unknown, change: (text: string) => string): unknown {
+  if (typeof query === 'string') return change(query)
   const { text } = (query ?? {}) as { readonly text?: unknown }
-  const given = typeof text === 'string' ? withoutEnd(text) : text
+  const given = typeof text === 'string' ? change(text) : text
   return given === text ? query : { ...(query as object), text: given }
-}
-
-function withoutEnd(text: string): string {
-  return replaced.find(([pattern]) => pattern.test(text))?.[1] ?? text
 }

@@ -1,9 +1,10 @@
-import { InvalidOperationError, type MessageStore } from '@litebus/core'
+import { InvalidOperationError, TransactionEndedByHandlerError, type MessageStore } from '@litebus/core'
 import { shareAbsence, type AppendOptions, type DedupStore } from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import { lentPool, type LentPool } from './lent-pool.ts'
 
 /** How a library is used: what an entry point for one provides. */
 export interface TransactionLibrary<TTransaction> {
@@ -30,10 +31,7 @@ export interface TransactionLibrary<TTransaction> {
    * Runs work with a transaction of the library on a client of `pg` that is lent to it. Absent: handlers open their own and
    * call `completeIn`.
    */
-  readonly lend?: (
-    client: PostgresTransaction,
-    work: (handle: TTransaction) => Promise<void>,
-  ) => Promise<void>
+  readonly lend?: (pool: LentPool, work: (handle: TTransaction) => Promise<void>) => Promise<void>
 }
 
 /** A storage whose stores take the transactions of a library. Disposing of it closes the underlying storage. */
@@ -76,11 +74,18 @@ export function storageFor<TTransaction extends object>(
   }
   const lent =
     (work: (handle: TTransaction) => Promise<void>) =>
-    (client: PostgresTransaction): Promise<void> => {
-      if (library.lend !== undefined) return library.lend(client, work)
-      throw new InvalidOperationError(
-        'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: those need drizzleStorage, kyselyStorage or knexStorage with their second argument',
-      )
+    async (client: PostgresTransaction): Promise<void> => {
+      if (library.lend === undefined) {
+        throw new InvalidOperationError(
+          'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: those need drizzleStorage, kyselyStorage or knexStorage with their second argument',
+        )
+      }
+      const { pool, isRolledBack } = lentPool(client)
+      let working: Promise<void> | undefined
+      await library.lend(pool, (handle) => (working = work(handle)))
+      // Knex resolves as soon as the work commits or rolls back its `trx`, whatever the work does afterwards.
+      await working
+      if (isRolledBack()) throw new TransactionEndedByHandlerError()
     }
   const optionsOf = (given: AppendOptions<TTransaction> = {}): AppendOptions<PostgresTransaction> => {
     const { transaction, ...options } = given
