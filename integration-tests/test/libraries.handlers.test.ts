@@ -104,4 +104,29 @@ await describeWithServices('a handler that works through a library', ['postgres'
       },
     )
   })
+
+  describe('and does not await completeIn', () => {
+    // The others do not say what became of their transaction, or let its commit overtake the first statement.
+    it.each(['Drizzle on pg', 'Kysely', 'Knex', 'TypeORM', 'MikroORM'])(
+      'has its message share the fate of its transaction: %s',
+      async (name) => {
+        const forgetful =
+          (then: 'throws' | 'returns'): Handle =>
+          ({ completeIn }, library, id) =>
+            library.transaction(async (transaction) => {
+              await library.insert(transaction, id)
+              void completeIn(transaction)
+              if (then === 'throws') throw new Error('undone')
+            })
+        expect(await handled(name, forgetful('returns'))).toMatchObject({
+          state: 'succeeded',
+          isStored: true,
+        })
+        expect(await handled(name, forgetful('throws'))).toMatchObject({
+          state: 'retryScheduled',
+          isStored: false,
+        })
+      },
+    )
+  })
 })

@@ -1,4 +1,4 @@
-import { TransactionEndedError, type Clock, type Logger } from '@litebus/core'
+import { TransactionEndedError, type Clock, type LogFields, type Logger } from '@litebus/core'
 import type { GivenUpLog, GivenUpMessage } from '@litebus/core/adapter'
 import type { HeldTransactionEnded } from './callers-transaction.ts'
 import type { Database } from './database.ts'
@@ -22,6 +22,8 @@ export interface LateCalls {
    * @throws TransactionEndedError when it was rolled back.
    */
   finish<T>(ended: HeldTransactionEnded, call: LateCall<T>): Promise<T>
+  /** Only whether the transaction was committed, for calls that drop no message; `fields` are for the warning. */
+  isCommitted(ended: HeldTransactionEnded, doing: string, fields: LogFields): Promise<boolean>
 }
 
 /** What these decisions are made with. */
@@ -35,23 +37,21 @@ export interface LateCallParts {
 /** Tells of the first late write only: each time it is the same line of somebody's code. */
 export function createLateCalls({ database, clock, logger, givenUp }: LateCallParts): LateCalls {
   let told = false
+  const isCommitted: LateCalls['isCommitted'] = async ({ transactionId, isEnding }, doing, fields) => {
+    if (transactionId === undefined) return false
+    const status = await outcomeOfTransaction({ database, clock }, { transactionId, isEnding, doing })
+    if (status !== 'committed') return false
+    if (!told)
+      logger.warn('written after its transaction had committed: await writes before the commit', fields)
+    told = true
+    return true
+  }
   return {
-    async finish({ transactionId, isEnding }, { doing, again, dropped }) {
-      const status =
-        transactionId === undefined
-          ? undefined
-          : await outcomeOfTransaction({ database, clock }, { transactionId, isEnding, doing })
-      if (status !== 'committed') {
-        givenUp.report({ ...dropped, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
-        throw new TransactionEndedError()
-      }
-      if (!told) {
-        told = true
-        logger.warn('written after its transaction had committed: await writes before the commit', {
-          ...dropped,
-        })
-      }
-      return again()
+    isCommitted,
+    async finish(ended, { doing, again, dropped }) {
+      if (await isCommitted(ended, doing, { ...dropped })) return again()
+      givenUp.report({ ...dropped, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
+      throw new TransactionEndedError()
     },
   }
 }

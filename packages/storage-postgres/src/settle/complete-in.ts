@@ -2,9 +2,11 @@ import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
+import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
 import type { AxisNames } from '../schema/names.ts'
+import { settle } from './settle.ts'
 
 /** What a completion in a transaction of the application works with. */
 export interface CompletionParts {
@@ -13,6 +15,7 @@ export interface CompletionParts {
   readonly clock: Clock
   readonly ready: (run: Run) => Promise<void>
   readonly isReady: () => boolean
+  readonly lateCalls: LateCalls
 }
 
 const doing = 'complete a message'
@@ -22,7 +25,7 @@ const doing = 'complete a message'
  * is lost.
  */
 export async function completeIn(
-  { database, axis, clock, ready, isReady }: CompletionParts,
+  { database, axis, clock, ready, isReady, lateCalls }: CompletionParts,
   lease: Lease,
   transaction: PostgresTransaction,
 ): Promise<OpenCompletion | undefined> {
@@ -46,7 +49,12 @@ export async function completeIn(
       },
     }
   } catch (error) {
-    throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+    if (!(error instanceof HeldTransactionEnded)) throw error
+    const fields = { messageId: lease.id, place: axis.axis }
+    if (!(await lateCalls.isCommitted(error, doing, fields))) throw new TransactionEndedError()
+    // The effects of the handler are committed: another attempt would repeat them.
+    const [result] = await settle(database, axis, [{ kind: 'succeeded', lease }])
+    return result === 'applied' ? { outcome: () => Promise.resolve('committed') } : undefined
   } finally {
     held.release()
   }
