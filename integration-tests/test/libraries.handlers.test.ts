@@ -129,4 +129,16 @@ await describeWithServices('a handler that works through a library', ['postgres'
       },
     )
   })
+
+  it.each(testedLibraries.map(({ name }) => name))(
+    'and meets a database that is read-only has met an outage: %s',
+    async (name) => {
+      const { failures } = await handled(name, (_, library) =>
+        library.transaction(async (transaction) => {
+          await library.insert(transaction, 'read-only')
+        }),
+      )
+      expect(failures).toMatchObject([{ category: 'DEPENDENCY', code: 'SQLSTATE_25006' }])
+    },
+  )
 })

@@ -30,6 +30,12 @@ describe('classifyFailure', () => {
       new TypeError('fetch failed', { cause: coded('ENOTFOUND') }),
       { category: 'DEPENDENCY', code: 'ENOTFOUND' },
     ],
+    [
+      'a connection that was refused to Sequelize',
+      Object.assign(new Error('x'), { original: coded('ECONNREFUSED') }),
+      { category: 'DEPENDENCY', code: 'ECONNREFUSED' },
+    ],
+    ['a code that only looks like a state', coded('53300'), { category: 'UNKNOWN', code: 'ERROR' }],
     ['an abort', new DOMException('x', 'AbortError'), { category: 'CANCELLED', code: 'ABORTED' }],
     ['a timeout', new DOMException('x', 'TimeoutError'), { category: 'TIMEOUT', code: 'TIMEOUT' }],
     ['a violated constraint', databaseError('23505'), { category: 'UNKNOWN', code: 'SQLSTATE_23505' }],

@@ -83,7 +83,8 @@ function classifyByType(error: unknown): Failure {
   if (name === 'TimeoutError') return { category: 'TIMEOUT', code: 'TIMEOUT' }
   return (
     classifyByCode(error) ??
-    classifyDatabaseError(error) ?? {
+    classifyDatabaseError(error) ??
+    classifyWrappedOutage(error) ?? {
       category: 'UNKNOWN',
       code: ownCode(error) ?? className(error),
     }
@@ -121,9 +122,28 @@ function categoryOfState(state: string): FailureCategory {
   return outageStates.test(state) ? 'DEPENDENCY' : 'UNKNOWN'
 }
 
-/** Network faults carry a code, or (as `fetch` does) wrap an error that has one. */
+/** An answer of PostgreSQL as ORMs pass it on. */
+interface Wrapped {
+  readonly severity?: unknown
+  readonly code?: unknown
+  readonly originalCode?: unknown
+  readonly cause?: Wrapped | null
+  readonly original?: Wrapped | null
+  readonly meta?: { readonly driverAdapterError?: Wrapped | null } | null
+}
+
+/** TypeORM and MikroORM copy the fields of the driver's error; Drizzle, Sequelize and Prisma keep it within their own. */
+function classifyWrappedOutage(error: Wrapped): Failure | undefined {
+  const answers = [error, error.cause, error.original].filter((one) => typeof one?.severity === 'string')
+  const state = [...answers.map(codeOf), error.meta?.driverAdapterError?.cause?.originalCode].find(
+    (one): one is string => typeof one === 'string' && /^[0-9A-Z]{5}$/u.test(one) && outageStates.test(one),
+  )
+  return state === undefined ? undefined : { category: 'DEPENDENCY', code: `SQLSTATE_${state}` }
+}
+
+/** Network faults carry a code, or (as `fetch` and Sequelize do) wrap an error that has one. */
 function classifyByCode(error: object): Failure | undefined {
-  const codes = [codeOf(error), codeOf((error as Error).cause)]
+  const codes = [codeOf(error), codeOf((error as Error).cause), codeOf((error as Wrapped).original)]
   for (const code of codes) {
     if (dependencyCodes.has(code)) return { category: 'DEPENDENCY', code }
     if (timeoutCodes.has(code)) return { category: 'TIMEOUT', code }
