@@ -66,6 +66,38 @@ it('frees the keys of a requeue whose machine vanished between two statements', 
   await client.end().catch(() => undefined)
 })
 
+it('frees the message and the key of handlers whose machine vanished before their commits', async () => {
+  const written = message()
+  await inbox.append([written])
+  const [leased] = (await inbox.lease({ ...request, leaseMs: 100 })).envelopes
+  if (leased === undefined) throw new Error('expected a message')
+  const { generation } = await storage.dedup.claim('vanished', 100)
+  await using scope = new AsyncDisposableStack()
+  const vanishing = async (): Promise<typeof storage> => {
+    const client = scope.adopt(new pg.Client({ connectionString: databaseUrl() }), (one) => one.end())
+    client.on('error', () => undefined)
+    await client.connect()
+    const pool = vanishingPool(client, /^commit/u)
+    return postgresStorage({ pool, schema, listen: false, statementTimeoutMs: 300 })
+  }
+  const [worker, consumer] = [await vanishing(), await vanishing()]
+  const work = (): Promise<void> => Promise.resolve()
+  const ends = await Promise.allSettled([
+    worker.inbox.completeInTransaction(leased.lease, work),
+    consumer.dedup.completeInTransaction({ key: 'vanished', generation }, work),
+  ])
+  expect(ends).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }])
+  const patience = { expectation: 'others to get it', timeoutMs: 10_000 }
+  await eventually(async () => {
+    const { envelopes } = await inbox.lease({ ...request, leaseMs: 500, tenants: [''] })
+    await inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+    expect((await inbox.get(written.id))?.state).toBe('succeeded')
+  }, patience)
+  await eventually(async () => {
+    expect((await storage.dedup.claim('vanished', 100)).state).toBe('claimed')
+  }, patience)
+})
+
 it('leaves the time between the statements of a handler to the handler', async () => {
   await inbox.append([message()])
   const [leased] = (await inbox.lease(request)).envelopes

@@ -32,6 +32,11 @@ export interface Database {
    * a lock would take leases for nobody as soon as it gets it.
    */
   readonly isAwaited: string
+  /**
+   * SQL of a column for the statement behind the work of {@link Database.transactionOf}. From there on the server ends a
+   * transaction whose machine has vanished: it has locked its message, which nobody else could take.
+   */
+  readonly endsWhenIdle: string
   /** The default isolation level of sessions was found to be another one. */
   expectOtherIsolation(): void
 }
@@ -50,9 +55,10 @@ export function createDatabase(source: ConnectionSource): Database {
   // Whether single statements find READ COMMITTED by default; otherwise each needs BEGIN and COMMIT around it.
   let readCommitted = true
   const limitMs = Math.ceil(source.statementTimeoutMs)
+  const idleMs = String(Math.min(limitMs, longestIdleMs))
   // The server gives up as well, so that no lock outlives what nobody waits for, nor a machine that vanished between two
   // statements; one round trip, like BEGIN alone.
-  const beginBounded = `${begin}; set local statement_timeout = ${String(limitMs)}; set local idle_in_transaction_session_timeout = ${String(Math.min(limitMs, longestIdleMs))}`
+  const beginBounded = `${begin}; set local statement_timeout = ${String(limitMs)}; set local idle_in_transaction_session_timeout = ${idleMs}`
   const warn = createRareWarning(source)
   const places = createPlaces({ ...source, limitMs: source.connectTimeoutMs })
   const read: Database['read'] = (doing, text, values) =>
@@ -65,6 +71,7 @@ export function createDatabase(source: ConnectionSource): Database {
     // The time of the transaction: that of the statement begins anew once it was parsed, which waits for locks of tables.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
+    endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
     transactionOf(doing, work, signal) {
       if (places.takesAll) {
         warn(

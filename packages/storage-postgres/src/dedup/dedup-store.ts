@@ -36,7 +36,7 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
   const sql = {
     claim: claimSql(names, database.isAwaited),
     complete: completeSql(names),
-    completeMarked: completeWithinSql(names, isMarked),
+    completeMarked: completeWithinSql(names, isMarked, `, ${database.endsWhenIdle}`),
     release: releaseSql(names),
     retention: retentionSql(names),
   }

@@ -10,14 +10,19 @@ export function completeInTransaction(
   lease: Lease,
   work: Pick<CompletedWork, 'work' | 'signal'>,
 ): Promise<SettleResult> {
-  const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> => completeLease(run, axis, lease)
+  const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> =>
+    completeLease(run, { database, axis }, lease)
   return completeWith(database, { ...work, doing: 'complete a message', complete })
 }
 
-async function completeLease(run: Run, axis: AxisNames, lease: Lease): Promise<'applied' | 'lost' | 'ended'> {
+async function completeLease(
+  run: Run,
+  { database, axis }: { readonly database: Database; readonly axis: AxisNames },
+  lease: Lease,
+): Promise<'applied' | 'lost' | 'ended'> {
   const { sequences, generations, owner } = leaseArrays([lease])
   const [row] = await run(
-    `select case when ${isMarked} then ${axis.fn('settle_succeeded')}($1, $2, $3) else '!' end`,
+    `select case when ${isMarked} then ${axis.fn('settle_succeeded')}($1, $2, $3) else '!' end, ${database.endsWhenIdle}`,
     [sequences, generations, owner],
   )
   if (row?.[0] === '!') return 'ended'
