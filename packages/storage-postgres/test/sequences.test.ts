@@ -61,6 +61,20 @@ describe('sequences that a switch-over has left behind', () => {
     expect(await storage.inbox.append([message()])).toMatchObject([{ status: 'inserted' }])
   })
 
+  it('include that of the audit of redrives', async () => {
+    const record = { redriveId: 'r', at: new Date(), approver: 'a', reason: 'b', place: 'inbox' }
+    const write = (): Promise<void> =>
+      storage.redriveAudit.append([
+        { ...record, letterId: '1', messageId: 'm', groupId: 'g', step: 'settled' },
+      ])
+    for (let line = 0; line < 3; line += 1) await write()
+    await pool.query(`select setval('"${schema}".redrive_id_seq', 1, false)`)
+    expect((await storage.schema.validate()).faults).toEqual([expect.stringContaining('redrive_id_seq')])
+    await expect(write()).rejects.toMatchObject(behind)
+    await storage.schema.migrate()
+    await write()
+  })
+
   it('are found by the positions of ordering keys, also where no message is left', async () => {
     await pool.query(`truncate "${schema}".inbox_message, "${schema}".inbox_queue`)
     await reset()

@@ -107,8 +107,8 @@ function systemCode(error: object): string {
 function takenBy(error: object): unknown {
   const { constraint } = error as { readonly constraint?: unknown }
   if (typeof constraint !== 'string') return undefined
-  if (/(?:inbox|outbox)_(?:message|queue)_pkey$/.test(constraint)) {
-    const fault = `expected the next position of a message to be free, found it taken (${constraint}), as after a switch-over by logical replication, which copies no sequences`
+  if (/(?:(?:inbox|outbox)_(?:message|queue)|redrive)_pkey$/.test(constraint)) {
+    const fault = `expected the next position in a table to be free, found it taken (${constraint}), as after a switch-over by logical replication, which copies no sequences`
     return new SequenceBehindError(fault, { cause: error })
   }
   return /(?:inbox|outbox)_message_id$/.test(constraint)

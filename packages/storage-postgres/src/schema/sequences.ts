@@ -35,19 +35,33 @@ function generations({ generation, queue, lane }: AxisNames): Counter {
   return { sequence: generation, highest, table: queue }
 }
 
-function allCounters({ inbox, outbox, dedup, dedupGeneration }: Names): readonly Counter[] {
+/** That of the audit of redrives, where this role could set it: roles that only work need no rights there. */
+async function auditLines(run: Run, { redrive }: Names): Promise<readonly Counter[]> {
+  const rows = await run(
+    `select s from pg_catalog.pg_get_serial_sequence(pg_catalog.to_regclass($1::text)::text, 'id') s
+    where has_table_privilege(pg_catalog.to_regclass($1::text), 'select')
+      and has_sequence_privilege(s, 'select') and has_sequence_privilege(s, 'update')`,
+    [redrive],
+  )
+  const highest = `(select max(id) from ${redrive})`
+  return rows.map(([sequence]) => ({ sequence: String(sequence), highest, table: redrive }))
+}
+
+async function allCounters(run: Run, names: Names): Promise<readonly Counter[]> {
+  const { inbox, outbox, dedup, dedupGeneration } = names
   return [
     positions(inbox),
     positions(outbox),
     generations(inbox),
     generations(outbox),
     { sequence: dedupGeneration, highest: `(select max(generation) from ${dedup})`, table: dedup },
+    ...(await auditLines(run, names)),
   ]
 }
 
 /** Names each sequence that would give a number again. */
-export function sequenceFaults(run: Run, names: Names): Promise<readonly string[]> {
-  return faultsOf(run, allCounters(names))
+export async function sequenceFaults(run: Run, names: Names): Promise<readonly string[]> {
+  return faultsOf(run, await allCounters(run, names))
 }
 
 /**
@@ -62,7 +76,7 @@ export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[])
 
 /** Sets what is behind; whoever writes meanwhile waits. Has to run in a transaction. */
 export async function repairSequences(run: Run, names: Names): Promise<void> {
-  for (const counter of allCounters(names)) {
+  for (const counter of await allCounters(run, names)) {
     if ((await faultsOf(run, [counter])).length === 0) continue
     const { table, sequence, highest } = counter
     await run(`lock table ${table} in share row exclusive mode`, [])
