@@ -12,6 +12,8 @@ const migrateFirst = 'call `schema.migrate()` of the storage before the service 
 /** Codes and classes under which the database cannot work now, with what they mean. */
 const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['08', 'the connection failed'],
+  // A standby refuses a statement that names an unlogged table before it notices that the statement writes.
+  ['0A000', 'the server does not support the statement, as a read-only standby does not'],
   ['28', 'the database refused the login'],
   ['3D000', 'the database does not exist'],
   ['3F000', `the schema does not exist: ${migrateFirst}`],
@@ -42,7 +44,7 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
  * read-only, as the old one is after a failover.
  */
 export function endsConnection(state: string): boolean {
-  return /^(?:08...|25006|25P0[34]|57P0[1-5])$/.test(state)
+  return /^(?:08...|0A000|25006|25P0[34]|57P0[1-5])$/.test(state)
 }
 
 /** The SQLSTATE of an error of the server, if it is one. */
