@@ -132,7 +132,8 @@ function withoutOwn(
   const own = new Map(staying.map((work) => [work.envelope.lease.sequence, work]))
   return envelopes.filter(({ lease }) => {
     const work = own.get(lease.sequence)
-    if (work === undefined || Object.isFrozen(work.envelope.lease)) return true
+    // A standby that had not received everything gives positions a second time, to other messages.
+    if (work?.envelope.lease.id !== lease.id || Object.isFrozen(work.envelope.lease)) return true
     work.goOnUnder(lease, deadline)
     return false
   })

@@ -97,3 +97,32 @@ describe('a message leased again by the process that still runs it', () => {
     await subject.stop()
   })
 })
+
+describe('a message with the position of one that still runs, and that a failover has lost', () => {
+  it('runs itself, and is not completed by the other one', async () => {
+    const { add, clock, processor, seen, storage } = bench()
+    const [lost = ''] = await add(undefined)
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      async lease(request) {
+        const batch = await storage.inbox.lease(request)
+        const envelopes = batch.envelopes.map((envelope) => ({
+          ...envelope,
+          attempt: 2,
+          lease: { ...envelope.lease, sequence: '1' },
+        }))
+        return { ...batch, envelopes }
+      },
+    }
+    const end = gate()
+    const subject = processor(() => end.promise.then(succeed), { store })
+    const passes = [subject.processPending()]
+    await clock.advance(1)
+    const [next] = await add(undefined)
+    passes.push(subject.processPending())
+    await clock.advance(1)
+    end.open()
+    await Promise.all(passes)
+    expect(seen.map(({ message }) => message.id)).toEqual([lost, next])
+  })
+})
