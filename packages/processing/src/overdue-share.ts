@@ -15,16 +15,17 @@ const maxRemembered = 10_000
 export function createOverdueShare(concurrency: number): OverdueShare {
   const share = Math.max(1, Math.floor(concurrency / 4))
   const overdueOnes = new Set<string>()
-  let running = 0
+  /** Apart from the others, which may be forgotten while these run. */
+  const running = new Set<string>()
   return {
     enter(messageId) {
       if (overdueOnes.size === 0 || !overdueOnes.has(messageId)) return true
-      if (running >= share) return false
-      running += 1
+      if (running.size >= share) return false
+      running.add(messageId)
       return true
     },
     leave(messageId, overdue) {
-      if (overdueOnes.size > 0 && overdueOnes.delete(messageId)) running = Math.max(0, running - 1)
+      if (running.size > 0 && running.delete(messageId)) overdueOnes.delete(messageId)
       if (!overdue) return
       if (overdueOnes.size >= maxRemembered) overdueOnes.clear()
       overdueOnes.add(messageId)
