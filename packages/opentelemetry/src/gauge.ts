@@ -14,6 +14,8 @@ export interface Gauge {
 interface Series {
   readonly read: () => number | undefined
   readonly attributes: TelemetryAttributes | undefined
+  /** The same for all series that the SDK cannot tell apart. */
+  readonly key: string
   wasShown: boolean
 }
 
@@ -35,15 +37,20 @@ export function createGauge(instrument: InstrumentId): Gauge {
     callback(result) {
       // A live series with the same attributes comes later, and wins.
       for (const { attributes } of ended.splice(0)) result.observe(0, attributes)
+      // Of live ones the last would win too, and a part that is well would hide one that is not.
+      const highest = new Map<string, number>()
       for (const series of live) {
         const value = series.read()
         if (value === undefined) continue
         series.wasShown = true
+        if (value <= (highest.get(series.key) ?? Number.NEGATIVE_INFINITY)) continue
+        highest.set(series.key, value)
         result.observe(value, series.attributes)
       }
     },
     add(read, attributes) {
-      const series: Series = { read, attributes, wasShown: false }
+      const key = JSON.stringify(attributes ?? {}, Object.keys(attributes ?? {}).sort())
+      const series: Series = { read, attributes, key, wasShown: false }
       live.add(series)
       return () => {
         if (live.delete(series) && series.wasShown && !states.has(instrument.name)) ended.push(series)

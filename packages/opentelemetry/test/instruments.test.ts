@@ -136,6 +136,16 @@ describe('the gauges of a queue', () => {
   })
 })
 
+it('shows the highest value of parts that have the same gauge, whichever came first', async () => {
+  const telemetry = openTelemetry(sdk.providers)
+  const open = { scope: 'LiteBus.Transport', name: 'open' } as const
+  telemetry.observe(open, () => 1, { broker: 'amqp', side: 'publish' })
+  telemetry.observe(open, () => 0, { side: 'publish', broker: 'amqp' })
+  telemetry.observe(open, () => 0, { broker: 'kafka' })
+  expect(await sdk.valueOf('open', { broker: 'amqp' })).toBe(1)
+  expect(await sdk.valueOf('open', { broker: 'kafka' })).toBe(0)
+})
+
 describe('a gauge that was unregistered', () => {
   const paused = { scope: 'LiteBus.Transport', name: 'paused' } as const
 
