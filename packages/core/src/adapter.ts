@@ -193,6 +193,7 @@ export {
 export { boundedDelayMs } from './stores/bounded-delay.ts'
 export { storeLimits, assertStorable, isStorableText } from './stores/storable.ts'
 export { isTransactionEnded } from './stores/transaction-ended.ts'
+export { asStoreNotReached, isStoreNotReached } from './stores/store-not-reached.ts'
 export { assertRoom } from './stores/pending-limit.ts'
 export { leaseExpired, keyParked, failureHistoryLength } from './stores/store-codes.ts'
 export {

@@ -1,5 +1,12 @@
 import { isLiteBusError, type Clock, type MessageStore } from '@litebus/core'
-import { shortLived, sleep, type Lease, type SettleOutcome, type SettleResult } from '@litebus/core/adapter'
+import {
+  isStoreNotReached,
+  shortLived,
+  sleep,
+  type Lease,
+  type SettleOutcome,
+  type SettleResult,
+} from '@litebus/core/adapter'
 import type { HeldWork } from './held-work.ts'
 import type { TroubleLog, StoreOperation } from './trouble-log.ts'
 
@@ -183,7 +190,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     } catch (error) {
       if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
         trouble.failed(operation, error)
-        for (const entry of entries) unanswered.add(entry)
+        if (!isStoreNotReached(error)) for (const entry of entries) unanswered.add(entry)
         return entries
       }
       trouble.report(operation, error)

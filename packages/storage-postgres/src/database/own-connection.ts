@@ -1,5 +1,5 @@
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
-import { inTime } from '@litebus/core/adapter'
+import { asStoreNotReached, inTime } from '@litebus/core/adapter'
 import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
 import { statement, type StatementResult } from './statement.ts'
@@ -81,7 +81,7 @@ export async function withConnection<T>(
     broken = error
   }
   const client = await checkOutIdle(source, { doing, onError }).catch((error: unknown) => {
-    throw translateError(error, doing)
+    throw asStoreNotReached(translateError(error, doing))
   })
   const end = (): void => {
     if (!isOut) return
