@@ -108,6 +108,15 @@ describe('a message of somebody who does not know LiteBus', () => {
     })
   })
 
+  it('keeps of a notification of SNS what the inner reader leaves open', () => {
+    const notification = (Message: string): InboundMessage =>
+      sent(JSON.stringify({ Type: 'Notification', MessageId: 'sns-1', Message }))
+    const packet = notification('{"pattern":"placed","data":1}')
+    expect(readAs(packet, fromSns({ inner: fromNestJs() }))).toMatchObject({ body: '1', messageId: 'sns-1' })
+    const change = '{"op":"c","source":{"table":"orders"}}'
+    expect(readAs(notification(change), fromSns({ inner: fromDebezium() }))).toMatchObject({ body: change })
+  })
+
   it('is read as an event of EventBridge, and as an envelope of MassTransit', () => {
     expect(
       readAs(

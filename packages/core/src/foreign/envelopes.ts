@@ -1,3 +1,4 @@
+import { definedOptions } from '../options/defined-options.ts'
 import type { InboundMessage } from '../ports/transport-message.ts'
 import { readLenientText } from '../wire/header-readers.ts'
 import {
@@ -6,6 +7,7 @@ import {
   textMember,
   type ContractOf,
   type ForeignContracts,
+  type ForeignMessage,
   type JsonObject,
 } from './foreign-message.ts'
 import { jsonMember } from './json-member.ts'
@@ -55,7 +57,7 @@ export function fromSns(options: ForeignContracts & { readonly inner?: ContractO
       correlationId: readLenientText(headers, 'correlation-id'),
       traceparent: readLenientText(headers, 'traceparent'),
       body,
-      ...inner,
+      ...definedOptions<Partial<ForeignMessage>>(inner ?? {}),
     }
   }
 }
