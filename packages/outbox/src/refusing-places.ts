@@ -56,6 +56,8 @@ interface Place {
   trialAt: number
   /** The message that finds out. */
   trial: string | undefined
+  /** All trials since the last refusal: the confirm of one may come after the next one has begun. */
+  readonly trials: Set<string>
   loggedAt: number
   /** Whether this refusal was logged: only then is its end. */
   wasLogged: boolean
@@ -85,6 +87,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       refusals: 0,
       trialAt: 0,
       trial: undefined,
+      trials: new Set(),
       loggedAt: Number.NEGATIVE_INFINITY,
       wasLogged: false,
     }
@@ -97,6 +100,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
     if (!place.isRefusing) refusing += 1
     place.isRefusing = true
     place.trial = undefined
+    place.trials.clear()
     place.refusals += 1
     place.trialAt = now + backoffDelayMs(place.refusals, waits, random)
     if (now - place.loggedAt < repeatLogMs) return
@@ -122,6 +126,8 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       const now = clock.monotonic()
       if (place.trialAt > now) return Math.ceil(place.trialAt - now)
       place.trial = message.messageId
+      if (place.trials.size >= maxRefusedMessages) place.trials.clear()
+      place.trials.add(message.messageId)
       // The others wait for its answer; should there be none, the next one is tried.
       place.trialAt = now + backoffDelayMs(place.refusals + 1, waits, random)
       return 0
@@ -143,7 +149,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       if (refusalsOf.size > 0) refusalsOf.delete(message.messageId)
       if (refusing === 0) return
       const place = places.get(nameOf(message))
-      if (place?.isRefusing !== true || place.trial !== message.messageId) return
+      if (place?.isRefusing !== true || !place.trials.has(message.messageId)) return
       refusing -= 1
       place.isRefusing = false
       place.refusals = 0

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { noTelemetry } from '@litebus/core'
-import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
+import { publishFailures, sleep, type PublishOutcome } from '@litebus/core/adapter'
 import { answering, bench, id, orderPlaced, type Bench } from './arrange.ts'
 
 const confirmed: PublishOutcome = { status: 'confirmed' }
@@ -56,6 +56,25 @@ describe('a destination that refuses whatever comes', () => {
       parked: 0,
     })
     expect(logged.at(-1)?.message).toBe('destination takes messages again')
+  })
+
+  it('takes all messages again although each confirm comes later than the next trial', async () => {
+    const subject = bench()
+    const { clock, relay, storage, transport } = subject
+    await enqueue(subject, 90)
+    const quick = answering(transport, (_, call) => (call === 1 ? full : confirmed))
+    const relaying = relay({
+      transport: {
+        ...quick,
+        publisher: {
+          publish: (messages) => sleep(clock, 2000).then(() => quick.publisher.publish(messages)),
+        },
+      },
+    })
+    relaying.start()
+    await clock.advance(15_000)
+    expect(await storage.outbox.statusCounts()).toMatchObject({ awaiting: 0, leased: 0 })
+    await relaying.stop()
   })
 
   it('shows in the gauge of open breakers for as long as messages wait for it', async () => {
