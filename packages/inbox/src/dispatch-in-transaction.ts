@@ -12,6 +12,8 @@ export interface TransactionalDispatch<TTransaction> {
   readonly context: DispatchContext
   /** Runs the handler. */
   readonly handle: (transaction: TTransaction) => Promise<DispatchOutcome>
+  /** Hears why the store had no transaction. */
+  readonly onNoTransaction: (lease: Lease, error: unknown) => void
 }
 
 /** Not begun, since the dispatch or its lease ended while it waited for its transaction: others may take the message. */
@@ -35,6 +37,7 @@ export async function dispatchInTransaction<TTransaction>({
   lease,
   context,
   handle,
+  onNoTransaction,
 }: TransactionalDispatch<TTransaction>): Promise<DispatchOutcome> {
   const { signal, stopping, givenUp } = context
   if (signal.aborted || stopping.aborted) return cancelled
@@ -67,7 +70,9 @@ export async function dispatchInTransaction<TTransaction>({
     if (progress.at === 'beginning' && ending.signal.aborted) return cancelled
     if (progress.at === 'work' || !isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
     // Once the handler was done, it is unknown whether the commit took place, so nothing may be written about it.
-    return progress.at === 'commit' ? { kind: 'persistFailed' } : noTransaction
+    if (progress.at === 'commit') return { kind: 'persistFailed' }
+    onNoTransaction(lease, error)
+    return noTransaction
   } finally {
     signal.removeEventListener('abort', endBeforeWork)
     stopping.removeEventListener('abort', endBeforeWork)

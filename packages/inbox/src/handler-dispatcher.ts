@@ -2,11 +2,13 @@ import type { Clock, FailureClassifier, HandlerResult, Logger, MessageStore } fr
 import {
   classifyFailure,
   deploymentDelayMs,
+  errorFields,
   failureOfResult,
   isContractUnknownHere,
   type DecodedMessage,
   type GivenUpLog,
   type HandlerRegistry,
+  type Lease,
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
@@ -23,7 +25,7 @@ export interface HandlerDispatcherOptions<TTransaction> {
   readonly store: Pick<MessageStore<TTransaction>, 'completeIn' | 'completeInTransaction'>
   /** Tells how old a message is. */
   readonly clock: Clock
-  /** Where messages are logged that nobody handles here. */
+  /** Where messages are logged that nobody handles here, or not now. */
   readonly givenUp: GivenUpLog
   /** Where it is logged what goes wrong behind a completed message. */
   readonly logger: Logger
@@ -40,6 +42,11 @@ export function createHandlerDispatcher<TTransaction>({
   logger,
   classifier,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
+  /** Leases go on working while other handlers keep the connections, so nothing else would tell. */
+  const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
+    const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
+    givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
+  }
   const handle = (
     { contract, message }: DecodedMessage,
     envelope: LeasedEnvelope,
@@ -50,7 +57,13 @@ export function createHandlerDispatcher<TTransaction>({
     if (handler.transactional === true) {
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> =>
         outcomeOf(await handler.handle(message, contextOf(call, transaction)))
-      return dispatchInTransaction({ store, lease: envelope.lease, context, handle: inTransaction })
+      return dispatchInTransaction({
+        store,
+        lease: envelope.lease,
+        context,
+        handle: inTransaction,
+        onNoTransaction,
+      })
     }
     const own = contextOf(call)
     const result = handler.handle(message, own)

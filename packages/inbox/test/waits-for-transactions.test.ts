@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { StoreUnavailableError } from '@litebus/core'
+import { silentLogger, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import { bench, orderPlaced } from './arrange.ts'
 import { effectful, effects } from './effects.ts'
@@ -19,6 +19,21 @@ describe('a handler that waits for its transaction', () => {
     }
     expect((await processor([effectful(storage)]).processPending()).succeeded).toBe(1)
     expect(await row(id)).toMatchObject({ state: 'succeeded', attempts: 1 })
+  })
+
+  it('that the store has no transaction for is logged', async () => {
+    const { inbox, processor, storage } = bench()
+    const { id } = await inbox.accept(orderPlaced, { id: '1' })
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      completeInTransaction: () => Promise.reject(new StoreUnavailableError('no connection in time')),
+    }
+    const lines: unknown[] = []
+    const logger = { ...silentLogger, warn: (...line: unknown[]) => lines.push(line) }
+    await processor([effectful(storage)], { store, logger }).processPending()
+    expect(lines).toMatchObject([
+      ['message skipped', { messageId: id, code: 'NO_TRANSACTION', reason: 'no connection in time' }],
+    ])
   })
 
   it.each([

@@ -122,6 +122,15 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
         return delayMs === undefined ? failed(outcome.failure) : { kind: 'unavailable', delayMs }
       }
       case 'unavailable': {
+        if (outcome.failure.code === publishFailures.closed.code) {
+          // No breaker opens for it, and it does not pass.
+          givenUp.report({
+            ...outcome.failure,
+            as: 'skipped',
+            messageId: sent.message.messageId,
+            place: 'outbox',
+          })
+        }
         const delayMs = delaysOfOurs[outcome.failure.code]
         return delayMs === undefined ? unavailable(sent) : { kind: 'unavailable', delayMs }
       }

@@ -186,3 +186,13 @@ describe('a destination that refuses whatever comes', () => {
     expect(await relaying.processPending()).toMatchObject({ deadLettered: 1, succeeded: 1 })
   })
 })
+
+it('says that messages wait for a transport that its owner has closed', async () => {
+  const subject = bench()
+  await enqueue(subject, 1)
+  await subject.transport.close()
+  expect(await subject.relay().processPending()).toMatchObject({ released: 1 })
+  expect(subject.logged).toMatchObject([
+    { message: 'message skipped', fields: { messageId: id(1), code: 'TRANSPORT_CLOSED' } },
+  ])
+})
