@@ -1,13 +1,24 @@
 import { readFile } from 'node:fs/promises'
-import { describe, expect, it } from '@jest/globals'
-import { defineContract, defineTransactionalHandler, silentLogger } from '@litebus/core'
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import {
+  defineContract,
+  defineHandler,
+  defineTransactionalHandler,
+  silentLogger,
+  type HandlingContext,
+  type MessageRecord,
+} from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
-import { postgresStorage } from '@litebus/storage-postgres'
+import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import { sql } from 'drizzle-orm'
+import type { NodePgDatabase } from 'drizzle-orm/node-postgres'
+import type { Knex } from 'knex'
 import pg from 'pg'
 import { takesOnlyItsOwn } from '../libraries/accepted-handles.ts'
 import { describeLibrary } from '../libraries/library-suite.ts'
 import { testedLibraries } from '../libraries/tested-libraries.ts'
+import type { OpenLibrary } from '../libraries/tested-library.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 
 const placed = defineContract<{ readonly id: string }>({ name: 'order-placed', version: 1 })
@@ -84,6 +95,130 @@ await describeWithServices('a transaction of', ['postgres'], ({ postgres }) => {
         expect((await admin.query<{ id: string }>('select id from orders')).rows).toEqual([{ id: 'good' }])
         expect((await storage.outbox.query({})).records).toHaveLength(1)
       })
+    },
+  )
+})
+
+type Handle = (context: HandlingContext<never>, library: OpenLibrary<never>, id: string) => Promise<unknown>
+
+await describeWithServices('a handler that works through a library', ['postgres'], ({ postgres }) => {
+  const scope = new AsyncDisposableStack()
+  const libraries = new Map<string, OpenLibrary<never>>()
+  let storage: PostgresStorage
+  let admin: pg.Pool
+  let last = 0
+
+  beforeAll(async () => {
+    const { url } = scope.use(await postgres.createDatabase())
+    admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
+    await admin.query(`create table orders (id text primary key);
+      create function refuse() returns trigger language plpgsql as $$ begin raise exception using errcode = '25006'; end $$;
+      create trigger refuse before insert on orders for each row when (new.id = 'read-only') execute function refuse()`)
+    storage = scope.use(postgresStorage({ connection: url, listen: false, logger: silentLogger }))
+    await storage.schema.migrate()
+    for (const { name, open } of testedLibraries) {
+      const close = async (opened: OpenLibrary<never>): Promise<void> => {
+        await opened.close()
+      }
+      libraries.set(name, scope.adopt(await open(url), close))
+    }
+  })
+
+  afterAll(() => scope.disposeAsync())
+
+  /** Runs a handler for one message, and answers its record and whether its order is stored. */
+  async function handled(
+    name: string,
+    handle: Handle,
+    transactional = false,
+  ): Promise<Partial<MessageRecord> & { readonly isStored: boolean }> {
+    const library = libraries.get(name)
+    if (library === undefined) throw new Error(`expected a library ${name}`)
+    const id = `order-${String((last += 1))}`
+    const receipt = await createInbox({ store: storage.inbox, contracts: [placed] }).accept(placed, { id })
+    await using worker = createInboxProcessor({
+      store: library.storage(storage).inbox,
+      handlers: [
+        defineHandler<{ readonly id: string }, never>({
+          contract: placed,
+          transactional,
+          handle: async (_, context) => {
+            await handle(context, library, id)
+          },
+        }),
+      ],
+      backoff,
+      logger: silentLogger,
+    })
+    await worker.processPending()
+    const { rows } = await admin.query('select from orders where id = $1', [id])
+    return { ...(await storage.inbox.get(receipt.id)), isStored: rows.length === 1 }
+  }
+
+  describe('and ends the transaction that it was given', () => {
+    const ending =
+      (end: (transaction: never) => Promise<unknown>, then: 'throws' | 'returns'): Handle =>
+      async ({ transaction }, library, id) => {
+        await library.insert(transaction as never, id)
+        await end(transaction as never)
+        if (then === 'throws') throw new Error('undone')
+      }
+    const rollback = (transaction: Knex.Transaction): Promise<unknown> => transaction.rollback()
+    const commit = (transaction: Knex.Transaction): Promise<unknown> => transaction.commit()
+    const rollbackBySql = (transaction: NodePgDatabase): Promise<unknown> =>
+      transaction.execute(sql`rollback`)
+
+    it.each([
+      ['Knex', 'a rollback', 'throws', 'retryScheduled', rollback],
+      ['Knex', 'a rollback', 'returns', 'parked', rollback],
+      ['Knex', 'a commit', 'throws', 'retryScheduled', commit],
+      ['Knex', 'a commit', 'returns', 'succeeded', commit],
+      ['Drizzle on pg', 'a rollback', 'returns', 'parked', rollbackBySql],
+    ] as const)(
+      'succeeds only together with its effects: %s, %s, then it %s',
+      async (name, _, then, state, end) => {
+        expect(await handled(name, ending(end, then), true)).toMatchObject({
+          state,
+          isStored: state === 'succeeded',
+        })
+      },
+    )
+  })
+
+  describe('and does not await completeIn', () => {
+    // The others do not say what became of their transaction, or let its commit overtake the first statement.
+    it.each(['Drizzle on pg', 'Kysely', 'Knex', 'TypeORM', 'MikroORM'])(
+      'has its message share the fate of its transaction: %s',
+      async (name) => {
+        const forgetful =
+          (then: 'throws' | 'returns'): Handle =>
+          ({ completeIn }, library, id) =>
+            library.transaction(async (transaction) => {
+              await library.insert(transaction, id)
+              void completeIn(transaction)
+              if (then === 'throws') throw new Error('undone')
+            })
+        expect(await handled(name, forgetful('returns'))).toMatchObject({
+          state: 'succeeded',
+          isStored: true,
+        })
+        expect(await handled(name, forgetful('throws'))).toMatchObject({
+          state: 'retryScheduled',
+          isStored: false,
+        })
+      },
+    )
+  })
+
+  it.each(testedLibraries.map(({ name }) => name))(
+    'and meets a database that is read-only has met an outage: %s',
+    async (name) => {
+      const { failures } = await handled(name, (_, library) =>
+        library.transaction(async (transaction) => {
+          await library.insert(transaction, 'read-only')
+        }),
+      )
+      expect(failures).toMatchObject([{ category: 'DEPENDENCY', code: 'SQLSTATE_25006' }])
     },
   )
 })
