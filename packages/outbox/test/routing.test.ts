@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { bench, orderPlaced } from './arrange.ts'
+import { bench, id, orderPlaced } from './arrange.ts'
 
 describe('a message goes', () => {
   it('to the queue of its contract name, unless it has a topic', async () => {
@@ -111,4 +111,23 @@ describe('what is published', () => {
     expect((await relay().processPending()).succeeded).toBe(100)
     expect(transport.calls.map((call) => call.length)).toEqual([100])
   })
+})
+
+it('refuses one id, or one send key within a run, for a second topic', async () => {
+  const { outbox } = bench()
+  const run = () => ({
+    from: { messageId: id(2), handler: 'h', sent: new Map<string, number>() },
+    sendKey: 'k',
+  })
+  const outcomeOf = async (options: object, topic: string): Promise<string> =>
+    (await outbox.enqueue(orderPlaced, { id: '1' }, { ...options, topic })).outcome
+  for (const options of [{ messageId: id(1) }, run()]) {
+    expect([await outcomeOf(options, 'a'), await outcomeOf(options, 'a')]).toEqual([
+      'enqueued',
+      'alreadyEnqueued',
+    ])
+    await expect(outcomeOf(options, 'b')).rejects.toMatchObject({ code: 'IDEMPOTENCY_CONFLICT' })
+  }
+  // As a newer version of the handler does.
+  expect(await outcomeOf(run(), 'b')).toBe('alreadyEnqueued')
 })

@@ -163,6 +163,7 @@ function knownMessage(row: Row, message: NewMessage): KnownMessage {
       row.bodyDigest === undefined
         ? sameBytes(row.message.body, message.body)
         : row.bodyDigest === digestOf(message.body),
+    otherTopic: row.payload === 'stored' && row.message.topic !== message.topic,
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   }
 }

@@ -98,6 +98,20 @@ it('frees the message and the key of handlers whose machine vanished before thei
   }, patience)
 })
 
+it('refuses the id of a message for another topic, for as long as it knows the topic', async () => {
+  const { outbox } = storage
+  const first = message({ topic: 'a' })
+  await outbox.append([first])
+  await expect(outbox.append([{ ...first, topic: 'b' }])).rejects.toMatchObject({
+    code: 'IDEMPOTENCY_CONFLICT',
+  })
+  expect(await outbox.append([first])).toMatchObject([{ status: 'existing' }])
+  const { envelopes } = await outbox.lease(request)
+  await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+  expect(await outbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
+  expect(await outbox.append([first])).toMatchObject([{ status: 'existing' }])
+})
+
 it('leaves the time between the statements of a handler to the handler', async () => {
   await inbox.append([message()])
   const [leased] = (await inbox.lease(request)).envelopes

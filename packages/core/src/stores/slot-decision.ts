@@ -9,6 +9,8 @@ export interface KnownMessage {
   readonly idempotencyKey?: string
   /** Whether its body is the body of the new message; only asked where the ids are equal. */
   readonly sameBody: boolean
+  /** Whether it has another topic than the new message. @defaultValue false, also once the topic is deleted */
+  readonly otherTopic?: boolean
 }
 
 /** What becomes of one slot of an append. */
@@ -20,7 +22,7 @@ export type SlotDecision =
 /**
  * Decides one slot from what its id and its key point at. The same logical write is `existing`; everything that
  * would map one message onto another is a conflict: an id and a key of different rows, the id of another body,
- * contract, tenant or key, the key of another contract, and under `strict` anything that is taken. Versions of a contract
+ * topic, contract, tenant or key, the key of another contract, and under `strict` anything that is taken. Versions of a contract
  * are one: a handler that is run again after an update sends the same message under the new version. Where the id names
  * the send, the body that was stored first stands.
  */
@@ -40,7 +42,7 @@ export function decideSlot(
       : { kind: 'conflict', on: 'key' }
   }
   if (byId.receipt.contractName !== message.contractName) return { kind: 'conflict', on: 'id' }
-  const isSameSend = byId.sameBody || message.idNamesSend === true
+  const isSameSend = (byId.sameBody && byId.otherTopic !== true) || message.idNamesSend === true
   if (!isSameSend || (byId.receipt.tenantId ?? '') !== (message.tenantId ?? '')) {
     return { kind: 'conflict', on: 'id' }
   }

@@ -138,13 +138,17 @@ function serialize(
 }
 
 /**
- * Whether a handler uses a send key for the first time in this run, or for the same body again. Two bodies under one key are a
- * mistake of the handler, of which the second would vanish.
+ * Whether a handler uses a send key for the first time in this run, or for the same body and topic again. Two bodies or topics
+ * under one key are a mistake of the handler, of which the second would vanish.
  */
-function isFirstOfItsKey(contractName: string, { from, sendKey }: WriteOptions, body: Uint8Array): boolean {
+function isFirstOfItsKey(
+  contractName: string,
+  { from, sendKey, topic }: WriteOptions,
+  body: Uint8Array,
+): boolean {
   if (from === undefined || sendKey === undefined) return false
   const sent = JSON.stringify(['key', contractName, sendKey])
-  const withBody = `${sent}:${createHash('sha256').update(body).digest('hex')}`
+  const withBody = `${sent}:${createHash('sha256').update(body).digest('hex')}:${topic ?? ''}`
   const isFirst = !from.sent.has(sent) || from.sent.has(withBody)
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)

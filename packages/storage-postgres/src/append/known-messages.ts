@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { KnownMessage, NewMessage, StoredReceipt } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
-import { decodeTrace } from '../database/metadata.ts'
+import { decodeMetadataIfAny, decodeTrace } from '../database/metadata.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 /** What the ids and keys of some messages point at. */
@@ -17,6 +17,8 @@ export interface Known {
   readonly idempotencyKey: string | undefined
   /** SHA-256 in hexadecimal. */
   readonly digest: string
+  /** As stored; undefined once retention has deleted it. */
+  readonly metadata: string | undefined
 }
 
 /** Names an idempotency key within its tenant. */
@@ -37,7 +39,8 @@ export async function readKnown(
 ): Promise<KnownMessages> {
   const columns = `m.id::text, m.contract_name, m.contract_version::text,
     (date_part('epoch', m.created_at) * 1000)::bigint::text as created, m.tenant, m.idempotency_key, m.trace,
-    encode(coalesce(m.body_digest, sha256(m.body)), 'hex') as digest`
+    encode(coalesce(m.body_digest, sha256(m.body)), 'hex') as digest,
+    case when m.body is not null then coalesce(m.metadata, '{}') end as metadata`
   const keyed = messages.filter((message) => message.idempotency !== undefined)
   const rows = await run(
     `select ${columns} from ${names.message} m where m.id = any ($1::uuid[])
@@ -52,7 +55,7 @@ export async function readKnown(
   )
   const byId = new Map<string, Known>()
   const byKey = new Map<string, Known>()
-  for (const [id, contractName, version, created, tenant, key, traceText, digest] of rows) {
+  for (const [id, contractName, version, created, tenant, key, traceText, digest, metadata] of rows) {
     const trace = decodeTrace(traceText)
     const known: Known = {
       receipt: {
@@ -65,6 +68,7 @@ export async function readKnown(
       },
       idempotencyKey: key ?? undefined,
       digest: String(digest),
+      metadata: metadata ?? undefined,
     }
     byId.set(known.receipt.id, known)
     if (key != null) byKey.set(keyScopeOf(tenant ?? '', key), known)
@@ -78,6 +82,7 @@ export function meet(known: Known | undefined, message: NewMessage): KnownMessag
   return {
     receipt: known.receipt,
     sameBody: known.receipt.id === message.id && known.digest === digestOf(message.body),
+    otherTopic: known.metadata !== undefined && decodeMetadataIfAny(known.metadata).topic !== message.topic,
     ...(known.idempotencyKey === undefined ? {} : { idempotencyKey: known.idempotencyKey }),
   }
 }
