@@ -158,7 +158,7 @@ async function meet(
   context: ConsumeContext,
   decided: (next: ErrorContext['next']) => void,
 ): Promise<SettlementTerminal | 'nextAttempt' | 'sameAttempt'> {
-  const { options, retry, stopping, budget } = context
+  const { options, retry, budget } = context
   const { orderedStream, pausable } = options.transport.capabilitiesOf(options.source)
   const copies = retry.retryDestination ?? options.source
   const { delayedDelivery, maxDelayMs } = options.transport.capabilitiesOf(copies)
@@ -183,8 +183,8 @@ async function meet(
     case 'publishToRetryDestination': {
       // What the broker cannot delay, all of it where it delays nothing, is waited for here: no copy is early.
       const restMs = failed.delayMs - (delayedDelivery ? maxDelayMs : 0)
-      if (restMs > 0) await waitHere(restMs, context)
-      if (restMs > 0 && stopping.aborted) return settleDelivery(delivery, { act: 'return' }, budget)
+      if (restMs > 0 && (await waitHere(restMs, context)) === 'interrupted')
+        return settleDelivery(delivery, { act: 'return' }, budget)
       return handOff(delivery, { kind: 'retry', destination: copies, failed }, context)
     }
     case 'retryInline':
@@ -201,21 +201,22 @@ async function retryHere(
   failed: Failed,
   context: ConsumeContext,
 ): Promise<SettlementTerminal | 'nextAttempt'> {
-  const { stopping, budget } = context
   const waited = await waitHere(failed.delayMs, context)
-  if (waited && !stopping.aborted) return 'nextAttempt'
-  const delayMs = stopping.aborted ? 0 : heldTooLongDelayMs
-  return settleDelivery(delivery, { act: 'return', options: carried({ ...failed, delayMs }) }, budget)
+  if (waited === 'inFull') return 'nextAttempt'
+  const delayMs = waited === 'interrupted' ? 0 : heldTooLongDelayMs
+  return settleDelivery(delivery, { act: 'return', options: carried({ ...failed, delayMs }) }, context.budget)
 }
 
-/** Waits as long as it may hold the delivery, or until a stop; false when that was less than it should. */
+/** Waits as long as it may hold the delivery, unless a stop or the loss of the delivery interrupts it. */
 async function waitHere(
   delayMs: number,
-  { options: { clock, holdLimitMs }, stopping, takenAtMs }: ConsumeContext,
-): Promise<boolean> {
+  { options: { clock, holdLimitMs }, stopping, revoked, takenAtMs }: ConsumeContext,
+): Promise<'inFull' | 'toHoldLimit' | 'interrupted'> {
   const leftMs = Math.max(0, takenAtMs + holdLimitMs - clock.monotonic())
-  await sleep(clock, Math.min(delayMs, leftMs), stopping)
-  return delayMs <= leftMs
+  const interrupted = AbortSignal.any([stopping, revoked()])
+  await sleep(clock, Math.min(delayMs, leftMs), interrupted)
+  if (interrupted.aborted) return 'interrupted'
+  return delayMs <= leftMs ? 'inFull' : 'toHoldLimit'
 }
 
 /** What the transport carries across a return. */

@@ -79,6 +79,8 @@ export async function runHandler(
   { clock, executionBudgetMs, abortWaitMs, classifier, logger, source }: ResolvedConsumerOptions,
 ): Promise<HandlerOutcome> {
   const { stopping, forcing, revoked } = run
+  // Lost while it waited: somebody else may have handled it by now, and the later messages of its key.
+  if (revoked.aborted) return { kind: 'cancelled' }
   const controller = new AbortController()
   const abort = (): void => {
     controller.abort()

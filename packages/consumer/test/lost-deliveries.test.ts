@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals'
+import type { Transport } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import { bench } from './arrange.ts'
+import { memoryTransport } from '@litebus/transport-memory'
+import type { ConsumerOptions } from '../src/index.ts'
+import { bench, done } from './arrange.ts'
 
 describe('a handler whose delivery is lost with its connection', () => {
   it('is told so', async () => {
@@ -36,6 +39,67 @@ describe('a handler whose delivery is lost with its connection', () => {
     await clock.advance(1000)
     expect([most, seen.length]).toEqual([1, 2])
     expect(subject.counts()).toMatchObject({ pending_redelivery: 1, acked: 1, inFlight: 0 })
+    await subject.stop()
+  })
+})
+
+describe('a delivery that is lost while it waits for its next attempt', () => {
+  const retry = {
+    deadLetterDestination: 'orders.dead',
+    backoff: { initialDelayMs: 10_000, jitter: 'none' },
+  } as const
+
+  it.each<[string, Partial<ConsumerOptions>]>([
+    ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
+    [
+      'gets no retry copy',
+      {
+        retry: {
+          ...retry,
+          mode: 'retryDestination',
+          ordering: 'allowReorder',
+          retryDestination: 'orders.retry',
+        },
+      },
+    ],
+  ])('%s behind the later messages that another instance has handled', async (_name, options) => {
+    const { broker, clock, consumer, put, seen, waiting } = bench()
+    const transport = memoryTransport({ broker, reconnectDelayMs: 60_000 })
+    const undelayed: Transport = {
+      ...transport,
+      capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
+    }
+    const cutOff = consumer(() => Promise.reject(new Error('not now')), { ...options, transport: undelayed })
+    const other = consumer(done)
+    put({ messageId: 'first', orderingKey: 'k' }, { messageId: 'second', orderingKey: 'k' })
+    await cutOff.start()
+    await clock.advance(1)
+    broker.faults.dropConnections()
+    await clock.advance(1)
+    await other.start()
+    await clock.advance(120_000)
+    expect(seen.map(({ context }) => context.messageId)).toEqual(['first', 'first', 'second'])
+    expect(waiting('orders.retry')).toEqual([])
+    await Promise.all([cutOff.stop(), other.stop()])
+  })
+
+  it('is not run when the run that it waited for has failed', async () => {
+    const { broker, clock, consumer, order, seen } = bench()
+    const subject = consumer(
+      async () => {
+        await sleep(clock, 100)
+        if (seen.length === 1) throw new Error('too late')
+      },
+      { concurrency: 4 },
+    )
+    order('a')
+    await subject.start()
+    for (let losses = 0; losses < 2; losses += 1) {
+      await clock.advance(20)
+      broker.faults.redeliver('orders')
+    }
+    await clock.advance(1000)
+    expect([seen.length, subject.counts().acked]).toEqual([2, 1])
     await subject.stop()
   })
 })
