@@ -64,7 +64,8 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     handle: (delivery, takenAtMs) => consumeDelivery(delivery, { ...context, takenAtMs }),
   })
   const { intake, stopping, forcing, budget, givenUp, lines } = pipeline
-  const handoff = createHandoff({ ...options, intake, stopping, forcing, lines })
+  const revoked = (): AbortSignal => pipeline.revoked
+  const handoff = createHandoff({ ...options, intake, stopping, forcing, revoked, lines })
   const timeouts =
     options.timeoutBudget === undefined
       ? undefined
@@ -92,7 +93,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     givenUp,
     deployment: createDeploymentWait({
       ...options,
-      revoked: () => pipeline.revoked,
+      revoked,
       maxInFlight: options.concurrency,
       stopping,
       budget,
@@ -102,7 +103,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     missingPlace: createMissingPlace({ ...options, intake }),
     stopping,
     forcing,
-    revoked: () => pipeline.revoked,
+    revoked,
     underWay: createUnderWay(),
     tellOmitted: tellOmittedHeaders({ ...options, lines }),
     countContractFault: countContractFaults({ ...options, lines }),

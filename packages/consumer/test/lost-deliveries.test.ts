@@ -104,6 +104,23 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
   })
 })
 
+it('publishes no more copies of a delivery that was lost while its handoff failed', async () => {
+  const { broker, clock, consumer, order, seen, waiting } = bench()
+  const subject = consumer(() => (seen.length === 1 ? Promise.reject(new Error('once')) : undefined), {
+    retry: { deadLetterDestination: 'late' },
+  })
+  order('a')
+  await subject.start()
+  await clock.advance(1)
+  expect(subject.pausedBy).toEqual(['handoff'])
+  broker.faults.redeliver('orders')
+  broker.declareQueue({ name: 'late' })
+  await clock.advance(1000)
+  expect(waiting('late')).toEqual([])
+  expect(subject.counts()).toMatchObject({ pending_redelivery: 1, acked: 1, inFlight: 0 })
+  await subject.stop()
+})
+
 describe('a handler that goes on after its budget', () => {
   it('is waited for, so that its success counts and nothing runs beside it', async () => {
     const { clock, consumer, order, seen, waiting } = bench()

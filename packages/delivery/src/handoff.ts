@@ -31,8 +31,8 @@ import { untilProbed, type Intake } from './intake.ts'
  * How a handoff ended.
  *
  * - `confirmed`: the broker has the copy, the original may be settled.
- * - `failed`: the hold limit or a stop came first, the original must be requeued.
- * - `cancelled`: a stop came and the broker may have the copy: the original must not be settled.
+ * - `failed`: the hold limit, a stop or the loss of the original came first, the original must be requeued.
+ * - `cancelled`: a stop or that loss came and the broker may have the copy: the original must not be settled.
  * - `unpublishable`: the copy can never be published, not even without its headers, and no part of it was sent.
  */
 export type HandoffResult = 'confirmed' | 'failed' | 'cancelled' | 'unpublishable'
@@ -65,6 +65,8 @@ export interface HandoffOptions {
   readonly stopping: AbortSignal
   /** Aborts when the grace of a stop is over. */
   readonly forcing: AbortSignal
+  /** Returns the signal that aborts when the current deliveries are revoked. @defaultValue they never are */
+  readonly revoked?: () => AbortSignal
   /** Where log lines go. */
   readonly logger: Logger
   /** Rate-limits log lines. @defaultValue a line for each copy */
@@ -83,6 +85,7 @@ const shape: OptionShape<HandoffOptions> = {
   publishTimeoutMs: 'any?',
   stopping: 'object',
   forcing: 'object',
+  revoked: 'function?',
   logger: { ...portRules.logger, optional: false },
   lines: { members: ['tell'], optional: true },
   telemetry: { ...portRules.telemetry, optional: false },
@@ -112,6 +115,8 @@ interface OpenHop {
   readonly heldUntil: number
   /** Aborts when the original's subscription is given up; unaffected by later subscriptions. */
   readonly givenUp: AbortSignal
+  /** Aborts when the original is revoked. It is redelivered, so a further copy would be one too many. */
+  readonly revoked: AbortSignal
   /** Whether the caller has a fallback for an unpublishable copy. */
   readonly answersRefusal: boolean
 }
@@ -226,7 +231,7 @@ export function createHandoff(given: HandoffOptions): Handoff {
     tellStripped(hop.copy)
     return publish(hop.copy)
   }
-  /** Retries until the copy is confirmed, the hold limit is reached, or the consumer stops. */
+  /** Retries until the copy is confirmed, the hold limit is reached, the original is lost, or the consumer stops. */
   const goOn = async (hop: OpenHop, first: Unconfirmed): Promise<HandoffResult> => {
     let last = first
     let mayBeTaken = first.status === 'ambiguous'
@@ -241,10 +246,11 @@ export function createHandoff(given: HandoffOptions): Handoff {
         giveUp(hop.copy, last.failure)
         break
       }
-      const wakers = stopping.aborted ? [forcing, hop.givenUp] : [stopping, hop.givenUp]
+      const wakers = [stopping.aborted ? forcing : stopping, hop.givenUp, hop.revoked]
       const delayMs = Math.min(left, backoffDelayMs(attempt, waits, random))
       await sleep(clock, delayMs, AbortSignal.any(wakers))
       if (ended() !== undefined) break
+      if (hop.revoked.aborted) return mayBeTaken ? 'cancelled' : 'failed'
       const outcome = await publishAnyForm(hop)
       if (outcome.status === 'confirmed') return 'confirmed'
       mayBeTaken ||= outcome.status === 'ambiguous'
@@ -274,7 +280,8 @@ export function createHandoff(given: HandoffOptions): Handoff {
     async deliver(copy, heldUntil, { whenRefused = 'hold', mayStrip = true } = {}) {
       const startedAt = clock.monotonic()
       const answersRefusal = whenRefused === 'answer'
-      const hop = { copy, heldUntil, givenUp: givingUp.signal, answersRefusal, mayStrip, stripped: false }
+      const signals = { givenUp: givingUp.signal, revoked: options.revoked?.() ?? forcing }
+      const hop = { copy, heldUntil, ...signals, answersRefusal, mayStrip, stripped: false }
       const result = await handOff(hop)
       if (result === 'unpublishable') tellRefusal(hop)
       telemetry.record(transportInstruments.handoffDuration, clock.monotonic() - startedAt, {

@@ -71,18 +71,20 @@ export function createIngress(given: IngressOptions): Ingress {
       acknowledge(stored, context)
     },
   })
+  const revoked = (): AbortSignal => pipeline.revoked
   const handoff = createHandoff({
     ...options,
     intake,
     stopping,
     forcing,
+    revoked,
     lines,
     publishTimeoutMs: options.executionBudgetMs,
   })
   const discarder = createDiscarder({ options, intake, handoff, budget, stopping, givenUp })
   const waiting = {
     ...options,
-    revoked: () => pipeline.revoked,
+    revoked,
     publishTimeoutMs: options.executionBudgetMs,
     stopping,
     budget,
