@@ -111,7 +111,7 @@ async function handleUntilSettled(
       revoked,
     }
     const outcome = await (context.dedup === undefined
-      ? underWay.run(name, revoked, () => runHandler(run, context.handlers, options))
+      ? underWay.run(name, run, () => runHandler(run, context.handlers, options))
       : context.dedup.run(run, context.takenAtMs + options.holdLimitMs))
     if (outcome.kind === 'succeeded') context.timeouts?.succeeded()
     if (outcome.kind === 'succeeded' || outcome.kind === 'duplicate') {

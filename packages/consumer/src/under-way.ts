@@ -1,4 +1,4 @@
-import type { HandlerOutcome } from './run-handler.ts'
+import type { HandlerOutcome, HandlerRun } from './run-handler.ts'
 
 /**
  * Runs whose delivery was lost while they went on: a handler that blocks its process, or outlives its connection, would
@@ -6,10 +6,15 @@ import type { HandlerOutcome } from './run-handler.ts'
  */
 export interface UnderWay {
   /** Runs a handler, after an earlier run of the same message here has ended; a success of that one is the answer. */
-  run(name: string, revoked: AbortSignal, work: () => Promise<HandlerOutcome>): Promise<HandlerOutcome>
+  run(
+    name: string,
+    of: Pick<HandlerRun, 'message' | 'revoked'>,
+    work: () => Promise<HandlerOutcome>,
+  ): Promise<HandlerOutcome>
 }
 
 interface Run {
+  readonly body: Uint8Array
   readonly revoked: AbortSignal
   readonly outcome: Promise<HandlerOutcome>
 }
@@ -18,14 +23,16 @@ interface Run {
 export function createUnderWay(): UnderWay {
   const runs = new Map<string, Run>()
   return {
-    async run(name, revoked, work) {
+    async run(name, { message: { body }, revoked }, work) {
       const earlier = runs.get(name)
       // Messages that share an id are none of each other's business while both deliveries stand.
       if (earlier?.revoked.aborted === true) {
         const outcome = await earlier.outcome
-        if (outcome.kind === 'succeeded' || outcome.kind === 'duplicate') return { kind: 'duplicate' }
+        // Publishers may give several messages one id, and a log that is made again repeats its places.
+        const isDone = outcome.kind === 'succeeded' && Buffer.compare(earlier.body, body) === 0
+        if (isDone) return { kind: 'duplicate' }
       }
-      const run: Run = { revoked, outcome: work() }
+      const run: Run = { body, revoked, outcome: work() }
       runs.set(name, run)
       try {
         return await run.outcome

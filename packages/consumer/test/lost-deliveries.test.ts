@@ -43,6 +43,21 @@ describe('a handler whose delivery is lost with its connection', () => {
   })
 })
 
+it('does not take another message under the same id for the one whose handler outlived its delivery', async () => {
+  const { broker, clock, consumer, put, seen } = bench()
+  const subject = consumer(() => sleep(clock, 100), { concurrency: 4 })
+  const update = (id: string) => ({ messageId: 'order-7', body: Buffer.from(JSON.stringify({ id })) })
+  put(update('earlier'))
+  await subject.start()
+  await clock.advance(1)
+  broker.faults.redeliver('orders')
+  put(update('later'))
+  await clock.advance(1000)
+  expect(seen.map(({ order }) => order.id)).toEqual(['earlier', 'later'])
+  expect(subject.counts()).toMatchObject({ acked: 2, inFlight: 0 })
+  await subject.stop()
+})
+
 describe('a delivery that is lost while it waits for its next attempt', () => {
   const retry = {
     deadLetterDestination: 'orders.dead',
