@@ -1,4 +1,4 @@
-import type { Clock, Logger, Telemetry, Transport } from '@litebus/core'
+import type { Clock, ContractOf, Logger, Telemetry, Transport } from '@litebus/core'
 import {
   createBoundedLines,
   createDeadline,
@@ -22,7 +22,7 @@ import { nameOf } from './admission.ts'
 import { createDeliveryLanes } from './delivery-lanes.ts'
 import { createDeliveryRecorder, type RecordedDelivery } from './delivery-recorder.ts'
 import { createIntake, answerMs, type Intake, type PauseReason } from './intake.ts'
-import { orderingKeyOf, strictLaneOf, type LaneOf } from './lanes.ts'
+import { orderingKeysBy, strictLaneOf, type LaneOf } from './lanes.ts'
 import {
   createLedger,
   type SettlementCounts,
@@ -77,6 +77,10 @@ export interface DeliveryPipelineOptions {
    * @defaultValue false: sequential per ordering key, concurrent without a key
    */
   readonly preserveOrder?: boolean
+  /** Names the ordering keys of foreign messages. @defaultValue key, group or session of the broker */
+  readonly contractOf?: ContractOf
+  /** Largest body in bytes that `contractOf` is asked about. @defaultValue 0, no limit */
+  readonly maxMessageBytes?: number
   /** How long one settlement may take, in milliseconds. */
   readonly settlementBudgetMs: number
   /** Delay before resubscribing after a lost subscription, in milliseconds. */
@@ -100,6 +104,8 @@ const shape: OptionShape<DeliveryPipelineOptions> = {
   maxInFlight: 'any?',
   prefetch: 'any?',
   preserveOrder: 'any?',
+  contractOf: 'function?',
+  maxMessageBytes: 'any?',
   settlementBudgetMs: 'any?',
   restartDelayMs: 'any?',
   handle: 'function',
@@ -144,7 +150,8 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const { transport, source, logger, telemetry, clock } = options
   const stopping = new AbortController()
   const forcing = new AbortController()
-  const laneOf: LaneOf = options.preserveOrder === true ? strictLaneOf : orderingKeyOf
+  const keyOf = orderingKeysBy(options.contractOf, options.maxMessageBytes)
+  const laneOf: LaneOf = options.preserveOrder === true ? strictLaneOf : keyOf
   const budget = createSettlementBudget(options.settlementBudgetMs, clock)
   const attributes = { 'messaging.system': transport.system, 'messaging.destination.name': source }
   /** Made once for each outcome, not for each delivery. */
@@ -227,7 +234,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   }
   const intake = createIntake({
     ...options,
-    orderOf: options.preserveOrder === true ? undefined : orderingKeyOf,
+    orderOf: options.preserveOrder === true ? undefined : keyOf,
     suspendBudgetMs: options.settlementBudgetMs,
     onLost: () => {
       const past = held

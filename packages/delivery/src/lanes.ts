@@ -1,5 +1,6 @@
-import { wireHeaders } from '@litebus/core'
-import { findHeader, textOf, type Delivery } from '@litebus/core/adapter'
+import { wireHeaders, type ContractOf } from '@litebus/core'
+import { findHeader, recognize, textOf, type Delivery } from '@litebus/core/adapter'
+import { isOversize } from './admission.ts'
 import type { SettlementTerminal } from './ledger.ts'
 
 /** Callbacks that notify a lane of a delivery's settlement. */
@@ -47,4 +48,21 @@ export function orderingKeyOf({ message }: Pick<Delivery, 'message'>): string | 
   const own = header === undefined ? undefined : textOf(header)?.trim()
   const key = own === undefined || own === '' ? message.orderingKey : own
   return key === '' ? undefined : key
+}
+
+/** Like {@link orderingKeyOf}, but the key that `contractOf` names for a foreign message comes before the broker's. */
+export function orderingKeysBy(
+  contractOf: ContractOf | undefined,
+  maxMessageBytes = 0,
+): typeof orderingKeyOf {
+  if (contractOf === undefined) return orderingKeyOf
+  return (delivery) => {
+    if (isOversize(delivery.message, maxMessageBytes)) return orderingKeyOf(delivery)
+    try {
+      return orderingKeyOf({ message: recognize(delivery.message, contractOf) })
+    } catch {
+      // It is asked again when the delivery is handled, which reports the fault.
+      return orderingKeyOf(delivery)
+    }
+  }
 }

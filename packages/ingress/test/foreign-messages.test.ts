@@ -1,5 +1,6 @@
-import { expect, it } from '@jest/globals'
+import { expect, it, jest } from '@jest/globals'
 import { firstOf, fromCloudEvents, fromNestJs } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 import { bench } from './arrange.ts'
 
 it('takes messages of others by the contract that contractOf names, once an identity', async () => {
@@ -32,5 +33,35 @@ it('gives back what a contractOf that fails could not name', async () => {
   isBroken = false
   await parts.clock.advance(1000)
   expect(subject.counts()).toMatchObject({ acked: 1, discarded: 0 })
+  await subject.stop()
+})
+
+it('accepts the messages of a key that contractOf names one after another', async () => {
+  const parts = bench()
+  const stored: string[] = []
+  parts.before = async ([id = '']) => {
+    if (id === 'first') await sleep(parts.clock, 100)
+    stored.push(id)
+  }
+  const subject = parts.ingress({ contractOf: fromCloudEvents() })
+  const event = (id: string, key: string) => ({
+    messageId: id,
+    headers: { 'ce-type': 'order-placed', 'ce-source': '/shop', 'ce-id': id, 'ce-partitionkey': key },
+  })
+  parts.put(event('first', 'k'), event('second', 'k'), event('other', 'l'))
+  await subject.start()
+  await parts.clock.advance(1000)
+  expect(stored).toEqual(['other', 'first', 'second'])
+  await subject.stop()
+})
+
+it('shows contractOf no body over the limit', async () => {
+  const parts = bench()
+  const contractOf = jest.fn(fromCloudEvents())
+  const subject = parts.ingress({ contractOf, maxMessageBytes: 5 })
+  parts.put({ messageId: 'a', headers: {} })
+  await subject.start()
+  await parts.clock.advance(1)
+  expect([contractOf.mock.calls, subject.counts().discarded]).toEqual([[], 1])
   await subject.stop()
 })
