@@ -145,6 +145,8 @@ export function createIntake(options: IntakeOptions): Intake {
       resolve(undefined)
     }
     phase = 'subscribed'
+    // A suspension that was asked for while subscribing has missed it too, and nothing else would run its condition.
+    if (conditions.size > 0) end()
     if (reasons.size > 0) await quietly('pause', () => within(clock, answerMs, made.pause()))
     return { ended: promise }
   }

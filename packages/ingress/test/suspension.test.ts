@@ -68,3 +68,38 @@ describe('an outage of the store that was', () => {
     await subject.stop()
   })
 })
+
+it('ends an outage that was given up while the subscription was being made again', async () => {
+  const parts = bench()
+  let down = true
+  parts.before = () => {
+    if (down) throw new StoreUnavailableError('down')
+  }
+  const inner = memoryTransport({ broker: parts.broker })
+  let subscriptions = 0
+  let fail = (): Promise<void> => Promise.resolve()
+  const subscribe: typeof inner.consumer.subscribe = async (request, onDelivery) => {
+    // As slow as the join of a group.
+    if (++subscriptions === 2) await sleep(parts.clock, 30_000)
+    const subscription = await inner.consumer.subscribe(request, onDelivery)
+    fail = async () => {
+      await subscription.stop({ budgetMs: 0 })
+      request.onFailure?.(new Error('the group is gone'))
+    }
+    return subscription
+  }
+  const subject = parts.ingress({ transport: { ...inner, consumer: { subscribe } }, holdLimitMs: 20_000 })
+  parts.order('a')
+  await subject.start()
+  await parts.clock.advance(1)
+  void fail()
+  // Another instance takes it, so that no delivery tells that the store is back.
+  await inner.consumer.subscribe({ source: 'billing', maxInFlight: 1 }, () => undefined)
+  await parts.clock.advance(25_000)
+  down = false
+  await parts.clock.advance(60_000)
+  parts.order('later')
+  await parts.clock.advance(1)
+  expect([subject.state, subject.pausedBy, subject.counts().acked]).toEqual(['consuming', [], 1])
+  await subject.stop()
+})
