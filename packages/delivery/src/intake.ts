@@ -239,6 +239,8 @@ export function createIntake(options: IntakeOptions): Intake {
     get state() {
       if (stopped !== undefined) return 'stopped'
       if (phase !== 'subscribed') return phase
+      // A transport that is closed stops its subscriptions without a failure.
+      if (subscription?.state === 'stopped') return 'stopped'
       if (reasons.size > 0) return 'paused'
       // The subscription exists, but may be reconnecting or waiting for a missing source.
       return subscription?.state === 'recovering' ? 'recovering' : 'consuming'

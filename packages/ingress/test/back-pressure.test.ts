@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
 import { bench, gate } from './arrange.ts'
 
 /** As programs without type checking pass what they were not given. */
@@ -180,6 +181,17 @@ describe('a subscription that is lost', () => {
     expect(subject.counts().acked).toBe(1)
     await subject.stop()
   })
+})
+
+it('is not healthy once its transport was closed under it', async () => {
+  const parts = bench()
+  const transport = memoryTransport({ broker: parts.broker })
+  const subject = parts.ingress({ transport })
+  await subject.start()
+  await transport.close()
+  expect(subject.state).toBe('stopped')
+  await expect(subject.probe()).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
+  await subject.stop()
 })
 
 describe('stopping', () => {
