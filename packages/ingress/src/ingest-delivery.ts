@@ -145,7 +145,7 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
     // What was given up fails late: by then the store may be back, and nobody would be left to say so.
     if (unavailable && !givenUp.aborted) outage.began()
     // Whoever met the outage says that it is over, whatever the answer now is: nobody else might.
-    else if (metOutage) outage.ended()
+    else if (metOutage && !unavailable) outage.ended()
     const isHeld = unavailable || isLiteBusError(failure, 'DUPLICATE_IN_FLIGHT')
     if (!isHeld) return byPolicy(held, error, context)
     if (stopping.aborted || givenUp.aborted) return settleDelivery(delivery, { act: 'return' }, budget)

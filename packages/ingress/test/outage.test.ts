@@ -7,6 +7,7 @@ import {
   StoreUnavailableError,
   type Transport,
 } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 import { createInbox } from '@litebus/inbox'
 import { memoryTransport } from '@litebus/transport-memory'
 import { bench, contractHeaders, orderPlaced } from './arrange.ts'
@@ -84,6 +85,23 @@ describe('an outage of the store', () => {
       await subject.stop()
     },
   )
+
+  it('is not said to be over by a write that was under way when everything went back and fails as well', async () => {
+    const parts = bench()
+    let writes = 0
+    parts.before = async ([id]) => {
+      if (id === 'b' && ++writes > 1) await sleep(parts.clock, 5000)
+      throw new StoreUnavailableError('down')
+    }
+    const probe = () => Promise.reject(new StoreUnavailableError('down'))
+    const subject = parts.ingress({ holdLimitMs: 1000, probe })
+    parts.order('a', 'b')
+    await subject.start()
+    await parts.clock.advance(10_000)
+    expect(parts.logged.filter(({ message }) => message.startsWith('store is available'))).toEqual([])
+    expect([subject.state, subject.pausedBy]).toEqual(['suspended', ['store']])
+    await subject.stop()
+  })
 
   it('is not begun again by a write that was under way when everything went back and fails after it was over', async () => {
     const parts = bench([{ name: 'billing', deliveryLimit: 3, deadLetter: 'billing.dead' }])
