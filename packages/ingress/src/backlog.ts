@@ -1,5 +1,5 @@
-import type { Clock } from '@litebus/core'
-import { sleep, untilAborted, within } from '@litebus/core/adapter'
+import type { Clock, Logger } from '@litebus/core'
+import { absenceOf, errorFields, sleep, untilAborted, within } from '@litebus/core/adapter'
 import type { Intake } from '@litebus/delivery'
 import type { IngressBacklogOptions } from './ingress-options.ts'
 
@@ -9,6 +9,12 @@ export interface BacklogWatch {
   readonly intake: Pick<Intake, 'pause' | 'resume'>
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
+  /** The inbox: no error is logged while another part has reported its store as missing. */
+  readonly inbox: object
+  /** Queue, topic or subscription. */
+  readonly source: string
+  /** Where log lines go. */
+  readonly logger: Logger
   /** Time. */
   readonly clock: Clock
   /** Resolves when the store can be used. */
@@ -20,19 +26,28 @@ export interface BacklogWatch {
 /** Pauses intake while the inbox has too many pending rows or cannot be used; runs until the signal aborts. */
 export async function watchBacklog(
   { high, low, pendingCount, intervalMs = 1000 }: IngressBacklogOptions,
-  { intake, stopping, clock, probe, executionBudgetMs }: BacklogWatch,
+  { intake, stopping, inbox, source, logger, clock, probe, executionBudgetMs }: BacklogWatch,
 ): Promise<void> {
   const inTime = <T>(answer: Promise<T>): Promise<T> =>
     untilAborted(within(clock, executionBudgetMs, answer), stopping)
+  const absence = absenceOf(inbox, { logger, clock })
+  let isTold = false
+  const tell = (error: unknown): void => {
+    if (isTold || stopping.aborted || !absence.isNews(error)) return
+    isTold = true
+    logger.error('the backlog cannot be counted: intake is paused', { source, ...errorFields(error) })
+  }
   while (!stopping.aborted) {
     try {
       if (probe !== undefined) await inTime(probe())
       const pending = await inTime(pendingCount())
+      isTold = false
       if (pending > high) intake.pause('backlog')
       else if (pending < low || pending === 0) intake.resume('backlog')
-    } catch {
+    } catch (error) {
       // A store that cannot count, or never answers, cannot take more either.
       intake.pause('backlog')
+      tell(error)
     }
     await sleep(clock, intervalMs, stopping)
   }

@@ -82,6 +82,20 @@ describe('backlog', () => {
     await subject.stop()
   })
 
+  it('that cannot be counted is logged, once each time that this begins', async () => {
+    const parts = bench()
+    let isBroken = true
+    const pendingCount = () => (isBroken ? Promise.reject(new TypeError('a bug')) : Promise.resolve(0))
+    const subject = parts.ingress({ backlog: { high: 10, low: 5, pendingCount } })
+    await subject.start()
+    for (isBroken of [true, false, true]) await parts.clock.advance(5000)
+    const line = { level: 'error', fields: { source: 'billing', error: 'TypeError' } }
+    expect(parts.logged).toMatchObject([line, line])
+    await subject.stop()
+    await parts.clock.advance(5000)
+    expect(parts.logged).toHaveLength(2)
+  })
+
   it('that is never counted keeps no stop waiting', async () => {
     const parts = bench()
     const pendingCount = (): Promise<number> => new Promise(() => undefined)
