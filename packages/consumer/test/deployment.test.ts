@@ -42,6 +42,19 @@ describe('a version that is newer than any that has a handler', () => {
     await after.stop()
   })
 
+  it('says so when it has to leave its place in an ordered source for maxDeliveries', async () => {
+    const { clock, consumer, logged, put, seen } = bench([{ name: 'orders', ordered: true }])
+    const subject = consumer(done, { maxDeliveries: 4, holdLimitMs: 1000 })
+    put({ messageId: 'early', headers: newer, orderingKey: 'k' }, { messageId: 'later', orderingKey: 'k' })
+    await subject.start()
+    await clock.advance(10_000)
+    expect(seen.map(({ context }) => context.messageId)).toEqual(['later'])
+    expect(logged.find(({ message }) => message.includes('overtake'))).toMatchObject({
+      fields: { source: 'orders', messageId: 'early' },
+    })
+    await subject.stop()
+  })
+
   it('is held before its last deliveries where the consumer may not publish to its source', async () => {
     const { broker, clock, consumer, put, transport, waiting } = bench([
       { name: 'orders', deliveryLimit: 4, deadLetter: 'orders.dead' },

@@ -108,6 +108,14 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       )
     })
   }
+  const tellOvertaken = (delivery: Delivery): void => {
+    options.lines.tell('overtaken', (count) => {
+      logger.error(
+        'a message that waits for a deployment has no deliveries left: it moved to the end of its ordered source, and later ones of its key overtake it',
+        { source, ...failure, messageId: messageIdOf(delivery), count },
+      )
+    })
+  }
   /** The backoff also grows with elapsed time, since copies reset the delivery count and some brokers have none. */
   const pauseMs = ({ deliveryCount = 1 }: Delivery): number => {
     firstAt ??= clock.monotonic()
@@ -130,6 +138,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
       ...(attempt === undefined ? {} : { copies: attempt }),
     })
     isMoveRefused = terminal === 'returned'
+    if (terminal === 'acked_retry' && transport.capabilitiesOf(source).orderedStream) tellOvertaken(delivery)
     return terminal
   }
   /** A move that fails costs a delivery, so the last ones are not spent on it. */
