@@ -141,3 +141,53 @@ await describeWithServices('a queue whose dead letters have no place', ['rabbitm
     },
   )
 })
+
+await describeWithServices('a dead-letter exchange that leads nowhere any more', ['rabbitmq'], ({ rabbitmq }) => {
+  /** Subscribes, and takes one delivery. */
+  const arrange = async (resources: AsyncDisposableStack, mode: 'assert' | 'verify') => {
+    const { prefix, url } = resources.use(await rabbitmq.createVhost())
+    const [source, dead, exchange] = [`${prefix}work`, `${prefix}dead`, `${prefix}failed`]
+    const topology: AmqpTopology = {
+      queues: [
+        { name: source, kind: 'classic', deadLetter: { exchange } },
+        { name: dead, kind: 'classic' },
+      ],
+      exchanges: [{ name: exchange, type: 'fanout' }],
+      bindings: [{ exchange, queue: dead }],
+    }
+    await resources.use(amqpTransport({ url, topology })).probe()
+    const transport = resources.use(amqpTransport({ url, topology: { ...topology, mode } }))
+    const admin = await connect(url)
+    resources.defer(() => admin.close())
+    const channel = await admin.createChannel()
+    const delivered = Promise.withResolvers<Delivery>()
+    await transport.consumer.subscribe({ source, maxInFlight: 1 }, delivered.resolve)
+    channel.sendToQueue(source, Buffer.from('{}'))
+    const holds = (queue: string): Promise<void> =>
+      eventually(
+        async () => {
+          expect((await channel.checkQueue(queue)).messageCount).toBe(1)
+        },
+        { expectation: `the message in ${queue}` },
+      )
+    return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
+  }
+
+  it('is bound again before a discard where its queue was made again', async () => {
+    await using resources = new AsyncDisposableStack()
+    const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
+    await channel.deleteQueue(dead)
+    await channel.assertQueue(dead)
+    expect(await delivery.discard({ reason: 'TEST' })).toBe('settled')
+    await holds(dead)
+  })
+
+  it('is given nothing where it was deleted and may not be declared', async () => {
+    await using resources = new AsyncDisposableStack()
+    const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
+    await channel.deleteExchange(exchange)
+    expect(await delivery.discard({ reason: 'TEST' })).toBe('unknown')
+    expect(transport.capabilitiesOf(source).nativeDeadLetter).toBe(false)
+    await holds(source)
+  })
+})

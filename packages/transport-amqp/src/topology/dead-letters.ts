@@ -3,6 +3,7 @@ import type { AmqpDriverConnection } from '../driver.ts'
 import { missingDeadLetterTarget } from '../errors.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
+import { applyTopology, waysTo, type TopologyProblems } from './apply-topology.ts'
 import { deadLetterTargets } from './dead-letter-targets.ts'
 import type { AmqpQueue, AmqpTopology } from './topology.ts'
 
@@ -11,9 +12,9 @@ export interface DeadLetters {
   /** Whether something takes what the queue discards: as declared until the broker was asked, then as seen last. */
   areKept(queue: AmqpQueue | undefined): boolean
   /**
-   * Looks for the queues that take what this one discards.
+   * Looks for the queues that take what this one discards, and declares or verifies what leads to them.
    *
-   * @throws TopologyMismatchError when none of them exists.
+   * @throws TopologyMismatchError when none of them exists, or their exchange does not.
    */
   look(driver: AmqpDriverConnection, queue: AmqpQueue | undefined): Promise<void>
   /** The same for those who only want {@link DeadLetters.areKept} to be up to date: none is no failure. */
@@ -30,7 +31,8 @@ export interface DeadLettersOptions {
   readonly logger: Logger
 }
 
-type Sight = 'there' | 'missing' | 'unseen'
+/** `exclusive`: it is there, and only the connection that declared it may bind it. */
+type Sight = 'there' | 'exclusive' | 'missing' | 'unseen'
 
 /** Starts without having looked. */
 export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOptions): DeadLetters {
@@ -44,7 +46,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       return 'there'
     } catch (error) {
       const close = readServerClose(error)
-      if (close.isExclusive) return 'there'
+      if (close.isExclusive) return 'exclusive'
       if (close.queueMissing) return 'missing'
       if (close.code === undefined) throw error
       logger.warn('the queue for dead letters cannot be looked at, and does not count as one', {
@@ -55,11 +57,30 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       return 'unseen'
     }
   }
+  /** Bindings go with a queue or an exchange that is deleted, and do not come back when it is made again. */
+  const renewWaysTo = (driver: AmqpDriverConnection, target: string): Promise<TopologyProblems> => {
+    const ways = { ...topology, ...waysTo(topology, target), queues: [] }
+    const passed = (ways.bindings ?? []).map(({ exchange }) => exchange)
+    return applyTopology(driver, ways, {
+      only: new Set(passed.filter((name) => problemOf([name]) === undefined)),
+      without: new Map(),
+      withoutExclusive: false,
+      onRefusedByLoss: () => undefined,
+    })
+  }
   const lookForAny = async (driver: AmqpDriverConnection, queue: AmqpQueue): Promise<void> => {
+    const { exchange = '' } = queue.deadLetter ?? {}
     const targets = deadLetterTargets(topology, queue)
-    for (const target of targets) seen.set(target, await lookFor(driver, target))
+    let blocked: TopologyMismatchError | undefined
+    for (const target of targets) {
+      const sight = await lookFor(driver, target)
+      const isRouted = sight === 'there' && exchange !== ''
+      const problem = isRouted ? (await renewWaysTo(driver, target)).get(exchange) : undefined
+      blocked ??= problem
+      seen.set(target, problem === undefined ? sight : 'missing')
+    }
     if (targets.length > 0 && targets.every((target) => seen.get(target) === 'missing'))
-      throw missingDeadLetterTarget(queue.name, targets)
+      throw blocked ?? missingDeadLetterTarget(queue.name, targets)
   }
   const look: DeadLetters['look'] = (driver, queue) => {
     if (queue?.deadLetter === undefined || queue.deadLetter.strategy === 'at-least-once')
@@ -77,7 +98,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       // The source keeps it until something has taken it.
       if (strategy === 'at-least-once') return true
       if (problemOf([exchange]) !== undefined) return false
-      return deadLetterTargets(topology, queue).some((target) => (seen.get(target) ?? 'there') === 'there')
+      return deadLetterTargets(topology, queue).some((target) => isThere(seen.get(target)))
     },
     async lookAgain(driver, queue) {
       try {
@@ -88,4 +109,8 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
     },
     look,
   }
+}
+
+function isThere(sight: Sight = 'there'): boolean {
+  return sight === 'there' || sight === 'exclusive'
 }
