@@ -47,6 +47,21 @@ describe('the queues that take what is discarded', () => {
     expect(deadLetterTargets(topology, queue)).toEqual(expected)
   })
 
+  it.each<[Partial<AmqpQueue>, boolean]>([
+    [{ maxLength: 10, overflow: 'reject-publish' }, false],
+    [{ arguments: { 'x-max-length-bytes': 1000, 'x-overflow': 'reject-publish' } }, false],
+    [{ overflow: 'reject-publish' }, true],
+    [{ maxLength: 10 }, true],
+    [{ kind: 'quorum', maxLength: 10, overflow: 'reject-publish' }, true],
+  ])('count unless they refuse messages when full: %j is %p', (limits, counts) => {
+    const queues: readonly AmqpQueue[] = [
+      { name: 'work', deadLetter: { routingKey: 'dead' } },
+      { name: 'dead', kind: 'classic', ...limits },
+    ]
+    const transport = amqpTransport({ url: 'amqp://127.0.0.1', topology: { queues } })
+    expect(transport.capabilitiesOf('work').nativeDeadLetter).toBe(counts)
+  })
+
   it('make a capability only where there is one', () => {
     const queues: readonly AmqpQueue[] = [
       { name: 'named', deadLetter: { routingKey: 'dead' } },
@@ -142,52 +157,56 @@ await describeWithServices('a queue whose dead letters have no place', ['rabbitm
   )
 })
 
-await describeWithServices('a dead-letter exchange that leads nowhere any more', ['rabbitmq'], ({ rabbitmq }) => {
-  /** Subscribes, and takes one delivery. */
-  const arrange = async (resources: AsyncDisposableStack, mode: 'assert' | 'verify') => {
-    const { prefix, url } = resources.use(await rabbitmq.createVhost())
-    const [source, dead, exchange] = [`${prefix}work`, `${prefix}dead`, `${prefix}failed`]
-    const topology: AmqpTopology = {
-      queues: [
-        { name: source, kind: 'classic', deadLetter: { exchange } },
-        { name: dead, kind: 'classic' },
-      ],
-      exchanges: [{ name: exchange, type: 'fanout' }],
-      bindings: [{ exchange, queue: dead }],
+await describeWithServices(
+  'a dead-letter exchange that leads nowhere any more',
+  ['rabbitmq'],
+  ({ rabbitmq }) => {
+    /** Subscribes, and takes one delivery. */
+    const arrange = async (resources: AsyncDisposableStack, mode: 'assert' | 'verify') => {
+      const { prefix, url } = resources.use(await rabbitmq.createVhost())
+      const [source, dead, exchange] = [`${prefix}work`, `${prefix}dead`, `${prefix}failed`]
+      const topology: AmqpTopology = {
+        queues: [
+          { name: source, kind: 'classic', deadLetter: { exchange } },
+          { name: dead, kind: 'classic' },
+        ],
+        exchanges: [{ name: exchange, type: 'fanout' }],
+        bindings: [{ exchange, queue: dead }],
+      }
+      await resources.use(amqpTransport({ url, topology })).probe()
+      const transport = resources.use(amqpTransport({ url, topology: { ...topology, mode } }))
+      const admin = await connect(url)
+      resources.defer(() => admin.close())
+      const channel = await admin.createChannel()
+      const delivered = Promise.withResolvers<Delivery>()
+      await transport.consumer.subscribe({ source, maxInFlight: 1 }, delivered.resolve)
+      channel.sendToQueue(source, Buffer.from('{}'))
+      const holds = (queue: string): Promise<void> =>
+        eventually(
+          async () => {
+            expect((await channel.checkQueue(queue)).messageCount).toBe(1)
+          },
+          { expectation: `the message in ${queue}` },
+        )
+      return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
     }
-    await resources.use(amqpTransport({ url, topology })).probe()
-    const transport = resources.use(amqpTransport({ url, topology: { ...topology, mode } }))
-    const admin = await connect(url)
-    resources.defer(() => admin.close())
-    const channel = await admin.createChannel()
-    const delivered = Promise.withResolvers<Delivery>()
-    await transport.consumer.subscribe({ source, maxInFlight: 1 }, delivered.resolve)
-    channel.sendToQueue(source, Buffer.from('{}'))
-    const holds = (queue: string): Promise<void> =>
-      eventually(
-        async () => {
-          expect((await channel.checkQueue(queue)).messageCount).toBe(1)
-        },
-        { expectation: `the message in ${queue}` },
-      )
-    return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
-  }
 
-  it('is bound again before a discard where its queue was made again', async () => {
-    await using resources = new AsyncDisposableStack()
-    const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
-    await channel.deleteQueue(dead)
-    await channel.assertQueue(dead)
-    expect(await delivery.discard({ reason: 'TEST' })).toBe('settled')
-    await holds(dead)
-  })
+    it('is bound again before a discard where its queue was made again', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
+      await channel.deleteQueue(dead)
+      await channel.assertQueue(dead)
+      expect(await delivery.discard({ reason: 'TEST' })).toBe('settled')
+      await holds(dead)
+    })
 
-  it('is given nothing where it was deleted and may not be declared', async () => {
-    await using resources = new AsyncDisposableStack()
-    const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
-    await channel.deleteExchange(exchange)
-    expect(await delivery.discard({ reason: 'TEST' })).toBe('unknown')
-    expect(transport.capabilitiesOf(source).nativeDeadLetter).toBe(false)
-    await holds(source)
-  })
-})
+    it('is given nothing where it was deleted and may not be declared', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
+      await channel.deleteExchange(exchange)
+      expect(await delivery.discard({ reason: 'TEST' })).toBe('unknown')
+      expect(transport.capabilitiesOf(source).nativeDeadLetter).toBe(false)
+      await holds(source)
+    })
+  },
+)

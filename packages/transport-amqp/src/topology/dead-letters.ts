@@ -5,7 +5,7 @@ import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
 import { applyTopology, waysTo, type TopologyProblems } from './apply-topology.ts'
 import { deadLetterTargets } from './dead-letter-targets.ts'
-import type { AmqpQueue, AmqpTopology } from './topology.ts'
+import { queueArguments, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** Whether queues that discard a message lose it: the broker drops what it cannot route, and tells nobody. */
 export interface DeadLetters {
@@ -98,7 +98,9 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       // The source keeps it until something has taken it.
       if (strategy === 'at-least-once') return true
       if (problemOf([exchange]) !== undefined) return false
-      return deadLetterTargets(topology, queue).some((target) => isThere(seen.get(target)))
+      return deadLetterTargets(topology, queue).some(
+        (target) => isThere(seen.get(target)) && !refusesWhenFull(topology, target),
+      )
     },
     async lookAgain(driver, queue) {
       try {
@@ -113,4 +115,12 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
 
 function isThere(sight: Sight = 'there'): boolean {
   return sight === 'there' || sight === 'exclusive'
+}
+
+/** Nobody hears the refusal of a dead letter: it is dropped. Seen on 3.10: a quorum queue takes them beyond its limit. */
+function refusesWhenFull({ queues = [] }: AmqpTopology, target: string): boolean {
+  const queue = queues.find(({ name }) => name === target)
+  if (queue?.kind !== 'classic' || queue.overflow !== 'reject-publish') return false
+  const declared = queueArguments(queue)
+  return 'x-max-length' in declared || 'x-max-length-bytes' in declared
 }
