@@ -41,6 +41,8 @@ export interface SqsSubscriptionSetup {
 
 /** Settlements that come one by one travel together; on a FIFO queue the next message waits for them. */
 const lingerMs = 5
+/** The pause after failed receives is part of an attach, which is given up after a minute and would never get past it. */
+const longestPauseMs = 30_000
 
 /** Starts a subscription. What it has received is its own until it is settled, whatever becomes of a connection. */
 export async function createSqsSubscription(
@@ -146,7 +148,12 @@ export async function createSqsSubscription(
       async attach(signal) {
         stopping = signal
         // A queue that can be looked up may still fail each receive.
-        if (failures > 1) await sleep(clock, backoffDelayMs(failures - 1, reconnect, random), signal)
+        if (failures > 1)
+          await sleep(
+            clock,
+            Math.min(longestPauseMs, backoffDelayMs(failures - 1, reconnect, random)),
+            signal,
+          )
         try {
           ;({ url } = await queues.find(source, { fresh: true }))
         } catch (error) {
