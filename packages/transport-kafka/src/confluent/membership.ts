@@ -89,15 +89,24 @@ export async function joinGroup({
     for (const partition of [...paused]) if (!assigned.has(partition)) paused.delete(partition)
     // What is revoked altogether is followed by an assignment; what is revoked in part may not be.
     if (code === rebalances.revoke && !isIncremental) return
-    await rewind(kept.filter((partition) => assigned.has(partition)))
+    try {
+      await rewind(kept.filter((partition) => assigned.has(partition)))
+    } catch (error) {
+      // The client would swallow the error and keep the partitions, which nobody reads until the next rebalance.
+      end(error)
+      return
+    }
     events.onAssigned([...assigned])
   }
 
-  const onError = (line: string): void => {
-    if (left || !/fatal error|fenced/iu.test(line)) return
+  const end = (error: unknown): void => {
+    if (left) return
     left = true
     void consumer.disconnect().catch(() => undefined)
-    events.onEnded(new Error(line))
+    events.onEnded(error)
+  }
+  const onError = (line: string): void => {
+    if (/fatal error|fenced/iu.test(line)) end(new Error(line))
   }
 
   const eachBatch = async (payload: ConfluentBatchPayload): Promise<void> => {

@@ -21,7 +21,10 @@ interface Arranged {
   readonly rebalance: (kind: { readonly code: number }, ...partitions: number[]) => Promise<void>
 }
 
-async function arrange(protocol: 'EAGER' | 'COOPERATIVE' = 'EAGER'): Promise<Arranged> {
+async function arrange(
+  protocol: 'EAGER' | 'COOPERATIVE' = 'EAGER',
+  changed: Partial<ConfluentConsumer> = {},
+): Promise<Arranged> {
   const clock = manualClock()
   const log: string[] = []
   const batches: FetchedBatch[] = []
@@ -48,6 +51,7 @@ async function arrange(protocol: 'EAGER' | 'COOPERATIVE' = 'EAGER'): Promise<Arr
     seek: ({ partition, offset }) => void log.push(`seek ${String(partition)} ${offset}`),
     pause: say('pause'),
     resume: say('resume'),
+    ...changed,
   }
   const arranged = { committing: Promise.resolve() }
   const membership = await joinGroup({
@@ -146,6 +150,15 @@ describe("a member of a group over Confluent's client", () => {
     log.length = 0
     await rebalance(assign, 3)
     expect(log).toEqual(['rebalancing', 'committed', 'seek 0 7', 'seek 1 -2', 'assigned 0 1 3'])
+  })
+
+  it('ends where it cannot find out how the partitions go on that a cooperative rebalance leaves', async () => {
+    const committed = () => Promise.reject(new Error('timed out'))
+    const { log, rebalance } = await arrange('COOPERATIVE', { committed })
+    await rebalance(assign, 0, 1)
+    log.length = 0
+    await rebalance(revoke, 1)
+    expect(log).toEqual(['rebalancing', 'committed', 'disconnect', 'ended Error: timed out'])
   })
 
   it('takes over what it is brought before it is handled, so that a pause does not bring it again', async () => {
