@@ -44,9 +44,10 @@ export async function consumeDelivery(
 ): Promise<SettlementTerminal> {
   const { options } = context
   const isOverLimit = (delivery.deliveryCount ?? 1) > options.maxDeliveries
+  const oversize = isOversize(delivery.message, options.maxMessageBytes)
   let message: InboundMessage
   try {
-    message = recognize(delivery.message, options.contractOf)
+    message = oversize ? delivery.message : recognize(delivery.message, options.contractOf)
   } catch (error) {
     // What this callback throws says nothing about the delivery: it goes back, as often as after any fault here.
     const faults = context.countContractFault(delivery, error)
@@ -58,7 +59,6 @@ export async function consumeDelivery(
   const admitted = readDelivery(delivery, message, options)
   if ('refused' in admitted) {
     const refused = { ...unhandled, messageId, failure: admitted.refused }
-    const oversize = isOversize(delivery.message, options.maxMessageBytes)
     return park(delivery, { ...refused, refusal: oversize ? 'oversize' : 'metadata' }, context)
   }
   const { attempt, metadata } = admitted

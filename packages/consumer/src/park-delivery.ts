@@ -112,7 +112,7 @@ function hopOf({ kind, destination, failed }: HandoffRequest, { options, carries
     attempt: failed.attempt,
     firstFailureAt: failed.firstFailureAt ?? now,
     lastFailureAt: now,
-    sanitized: failed.refusal !== undefined,
+    sanitized: failed.refusal === 'metadata',
     carries,
     ...(kind === 'retry' && delayedDelivery ? { delayMs: Math.min(failed.delayMs, maxDelayMs) } : {}),
   }

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import type { Transport } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import { bench, contractHeaders, done } from './arrange.ts'
@@ -27,6 +27,19 @@ describe('a body over the limit', () => {
     await subject.start()
     await clock.advance(1)
     expect(waiting('orders.dead').map(({ body }) => body.byteLength)).toEqual([101])
+    await subject.stop()
+  })
+
+  it('keeps the headers that say what it is, and is not shown to contractOf', async () => {
+    const { clock, consumer, put, waiting } = bench()
+    const contractOf = jest.fn(() => undefined)
+    const subject = consumer(done, { maxMessageBytes: 100, contractOf })
+    put({ ...big, headers: { 'ce-type': 'order-placed', authorization: 'secret' } })
+    await subject.start()
+    await clock.advance(1)
+    const [dead] = waiting('orders.dead')
+    expect([dead?.headers['ce-type'], dead?.headers['authorization']]).toEqual(['order-placed', undefined])
+    expect(contractOf).not.toHaveBeenCalled()
     await subject.stop()
   })
 

@@ -74,7 +74,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
         firstFailureAt: now,
         lastFailureAt: now,
         carries,
-        sanitized: oversize || !boundsHold(delivery.message.headers),
+        sanitized: !boundsHold(delivery.message.headers),
       },
       nativeFirst: oversize,
       // A delivery that no dead-letter destination takes would otherwise be redelivered for ever.

@@ -108,6 +108,16 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
+  it('keeps the headers of a body over the limit, which may be all that says what it is', async () => {
+    const parts = bench()
+    const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' }, maxMessageBytes: 5 })
+    parts.put({ messageId: 'a', headers: { 'ce-type': 'order-placed' } })
+    await subject.start()
+    await parts.clock.advance(1)
+    expect(parts.waiting('billing.dead')).toMatchObject([{ headers: { 'ce-type': 'order-placed' } }])
+    await subject.stop()
+  })
+
   it('does not copy a body over the limit where the broker parks it', async () => {
     const parts = bench([{ name: 'billing', deadLetter: 'native' }, { name: 'native' }])
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' }, maxMessageBytes: 5 })
