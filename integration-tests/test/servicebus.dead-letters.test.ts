@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
-import { defineContract, defineHandler, reject } from '@litebus/core'
+import { defineContract, defineHandler, reject, retry } from '@litebus/core'
 import { eventually } from '../services/index.ts'
 import { arrange, outbound } from '../../packages/transport-azure-service-bus/test/support/arrange.ts'
 
@@ -57,6 +57,34 @@ describe('a consumer', () => {
       { entities: [{ name: 'q', nativeDeadLetter: false, maxDeliveryCount: 3 }] },
     )
     expect(arranged.transport.capabilitiesOf('q')).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
+  })
+
+  test('loses no retry copy to a duplicate detection that nobody has declared', async () => {
+    await using arranged = await arrange({ duplicateWindowMs: 600_000 })
+    const { transport } = arranged
+    await transport.publisher.publish([outbound('1', { headers })])
+    const attempts: string[] = []
+    await using consumer = createConsumer({
+      transport,
+      source: 'q',
+      retry: { mode: 'brokerDelayed', backoff: { initialDelayMs: 1, maxDelayMs: 1 } },
+      handlers: [
+        defineHandler({
+          contract,
+          handle(_message, { messageId, attempt }) {
+            attempts.push(`${messageId}.${String(attempt)}`)
+            return attempt < 3 ? retry({ code: 'LATER' }) : undefined
+          },
+        }),
+      ],
+    })
+    await consumer.start()
+    await eventually(
+      () => {
+        expect(attempts).toEqual(['1.1', '1.2', '1.3'])
+      },
+      { expectation: 'three attempts under one id' },
+    )
   })
 
   test('of a subscription is refused where its retry copies would go there', async () => {

@@ -1,6 +1,7 @@
+import { randomUUID } from 'node:crypto'
 import type { ServiceBusMessage } from '@azure/service-bus'
 import type { Clock } from '@litebus/core'
-import type { Mutable, OutboundMessage } from '@litebus/core/adapter'
+import { hopHeaders, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
 import { idFor, ownIdProperty, writeCarriedProperties } from './headers.ts'
 import type { ServiceBusEntity } from './options.ts'
 import { spreadSession } from './session-ids.ts'
@@ -11,11 +12,11 @@ export function writeMessage(
   entity: ServiceBusEntity,
   clock: Clock,
 ): ServiceBusMessage {
-  const { messageId, deduplicationId = messageId, body, orderingKey, delayMs = 0 } = message
+  const { messageId, body, orderingKey, delayMs = 0 } = message
   const written: Mutable<ServiceBusMessage> = {
     // Bytes that are no Buffer of this realm would be sent as JSON.
     body: Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength),
-    messageId: idFor(entity.deduplicates === true ? deduplicationId : messageId),
+    messageId: idFor(idAtService(message, entity)),
     contentType: message.contentType ?? 'application/json',
     applicationProperties: message.headers,
   }
@@ -32,4 +33,17 @@ export function writeMessage(
     written.applicationProperties = { ...written.applicationProperties, [ownIdProperty]: messageId }
   }
   return written
+}
+
+/**
+ * The id by which the service detects duplicates. A copy that goes back to its own source always has another one than its
+ * original: where duplicate detection is on and not declared, it would be confirmed and dropped.
+ */
+function idAtService(
+  { messageId, deduplicationId, destination, headers }: OutboundMessage,
+  entity: ServiceBusEntity,
+): string {
+  if (deduplicationId === undefined) return messageId
+  if (entity.deduplicates === true) return deduplicationId
+  return headers[hopHeaders.originDestination] === destination ? randomUUID() : messageId
 }
