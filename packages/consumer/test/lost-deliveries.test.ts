@@ -158,3 +158,18 @@ it('says at start that a place for copies does not exist', async () => {
   ])
   await subject.stop()
 })
+
+it('returns what waits behind an accept without an answer once, and not until its deliveries are spent', async () => {
+  const { broker, clock, consumer, put, seen, waiting } = bench([
+    { name: 'orders', deliveryLimit: 10, deadLetter: 'orders.dead' },
+  ])
+  const subject = consumer(() => sleep(clock, 50), { concurrency: 3 })
+  broker.faults.failNextSettlement({ result: 'unknown', arrived: true })
+  put({ messageId: 'first', orderingKey: 'k' }, { messageId: 'second', orderingKey: 'k' })
+  await subject.start()
+  await clock.advance(1000)
+  expect(waiting('orders.dead').map(({ messageId }) => messageId)).toEqual([])
+  expect(seen.map(({ context }) => context.messageId)).toEqual(['first', 'second'])
+  expect(subject.counts()).toMatchObject({ unresolved: 1, returned: 1, acked: 1 })
+  await subject.stop()
+})

@@ -86,12 +86,15 @@ export function createKeySequencer(): KeySequencer {
       try {
         const mayRun = earlier === undefined || (await turnAfter(earlier, lane))
         const goOn = (): void => {
+          goesOn = true
           resolve(true)
         }
         const terminal = await (mayRun ? handle(goOn) : giveBack())
-        goesOn = mayRun && !(comesAgain && wentBack.has(terminal))
+        goesOn ||= mayRun && !(comesAgain && wentBack.has(terminal))
         return terminal
       } finally {
+        // It ended without a return that cut the key, by an unanswered accept for instance: those behind it go back now.
+        if (!goesOn && lane.waiting.size > 0) cutKey(key)
         lane.open.delete(end)
         forget(key, lane)
         resolve(goesOn)
