@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals'
+import type { Transport } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import { bench } from './arrange.ts'
+import { memoryTransport } from '@litebus/transport-memory'
+import type { ConsumerOptions } from '../src/index.ts'
+import { bench, done } from './arrange.ts'
 
 describe('a handler whose delivery is lost with its connection', () => {
   it('is told so', async () => {
@@ -40,6 +43,99 @@ describe('a handler whose delivery is lost with its connection', () => {
   })
 })
 
+it('does not take another message under the same id for the one whose handler outlived its delivery', async () => {
+  const { broker, clock, consumer, put, seen } = bench()
+  const subject = consumer(() => sleep(clock, 100), { concurrency: 4 })
+  const update = (id: string) => ({ messageId: 'order-7', body: Buffer.from(JSON.stringify({ id })) })
+  put(update('earlier'))
+  await subject.start()
+  await clock.advance(1)
+  broker.faults.redeliver('orders')
+  put(update('later'))
+  await clock.advance(1000)
+  expect(seen.map(({ order }) => order.id)).toEqual(['earlier', 'later'])
+  expect(subject.counts()).toMatchObject({ acked: 2, inFlight: 0 })
+  await subject.stop()
+})
+
+describe('a delivery that is lost while it waits for its next attempt', () => {
+  const retry = {
+    deadLetterDestination: 'orders.dead',
+    backoff: { initialDelayMs: 10_000, jitter: 'none' },
+  } as const
+
+  it.each<[string, Partial<ConsumerOptions>]>([
+    ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
+    [
+      'gets no retry copy',
+      {
+        retry: {
+          ...retry,
+          mode: 'retryDestination',
+          ordering: 'allowReorder',
+          retryDestination: 'orders.retry',
+        },
+      },
+    ],
+  ])('%s behind the later messages that another instance has handled', async (_name, options) => {
+    const { broker, clock, consumer, put, seen, waiting } = bench()
+    const transport = memoryTransport({ broker, reconnectDelayMs: 60_000 })
+    const undelayed: Transport = {
+      ...transport,
+      capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
+    }
+    const cutOff = consumer(() => Promise.reject(new Error('not now')), { ...options, transport: undelayed })
+    const other = consumer(done)
+    put({ messageId: 'first', orderingKey: 'k' }, { messageId: 'second', orderingKey: 'k' })
+    await cutOff.start()
+    await clock.advance(1)
+    broker.faults.dropConnections()
+    await clock.advance(1)
+    await other.start()
+    await clock.advance(120_000)
+    expect(seen.map(({ context }) => context.messageId)).toEqual(['first', 'first', 'second'])
+    expect(waiting('orders.retry')).toEqual([])
+    await Promise.all([cutOff.stop(), other.stop()])
+  })
+
+  it('is not run when the run that it waited for has failed', async () => {
+    const { broker, clock, consumer, order, seen } = bench()
+    const subject = consumer(
+      async () => {
+        await sleep(clock, 100)
+        if (seen.length === 1) throw new Error('too late')
+      },
+      { concurrency: 4 },
+    )
+    order('a')
+    await subject.start()
+    for (let losses = 0; losses < 2; losses += 1) {
+      await clock.advance(20)
+      broker.faults.redeliver('orders')
+    }
+    await clock.advance(1000)
+    expect([seen.length, subject.counts().acked]).toEqual([2, 1])
+    await subject.stop()
+  })
+})
+
+it('publishes no more copies of a delivery that was lost while its handoff failed', async () => {
+  const { broker, clock, consumer, order, seen, waiting } = bench()
+  const subject = consumer(() => (seen.length === 1 ? Promise.reject(new Error('once')) : undefined), {
+    retry: { deadLetterDestination: 'late' },
+  })
+  order('a')
+  await subject.start()
+  await clock.advance(1)
+  expect(subject.pausedBy).toEqual(['handoff'])
+  broker.faults.redeliver('orders')
+  broker.declareQueue({ name: 'late' })
+  await clock.advance(1000)
+  expect(waiting('late')).toEqual([])
+  expect(subject.counts()).toMatchObject({ pending_redelivery: 1, acked: 1, inFlight: 0 })
+  await subject.stop()
+})
+
 describe('a handler that goes on after its budget', () => {
   it('is waited for, so that its success counts and nothing runs beside it', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
@@ -60,5 +156,20 @@ it('says at start that a place for copies does not exist', async () => {
   expect(logged).toMatchObject([
     { fields: { option: 'retry.deadLetterDestination', destination: 'orders.daed' } },
   ])
+  await subject.stop()
+})
+
+it('returns what waits behind an accept without an answer once, and not until its deliveries are spent', async () => {
+  const { broker, clock, consumer, put, seen, waiting } = bench([
+    { name: 'orders', deliveryLimit: 10, deadLetter: 'orders.dead' },
+  ])
+  const subject = consumer(() => sleep(clock, 50), { concurrency: 3 })
+  broker.faults.failNextSettlement({ result: 'unknown', arrived: true })
+  put({ messageId: 'first', orderingKey: 'k' }, { messageId: 'second', orderingKey: 'k' })
+  await subject.start()
+  await clock.advance(1000)
+  expect(waiting('orders.dead').map(({ messageId }) => messageId)).toEqual([])
+  expect(seen.map(({ context }) => context.messageId)).toEqual(['first', 'second'])
+  expect(subject.counts()).toMatchObject({ unresolved: 1, returned: 1, acked: 1 })
   await subject.stop()
 })

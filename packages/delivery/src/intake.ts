@@ -145,6 +145,8 @@ export function createIntake(options: IntakeOptions): Intake {
       resolve(undefined)
     }
     phase = 'subscribed'
+    // A suspension that was asked for while subscribing has missed it too, and nothing else would run its condition.
+    if (conditions.size > 0) end()
     if (reasons.size > 0) await quietly('pause', () => within(clock, answerMs, made.pause()))
     return { ended: promise }
   }
@@ -237,6 +239,8 @@ export function createIntake(options: IntakeOptions): Intake {
     get state() {
       if (stopped !== undefined) return 'stopped'
       if (phase !== 'subscribed') return phase
+      // A transport that is closed stops its subscriptions without a failure.
+      if (subscription?.state === 'stopped') return 'stopped'
       if (reasons.size > 0) return 'paused'
       // The subscription exists, but may be reconnecting or waiting for a missing source.
       return subscription?.state === 'recovering' ? 'recovering' : 'consuming'

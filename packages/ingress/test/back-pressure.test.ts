@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
 import { bench, gate } from './arrange.ts'
 
 /** As programs without type checking pass what they were not given. */
@@ -79,6 +80,20 @@ describe('backlog', () => {
     await parts.clock.advance(500)
     expect([subject.state, asked]).toEqual(['consuming', 3])
     await subject.stop()
+  })
+
+  it('that cannot be counted is logged, once each time that this begins', async () => {
+    const parts = bench()
+    let isBroken = true
+    const pendingCount = () => (isBroken ? Promise.reject(new TypeError('a bug')) : Promise.resolve(0))
+    const subject = parts.ingress({ backlog: { high: 10, low: 5, pendingCount } })
+    await subject.start()
+    for (isBroken of [true, false, true]) await parts.clock.advance(5000)
+    const line = { level: 'error', fields: { source: 'billing', error: 'TypeError' } }
+    expect(parts.logged).toMatchObject([line, line])
+    await subject.stop()
+    await parts.clock.advance(5000)
+    expect(parts.logged).toHaveLength(2)
   })
 
   it('that is never counted keeps no stop waiting', async () => {
@@ -180,6 +195,17 @@ describe('a subscription that is lost', () => {
     expect(subject.counts().acked).toBe(1)
     await subject.stop()
   })
+})
+
+it('is not healthy once its transport was closed under it', async () => {
+  const parts = bench()
+  const transport = memoryTransport({ broker: parts.broker })
+  const subject = parts.ingress({ transport })
+  await subject.start()
+  await transport.close()
+  expect(subject.state).toBe('stopped')
+  await expect(subject.probe()).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
+  await subject.stop()
 })
 
 describe('stopping', () => {
