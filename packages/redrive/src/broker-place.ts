@@ -77,9 +77,11 @@ const shape: OptionShape<BrokerPlaceOptions> = {
 const roomForReturns = { least: 100, most: 1000 }
 const defaultMaxHeldBytes = 512 * 1024 * 1024
 const defaultWindowBytes = 64 * 1024 * 1024
-/** How often one window is read while connections are lost. */
+/** How often one window is read while letters are missing. */
 const readingsOfWindow = 3
 const done: MoveResult = { kind: 'done' }
+const gone = kept({ category: 'UNKNOWN', code: 'LETTER_GONE' })
+const unread = kept({ category: 'DEPENDENCY', code: 'LETTER_UNREAD' })
 
 function roomFor(limit: number): number {
   return Math.max(roomForReturns.least, Math.min(limit, roomForReturns.most))
@@ -199,8 +201,8 @@ async function openBroker(
   const windowBytes = onlyLooks ? 0 : maxHeldBytes
   const held = new HeldLetters(name, scanner === undefined ? undefined : windowBytes)
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
-  const heldUntil =
-    clock.monotonic() + (transport.capabilitiesOf(source).maxHoldMs ?? Number.POSITIVE_INFINITY)
+  const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
+  let heldUntil = clock.monotonic() + maxHoldMs
   const how = { consumer: scanner ?? transport.consumer, source, maxInFlight, quietMs, clock }
   const isTooMuch = (): boolean => held.bytes > maxHeldBytes
   // One more than the limit tells that there are more.
@@ -244,19 +246,23 @@ async function openBroker(
   const isLoaded = ({ letterId }: DeadLetter): boolean => held.get(letterId)?.message !== undefined
   const moveWindow = async (upcoming: readonly DeadLetter[]): Promise<void> => {
     // A log mixes its partitions in another way each time: other records may come before those that are known.
-    const room = upcoming[0]?.staysReadable === true ? 2 * maxInFlight : maxInFlight
+    const room = letters[0]?.staysReadable === true ? 2 * maxInFlight : maxInFlight
+    let missedBefore: ReadonlySet<string> = new Set()
     for (let tries = 0; tries < readingsOfWindow; tries += 1) {
       await close()
       held.want(upcoming)
+      heldUntil = clock.monotonic() + maxHoldMs
       reading = await readPlace(
         held,
         { ...how, maxInFlight: room },
         (patience) => held.awaited === 0 || patience.isSpent(),
       )
       // After a lost connection, silence does not say that somebody else has the letters.
-      if (held.awaited === 0 || !reading.wasRevoked) break
+      if (reading.wasRevoked && held.awaited > 0) continue
+      // Nor does it once: the broker may stall. To agree to the next reading it has to answer again.
+      missedBefore = held.forgetAwaited(missedBefore)
+      if (held.awaited === 0) break
     }
-    held.forgetAwaited()
   }
   const load = async (upcoming: readonly DeadLetter[]): Promise<number> => {
     const [first] = upcoming
@@ -266,6 +272,9 @@ async function openBroker(
     const isAlike = isGone(first) ? isGone : isLoaded
     const other = upcoming.findIndex((letter) => !isAlike(letter))
     return other === -1 ? upcoming.length : Math.max(1, other)
+  }
+  const reclaim = async (chosen: readonly DeadLetter[]): Promise<void> => {
+    if (chosen.some(({ letterId }) => held.isAwaited(letterId))) await moveWindow([])
   }
   const settle: OpenPlace['settle'] = (chosen) =>
     Promise.all(chosen.map(async ({ letterId }) => settledResult(await held.accept(letterId))))
@@ -278,7 +287,7 @@ async function openBroker(
     },
     targetOf,
     isItself: isItselfFor(transport, source),
-    ...(scanner === undefined ? {} : { load }),
+    ...(scanner === undefined ? {} : { load, reclaim }),
     async publish(chosen, { redriveId, target }) {
       // After its consumer timeout a broker takes the letters back, and a copy published then would be a duplicate.
       if (clock.monotonic() >= heldUntil)
@@ -292,8 +301,7 @@ async function openBroker(
         return redriveCopy(message, idOfCopy(letter), { destination, redriveId, letterId })
       })
       // A letter without a target is none that a plan lets through.
-      if (copies.length < chosen.length)
-        return chosen.map(() => kept({ category: 'UNKNOWN', code: 'LETTER_GONE' }))
+      if (copies.length < chosen.length) return chosen.map((letter) => (isGone(letter) ? gone : unread))
       const outcomes = await transport.publisher.publish(copies)
       return chosen.map((letter, slot) => resultOf(outcomes[slot], handled.has(idOf(letter))))
     },

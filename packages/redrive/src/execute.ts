@@ -147,6 +147,10 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
       }
       if ('HOLD_LIMIT' in kept)
         return report('letters were held as long as the broker allows: go on with this redrive')
+      if ('LETTER_UNREAD' in kept)
+        return report(
+          'the broker did not deliver letters again that may still lie there: go on with this redrive',
+        )
       if (moved.length === 0) return report('none of the first could be moved')
     }
     const deadlineMs = clock.monotonic() + pace.watchMs

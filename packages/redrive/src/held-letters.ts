@@ -87,9 +87,15 @@ export class HeldLetters {
     this.revoked()
   }
 
-  /** Gives up those that have not come again: somebody else has them. */
-  forgetAwaited(): void {
-    for (const letterId of this.#awaited) this.#remove(letterId)
+  /** Whether the delivery of a letter was revoked, and has not come again. */
+  isAwaited(letterId: string): boolean {
+    return this.#awaited.has(letterId)
+  }
+
+  /** Gives up those of these letters that have not come again: somebody else has them. Answers which are still awaited. */
+  forgetAwaited(among: ReadonlySet<string>): ReadonlySet<string> {
+    for (const letterId of among) if (this.#awaited.has(letterId)) this.#remove(letterId)
+    return new Set(this.#awaited)
   }
 
   /** The newest delivery of a letter. */

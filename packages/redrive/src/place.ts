@@ -35,6 +35,8 @@ export interface OpenPlace {
    * can be published now, at least one. Absent where all can.
    */
   load?(upcoming: readonly DeadLetter[]): Promise<number>
+  /** Is asked before each `purge`: takes hold of letters again that were lost with a connection. Absent where none is needed. */
+  reclaim?(letters: readonly DeadLetter[]): Promise<void>
   /** Publishes letters and waits for confirmation; answers slot by slot. They stay in their place. */
   publish(letters: readonly DeadLetter[], move: Move): Promise<readonly MoveResult[]>
   /** Takes letters off their place; answers slot by slot. */

@@ -302,6 +302,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const letters = groups.flatMap((group) => approvedOf(chosen, group))
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
+            // Before the guard, since it may take long.
+            await open.reclaim?.(batch)
             assertAllowed({ place, count: batch.length, leadsBack: false }, { approval, credentials, clock })
             const parts = { open, audit, history, approval, redriveId, clock }
             const results = await purgeBatch(batch, parts)

@@ -1,33 +1,41 @@
 import { expect, it } from '@jest/globals'
 import { systemClock, type Clock } from '@litebus/core'
-import type { TransportConsumer } from '@litebus/core/adapter'
+import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
+const maxHoldMs = 1_200_000
 const approvalLasts = approval().expiresAt.getTime()
 
 /**
  * A place with a window of three parked letters. `onRead` hears the number of each reading before it begins; where it
- * answers `revoked`, so are all deliveries of that reading.
+ * answers `revoked`, so are all deliveries of that reading, and where `stalled`, only the first one arrives.
  */
 function windowed(onRead: (reading: number) => unknown = () => undefined, clock: Clock = systemClock) {
   const parts = bench()
   const { transport } = parts
   let readings = 0
+  let latest: Subscription | undefined
   const scanner: TransportConsumer = {
     async subscribe(request, take) {
       readings += 1
-      const isRevoked = (await onRead(readings)) === 'revoked'
-      return transport.consumer.subscribe(request, (delivery) => {
-        take(delivery)
-        if (isRevoked) request.onRevoked?.()
+      const fault = await onRead(readings)
+      let came = 0
+      latest = await transport.consumer.subscribe(request, (delivery) => {
+        came += 1
+        if (fault !== 'stalled' || came === 1) take(delivery)
+        if (fault === 'revoked') request.onRevoked?.()
       })
+      return latest
     },
   }
+  const capabilitiesOf = (name: string) => ({ ...transport.capabilitiesOf(name), maxHoldMs })
+  /** As on Kafka: what was handed out is revoked, and does not come again by itself. */
+  const loseConnection = () => latest?.stop({ budgetMs: 0 })
   const options = { source, principal: 'operator', quietMs: 20, maxHeldBytes: 150, clock }
-  const places = [brokerPlace({ transport: { ...transport, scanner }, ...options })]
-  return { ...parts, places, tool: parts.redrive({ places }), readings: () => readings }
+  const places = [brokerPlace({ transport: { ...transport, scanner, capabilitiesOf }, ...options })]
+  return { ...parts, places, tool: parts.redrive({ places }), readings: () => readings, loseConnection }
 }
 
 it('reads a place again for each window, which several groups share', async () => {
@@ -140,4 +148,45 @@ it('passes over letters that are gone in batches, not one by one', async () => {
   expect(groups).toMatchObject([{ moved: 5 }])
   expect([...gone]).toEqual([undefined, 20])
   await transport.close()
+})
+
+it('reads a window again that a stall of the broker has cut short', async () => {
+  const { park, tool, ready } = windowed((reading) => (reading === 3 ? 'stalled' : undefined))
+  await park(9)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups.map(({ moved, kept }) => [moved, kept])).toEqual([[9, {}]])
+  expect([ready('orders'), ready(source)]).toEqual([9, 0])
+})
+
+it('stops, and calls no letter gone, where every reading loses its connection', async () => {
+  const { park, tool, ready } = windowed((reading) => (reading >= 3 ? 'revoked' : undefined))
+  await park(6)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups.map(({ moved, kept }) => [moved, kept])).toEqual([[3, { LETTER_UNREAD: 1 }]])
+  expect(groups[0]?.stoppedBecause).toContain('go on with this redrive')
+  expect(ready(source)).toBe(3)
+})
+
+it('counts the time that the broker allows anew for each window', async () => {
+  // A window takes most of it.
+  const clock = {
+    ...systemClock,
+    monotonic: () => systemClock.monotonic() + (ready('orders') * maxHoldMs) / 4,
+  }
+  const { park, tool, ready } = windowed(undefined, clock)
+  await park(9)
+  const { groups } = await tool.execute(await tool.plan(), fast)
+  expect(groups.map(({ moved, kept }) => [moved, kept])).toEqual([[9, {}]])
+})
+
+it('reads again for a purge that has lost its connection, and not for each window', async () => {
+  const { park, redrive, places, audit, ready, readings, loseConnection } = windowed()
+  await park(250)
+  const append: typeof audit.append = async (records) => {
+    if (records[0]?.step === 'settled' && readings() === 2) await loseConnection()
+    await audit.append(records)
+  }
+  const tool = redrive({ places, audit: { ...audit, append } })
+  expect(await tool.purge(await tool.plan({ forPurge: true }), { approval: approval() })).toBe(250)
+  expect([ready(source), readings()]).toEqual([0, 3])
 })
