@@ -12,17 +12,21 @@ interface Settings {
   readonly broker?: BrokerAddress
   readonly source: string
   readonly killedAt?: string
+  /** In which batch it is killed, counted from 1. */
+  readonly killedIn: number
+  readonly stages: readonly number[]
   readonly redriveId: string
 }
 
-const { database, schema, broker, source, killedAt, redriveId } = JSON.parse(
+const { database, schema, broker, source, killedAt, killedIn, stages, redriveId } = JSON.parse(
   process.env['REDRIVE_SETTINGS'] ?? '{}',
 ) as Settings
 const storage = postgresStorage({ connection: database, schema, listen: false, logger: silentLogger })
 const transport = broker === undefined ? undefined : connectTo(broker, [source])
 
+let batch = 0
 const die = (): void => {
-  process.kill(process.pid, 'SIGKILL')
+  if (batch === killedIn) process.kill(process.pid, 'SIGKILL')
 }
 /** Between an answer of the broker and the line that says so; nobody knows of it afterwards. */
 const unwritten: Readonly<Record<string, string>> = { confirmed: 'published', takenOff: 'settled' }
@@ -30,6 +34,7 @@ const audit: RedriveAudit = {
   ...storage.redriveAudit,
   async append(records) {
     const step = records[0]?.step
+    if (step === 'intended') batch += 1
     if (killedAt !== undefined && unwritten[killedAt] === step) die()
     await storage.redriveAudit.append(records)
     if (killedAt === step) die()
@@ -46,6 +51,11 @@ const redrive = createRedrive({
   credentials: { application: ['orders'] },
 })
 const approval = { approver: 'a', reason: 'b', scope: [source], expiresAt: new Date(Date.now() + 600_000) }
-await redrive.execute(await redrive.plan({ redriveId }), { approval, watchMs: 0, stages: [3] })
+await redrive.execute(await redrive.plan({ redriveId }), {
+  approval,
+  watchMs: 0,
+  stages,
+  ratePerSecond: 1000,
+})
 await transport?.close()
 await storage.close()
