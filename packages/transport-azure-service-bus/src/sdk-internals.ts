@@ -71,6 +71,24 @@ export function isLinkOpen(message: ServiceBusReceivedMessage): boolean {
   return delivery?.link?.is_open?.() ?? true
 }
 
+/** Keeps of a message only what settles it and renews its lock. Each of its buffers is a view of a whole read from the socket. */
+export function forgetContent(message: ServiceBusReceivedMessage): void {
+  const { delivery } = message as unknown as { readonly delivery?: { tag?: unknown } }
+  if (delivery !== undefined) delivery.tag = ownBytes(delivery.tag)
+  Object.assign(message, {
+    messageId: ownBytes(message.messageId),
+    body: undefined,
+    applicationProperties: undefined,
+    correlationId: undefined,
+    deadLetterErrorDescription: undefined,
+    _rawAmqpMessage: { body: undefined },
+  })
+}
+
+function ownBytes(value: unknown): unknown {
+  return Buffer.isBuffer(value) ? Buffer.from(new Uint8Array(value).buffer) : value
+}
+
 /**
  * Completes a message on its open link. `completeMessage` ends in the same call, behind a span and a retry loop for each
  * message that the transport has no use for; it serves in every other case.

@@ -49,6 +49,8 @@ interface PeekOptions {
   readonly onlyActive?: boolean
   /** Ends where the bodies exceed them. @defaultValue no such bound */
   readonly maxBytes?: number
+  /** Takes each message as it comes: none is kept then, nor counted for `maxBytes`. @defaultValue all are answered */
+  readonly onMessage?: ((message: ServiceBusReceivedMessage) => void) | undefined
 }
 
 /** Up to `limit` messages of a source, from its beginning, without a lock. */
@@ -56,24 +58,28 @@ export async function peek(
   generation: ClientGeneration,
   path: string,
   limit: number,
-  { onlyActive = false, maxBytes = Number.POSITIVE_INFINITY }: PeekOptions = {},
+  { onlyActive = false, maxBytes = Number.POSITIVE_INFINITY, onMessage }: PeekOptions = {},
 ): Promise<readonly ServiceBusReceivedMessage[]> {
   const { client } = generation
   const receiver = client.createReceiver(path, receiverOptions)
   const found: ServiceBusReceivedMessage[] = []
   let from = beginnings.get(client)
+  let count = 0
   let bytes = 0
   try {
-    while (found.length < limit && bytes <= maxBytes) {
+    while (count < limit && bytes <= maxBytes) {
       const options = from === undefined ? {} : { fromSequenceNumber: from }
       const page = await generation.answerTo(
-        receiver.peekMessages(Math.min(limit - found.length, pageSize), options),
+        receiver.peekMessages(Math.min(limit - count, pageSize), options),
       )
       const last = page.at(-1)?.sequenceNumber
       if (last === undefined) break
       const chosen = onlyActive ? page.filter(({ state }) => state === 'active') : page
-      found.push(...chosen)
-      bytes += chosen.reduce((sum, { body }) => sum + (body instanceof Uint8Array ? body.byteLength : 0), 0)
+      count += chosen.length
+      if (onMessage === undefined) {
+        found.push(...chosen)
+        bytes += chosen.reduce((sum, { body }) => sum + (body instanceof Uint8Array ? body.byteLength : 0), 0)
+      } else for (const message of chosen) onMessage(message)
       // Made of one of theirs, since the SDK takes numbers of its own class only.
       beginnings.set(client, last.subtract(last))
       from = last.add(1)

@@ -15,7 +15,7 @@ import { createLinkIntake } from './link-intake.ts'
 import { createLockKeeper } from './lock-keeper.ts'
 import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
 import type { HeldMessage, ReceivingLink, Settle } from './receiving-link.ts'
-import { completeOnLink } from './sdk-internals.ts'
+import { completeOnLink, forgetContent } from './sdk-internals.ts'
 import { createSessionIntake } from './session-intake.ts'
 import type { IntakeEvents } from './source-intake.ts'
 
@@ -33,6 +33,8 @@ export interface ServiceBusSubscriptionSetup {
 
 /** More than this the SDK does not take from one link. */
 const mostCredit = 1000
+/** For one who holds many: the SDK keeps the whole of each message that has not left its place. */
+const holderCredit = 32
 /** Returns that wait for their delay without the place of others. */
 const mostWaitingReturns = 1000
 
@@ -47,7 +49,9 @@ export async function createServiceBusSubscription(
   const { clock, logger } = options
   const { source } = request
   const entity = entityOf(options, source)
-  const credit = Math.min(request.prefetch ?? request.maxInFlight, mostCredit)
+  const { prefetch = request.maxInFlight } = request
+  const holdsMany = request.holdsMany === true && entity?.sessions !== true
+  const credit = Math.min(prefetch, holdsMany ? holderCredit : mostCredit)
   const lockDurationMs = entity?.lockDurationMs ?? options.lockDurationMs
   const locks = createLockKeeper(clock)
   const links = new Set<ReceivingLink>()
@@ -84,15 +88,26 @@ export async function createServiceBusSubscription(
   const connectionLost = (): void => {
     if (links.size > 0 || entity?.sessions === true) lose()
   }
+  let newest: ReceivingLink | undefined
+  /** What is held leaves its place to the next message, until all links together have `prefetch`. */
+  const makeRoom = (): void => {
+    let room = prefetch - credit
+    for (const link of links) if (link !== newest) room -= link.held.size
+    intake.leavePlaces(Math.max(0, room))
+  }
   const events: IntakeEvents = {
     onMessage(held) {
       if (entity?.sessions !== true)
         held.renewal = locks.hold(held, lockDurationMs, held.message.lockedUntilUtc)
       subscription.add(held, readDelivery(held.message, source))
+      if (!holdsMany) return
+      forgetContent(held.message)
+      makeRoom()
     },
     onLockLost: tellLostLock,
     onLink(link) {
       links.add(link)
+      newest = link
       link.closed.addEventListener('abort', () => links.delete(link), { once: true })
     },
     onLinkEnd(ended, error) {
@@ -106,7 +121,8 @@ export async function createServiceBusSubscription(
         if (held.link !== ended) subscription.add(held, readDelivery(held.message, source))
     },
     onOver(reason) {
-      logger.warn('a consumer receives by a new link', { source, reason })
+      // One who holds many needs one link after another.
+      logger[holdsMany ? 'debug' : 'warn']('a consumer receives by a new link', { source, reason })
       subscription.cancelled()
     },
   }
@@ -133,12 +149,13 @@ export async function createServiceBusSubscription(
   }
   const settle = (held: HeldMessage, how: Settle): Promise<SettlementResult> => {
     held.renewal?.remove()
-    return held.link.settle(held, how, how === abandon)
+    const answer = held.link.settle(held, how, how === abandon)
+    return holdsMany ? answer.finally(makeRoom) : answer
   }
   const subscription = createSubscription<HeldMessage>({
     request: { ...request, onRevoked },
     onDelivery: setup.onDelivery,
-    maxWaitingReturns: entity?.sessions === true ? 0 : mostWaitingReturns,
+    maxWaitingReturns: entity?.sessions === true || holdsMany ? 0 : mostWaitingReturns,
     onWaitingReturns: (count) => {
       intake.leavePlaces(count)
     },

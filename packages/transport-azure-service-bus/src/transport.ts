@@ -1,3 +1,4 @@
+import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 import { isLiteBusError, type Transport } from '@litebus/core'
 import { createTransportConsumer, type Delivery, type SettlementResult } from '@litebus/core/adapter'
 import { maxBatchBytes, serviceBusCapabilities } from './capabilities.ts'
@@ -62,12 +63,17 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
     publisher: createServiceBusPublisher(options, publishing),
     consumer,
     browser: {
-      async browse(source, limit, options) {
-        const how = { ...options, onlyActive: true }
+      async browse(source, limit, { onDelivery, ...options } = {}) {
+        const shown = (message: ServiceBusReceivedMessage): Delivery => ({
+          ...readDelivery(message, source),
+          ...untaken,
+        })
+        const onMessage = (message: ServiceBusReceivedMessage): void => onDelivery?.(shown(message))
+        const how = { ...options, onlyActive: true, ...(onDelivery === undefined ? {} : { onMessage }) }
         const found = await peek(consuming.current(), source, limit, how).catch((error: unknown) => {
           throw unusable(source, error)
         })
-        return found.map((message): Delivery => ({ ...readDelivery(message, source), ...untaken }))
+        return found.map(shown)
       },
     },
     async probe(destination) {

@@ -11,8 +11,8 @@ export interface HeldMessage {
   readonly receiptHandle: string
   /** Group that it keeps its order in; undefined on a standard queue. */
   readonly group: string | undefined
-  /** What is handed out. */
-  readonly facts: DeliveryFacts
+  /** What is handed out; see {@link forgetContent}. */
+  facts: DeliveryFacts
   /** When it came. */
   readonly receivedAtMs: number
   /** Until when the queue hides it, by the clock here. */
@@ -23,6 +23,20 @@ export interface HeldMessage {
   isLost: boolean
   /** True once it is on its way back or off the queue. */
   isLeaving: boolean
+}
+
+const noBody = new Uint8Array()
+
+/** Keeps of a message only what settles it and names it in the log. */
+export function forgetContent(held: HeldMessage): void {
+  const { destination, messageId } = held.facts.message
+  const message = {
+    destination,
+    body: noBody,
+    headers: {},
+    ...(messageId === undefined ? {} : { messageId }),
+  }
+  held.facts = { ...held.facts, message }
 }
 
 /** Longest id that an inbox takes. */

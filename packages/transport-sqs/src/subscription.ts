@@ -12,7 +12,7 @@ import {
 import type { SqsCalls } from './calls.ts'
 import { explained, readFault, unavailable } from './errors.ts'
 import { createGroupLines } from './group-lines.ts'
-import { holdMessage, type HeldMessage } from './held-message.ts'
+import { forgetContent, holdMessage, type HeldMessage } from './held-message.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type Queues } from './queues.ts'
 import { createReceiveSize } from './receive-size.ts'
@@ -79,6 +79,10 @@ export async function createSqsSubscription(
     keeper.keep(one)
     return one
   }
+  const handOut = (one: HeldMessage): void => {
+    subscription.add(one, one.facts)
+    if (request.holdsMany === true) forgetContent(one)
+  }
   const letGo = (one: HeldMessage): void => {
     held.delete(one)
     receiver.wake()
@@ -109,7 +113,7 @@ export async function createSqsSubscription(
     if (one.group === undefined) return result
     if (result === 'settled' && stopping?.aborted !== true) {
       const next = lines.next(one)
-      if (next !== undefined) subscription.add(next, next.facts)
+      if (next !== undefined) handOut(next)
       // It may come again: nothing that was sent after it may be handled before.
     } else void returnAll(lines.leave(one))
     return result
@@ -128,7 +132,7 @@ export async function createSqsSubscription(
       // All are in line before one is handed out: it may go back within that call, and takes those behind it along.
       const firsts = taken.filter((one) => lines.enter(one))
       // What arrives during a pause is held until its end, since a return counts as a receive.
-      for (const one of firsts) subscription.add(one, one.facts)
+      for (const one of firsts) handOut(one)
       return undefined
     },
     onFailure(error) {

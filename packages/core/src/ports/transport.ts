@@ -93,6 +93,11 @@ export interface SubscribeOptions {
    * @defaultValue false
    */
   readonly recorded?: boolean
+  /**
+   * Whoever subscribes holds up to `maxInFlight` deliveries for long, as a redrive does: of a message that was handed out,
+   * the transport should keep only what settles it. @defaultValue false
+   */
+  readonly holdsMany?: boolean
   /** Called when the subscription ended for good without being stopped; the reason names what to do. */
   readonly onFailure?: (error: unknown) => void
   /**
@@ -143,11 +148,14 @@ export interface TransportConsumer {
 
 /** Looks at messages without taking them, for redrive. */
 export interface TransportBrowser {
-  /** Up to `limit` messages of a source; fewer where their bodies exceed `maxBytes`. @defaultValue no such bound */
+  /**
+   * Up to `limit` messages of a source; fewer where their bodies exceed `maxBytes`. A browser may hand them to `onDelivery`
+   * as they come instead: it keeps none then, and answers with none. @defaultValue no such bound
+   */
   browse(
     source: string,
     limit: number,
-    options?: { readonly maxBytes?: number },
+    options?: { readonly maxBytes?: number; readonly onDelivery?: (delivery: Delivery) => void },
   ): Promise<readonly Delivery[]>
 }
 
