@@ -39,7 +39,11 @@ export const architectureRules: ArchitectureRules = {
     axis: domain('contracts', 'engine'),
     settlement: domain('contracts', 'engine'),
     'axis-bridge': domain('contracts', 'engine'),
-    operations: domain('contracts', 'engine'),
+    operations: {
+      mayDependOn: ['contracts', 'engine'],
+      // For the temporary file of a redrive.
+      builtins: [...pureBuiltins, 'node:fs', 'node:os', 'node:path', 'node:v8'],
+    },
     'command-line': {
       mayDependOn: ['contracts', 'operations', 'storage-adapter', 'transport-adapter'],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],

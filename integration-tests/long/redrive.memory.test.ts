@@ -1,14 +1,17 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { expect, it } from '@jest/globals'
-import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { describe, expect, it } from '@jest/globals'
+import { manualClock, type TestDestination } from '@litebus/conformance'
+import { silentLogger, uuidV7, type Transport } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
 import { brokerPlace, createRedrive, memoryAudit, storePlace, type RedriveReport } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'
+import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
+import { sqsTransport } from '@litebus/transport-sqs'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { eventually } from '../services/index.ts'
+import { createSqsQueue, eventually, sqsSettings, startServiceBusProcess } from '../services/index.ts'
+import { withSqs } from '../services/sqs/sqs-client.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 import { testedTransports } from '../transports/tested-transports.ts'
 
@@ -102,118 +105,155 @@ await describeWithServices('a redrive of 10 000 dead letters', ['postgres'], ({ 
 
 const digestOf = (body: Uint8Array): string => createHash('sha256').update(body).digest('hex')
 
+/** Opens a broker with two empty destinations for the time of some work. */
+type WithBroker = (
+  work: (transport: Transport, orders: TestDestination, dead: TestDestination) => Promise<void>,
+) => Promise<void>
+
+function itHoldsOneWindow(withBroker: WithBroker): void {
+  it.each([
+    { letters: count, bytes: bodyBytes, limit: count, maxHeldBytes: 64_000_000 },
+    { letters: 200, bytes: 400_000, limit: count, maxHeldBytes: 20_000_000 },
+    { letters: 400, bytes: 200_000, limit: 150, maxHeldBytes: 10_000_000 },
+  ])(
+    'of $letters letters of $bytes bytes with a limit of $limit holds one window of bodies, and leaves other causes',
+    ({ letters, bytes, limit, maxHeldBytes }) =>
+      withBroker(async (transport, orders, dead) => {
+        const digests = new Map<string | undefined, string>()
+        for (let parked = 0; parked < letters; parked += 20) {
+          const messages = Array.from({ length: 20 }, (_, index) => ({
+            destination: dead.destination,
+            messageId: uuidV7(),
+            body: randomBytes(bytes),
+            headers: {
+              [hopHeaders.originDestination]: orders.destination,
+              [hopHeaders.failureCode]: index % 10 === 0 ? 'STAYS' : `MENDED_${String(index % 2)}`,
+            },
+          }))
+          await transport.publisher.publish(messages)
+          for (const { messageId, body, headers } of messages)
+            if (headers[hopHeaders.failureCode] !== 'STAYS') digests.set(messageId, digestOf(body))
+        }
+        const before = inUse()
+        let most = 0
+        const measure = (): void => {
+          most = Math.max(most, inUse() - before)
+        }
+        let batches = 0
+        const audit = memoryAudit()
+        const tool = createRedrive({
+          places: [
+            brokerPlace({
+              transport,
+              source: dead.source,
+              principal: 'operator',
+              keepsReturned: true,
+              maxHeldBytes,
+              // A reading ends after thirty times as long, and KafkaJS is slow within Jest.
+              quietMs: 5000,
+            }),
+          ],
+          audit: {
+            ...audit,
+            // It is asked while a place is open, also for a plan.
+            countRedrives(...asked) {
+              measure()
+              return audit.countRedrives(...asked)
+            },
+          },
+          credentials: { application: ['orders'] },
+        })
+        const { groups } = await tool.groups({ limit })
+        const mended = groups.filter(({ failure }) => failure.code !== 'STAYS').map(({ groupId }) => groupId)
+        const plan = await tool.plan({ groups: mended, limit })
+        expect(plan.cutOff).toHaveLength(limit < letters ? 1 : 0)
+        const report = await tool.execute(plan, {
+          approval: {
+            approver: 'a',
+            reason: 'b',
+            scope: [dead.source],
+            expiresAt: new Date(Date.now() + 600_000),
+          },
+          watchMs: 0,
+          ratePerSecond: 10_000,
+          onProgress() {
+            // A collection takes long: about ten of them, however many batches there are.
+            if (batches % Math.ceil(letters / 1000) === 0) measure()
+            batches += 1
+          },
+          ...(limit < letters ? { stages: [] } : {}),
+        })
+        // One window, the buffers of the client, and what is known and audited of each letter.
+        expect(most).toBeLessThan(maxHeldBytes + 15_000_000 + letters * 5000)
+        const moved = report.groups.reduce((sum, group) => sum + group.moved, 0)
+        // Partitions are read in no fixed order, so the first letters of a topic differ a little each time.
+        expect(moved).toBeGreaterThanOrEqual(limit < letters ? limit / 2 : digests.size)
+        expect(audit.records.filter(({ step }) => step === 'settled')).toHaveLength(moved)
+        expect(audit.records.filter(({ step }) => step === 'kept')).toEqual([])
+
+        const arrived: (readonly [string | undefined, string])[] = []
+        const reader = await transport.consumer.subscribe(
+          { source: orders.source, maxInFlight: 100 },
+          (delivery) => {
+            arrived.push([delivery.message.messageId, digestOf(delivery.message.body)])
+            void delivery.accept()
+          },
+        )
+        await eventually(
+          () => {
+            expect(arrived.length).toBe(moved)
+          },
+          { expectation: 'all copies to arrive', timeoutMs: 120_000 },
+        )
+        await reader.stop({ budgetMs: 5000 })
+        expect(new Map(arrived).size).toBe(moved)
+        expect(arrived.filter(([id, digest]) => digests.get(id) !== digest)).toEqual([])
+        const left = await tool.groups()
+        expect(left.groups.reduce((sum, group) => sum + group.count, 0)).toBe(letters - moved)
+      }),
+    600_000,
+  )
+}
+
 await describeTransports(
   'a redrive from a broker',
   ({ withPath }) => {
-    it.each([
-      { letters: count, bytes: bodyBytes, limit: count, maxHeldBytes: 64_000_000 },
-      { letters: 200, bytes: 400_000, limit: count, maxHeldBytes: 20_000_000 },
-      { letters: 400, bytes: 200_000, limit: 150, maxHeldBytes: 10_000_000 },
-    ])(
-      'of $letters letters of $bytes bytes with a limit of $limit holds one window of bodies, and leaves other causes',
-      ({ letters, bytes, limit, maxHeldBytes }) =>
-        withPath(async ({ fixture }) => {
-          const [orders, dead] = [
-            await fixture.createDestination('plain'),
-            await fixture.createDestination('plain'),
-          ]
-          await using transport = fixture.connect()
-          const digests = new Map<string | undefined, string>()
-          for (let parked = 0; parked < letters; parked += 20) {
-            const messages = Array.from({ length: 20 }, (_, index) => ({
-              destination: dead.destination,
-              messageId: uuidV7(),
-              body: randomBytes(bytes),
-              headers: {
-                [hopHeaders.originDestination]: orders.destination,
-                [hopHeaders.failureCode]: index % 10 === 0 ? 'STAYS' : `MENDED_${String(index % 2)}`,
-              },
-            }))
-            await transport.publisher.publish(messages)
-            for (const { messageId, body, headers } of messages)
-              if (headers[hopHeaders.failureCode] !== 'STAYS') digests.set(messageId, digestOf(body))
-          }
-          const before = inUse()
-          let most = 0
-          const measure = (): void => {
-            most = Math.max(most, inUse() - before)
-          }
-          let batches = 0
-          const audit = memoryAudit()
-          const tool = createRedrive({
-            places: [
-              brokerPlace({
-                transport,
-                source: dead.source,
-                principal: 'operator',
-                keepsReturned: true,
-                maxHeldBytes,
-                // A reading ends after thirty times as long, and KafkaJS is slow within Jest.
-                quietMs: 5000,
-              }),
-            ],
-            audit: {
-              ...audit,
-              // It is asked while a place is open, also for a plan.
-              countRedrives(...asked) {
-                measure()
-                return audit.countRedrives(...asked)
-              },
-            },
-            credentials: { application: ['orders'] },
-          })
-          const { groups } = await tool.groups({ limit })
-          const mended = groups
-            .filter(({ failure }) => failure.code !== 'STAYS')
-            .map(({ groupId }) => groupId)
-          const plan = await tool.plan({ groups: mended, limit })
-          expect(plan.cutOff).toHaveLength(limit < letters ? 1 : 0)
-          const report = await tool.execute(plan, {
-            approval: {
-              approver: 'a',
-              reason: 'b',
-              scope: [dead.source],
-              expiresAt: new Date(Date.now() + 600_000),
-            },
-            watchMs: 0,
-            ratePerSecond: 10_000,
-            onProgress() {
-              // A collection takes long: about ten of them, however many batches there are.
-              if (batches % Math.ceil(letters / 1000) === 0) measure()
-              batches += 1
-            },
-            ...(limit < letters ? { stages: [] } : {}),
-          })
-          // One window, the buffers of the client, and what is known and audited of each letter.
-          expect(most).toBeLessThan(maxHeldBytes + 15_000_000 + letters * 5000)
-          const moved = report.groups.reduce((sum, group) => sum + group.moved, 0)
-          // Partitions are read in no fixed order, so the first letters of a topic differ a little each time.
-          expect(moved).toBeGreaterThanOrEqual(limit < letters ? limit / 2 : digests.size)
-          expect(audit.records.filter(({ step }) => step === 'settled')).toHaveLength(moved)
-          expect(audit.records.filter(({ step }) => step === 'kept')).toEqual([])
-
-          const arrived: (readonly [string | undefined, string])[] = []
-          const reader = await transport.consumer.subscribe(
-            { source: orders.source, maxInFlight: 100 },
-            (delivery) => {
-              arrived.push([delivery.message.messageId, digestOf(delivery.message.body)])
-              void delivery.accept()
-            },
-          )
-          await eventually(
-            () => {
-              expect(arrived.length).toBe(moved)
-            },
-            { expectation: 'all copies to arrive' },
-          )
-          await reader.stop({ budgetMs: 5000 })
-          expect(new Map(arrived).size).toBe(moved)
-          expect(arrived.filter(([id, digest]) => digests.get(id) !== digest)).toEqual([])
-          const left = await tool.groups()
-          expect(left.groups.reduce((sum, group) => sum + group.count, 0)).toBe(letters - moved)
-        }),
-      600_000,
+    itHoldsOneWindow((work) =>
+      withPath(async ({ fixture }) => {
+        const [orders, dead] = [
+          await fixture.createDestination('plain'),
+          await fixture.createDestination('plain'),
+        ]
+        await using transport = fixture.connect()
+        await work(transport, orders, dead)
+      }),
     )
   },
   testedTransports.filter(({ package: name }) => name === 'transport-amqp' || name === 'transport-kafka'),
 )
+
+// The fixtures of SQS and Service Bus keep every message in this process, and would be measured as well.
+const queue = (name: string): TestDestination => ({ destination: name, source: name })
+
+await describeWithServices('a redrive from SQS', ['sqs'], ({ sqs }) => {
+  itHoldsOneWindow(async (work) => {
+    await using queues = await sqs.createQueues()
+    const [orders, dead] = [queue(`${queues.prefix}orders`), queue(`${queues.prefix}dead`)]
+    await withSqs(queues.url, async (client) => {
+      for (const { source } of [orders, dead]) await createSqsQueue(client, { name: source })
+    })
+    await using transport = sqsTransport({ clientOptions: sqsSettings(queues.url), receiveWaitMs: 1000 })
+    await work(transport, orders, dead)
+  })
+})
+
+describe('a redrive from Service Bus', () => {
+  itHoldsOneWindow(async (work) => {
+    await using server = await startServiceBusProcess()
+    const [orders, dead] = [queue('orders'), queue('dead')]
+    for (const { source } of [orders, dead]) await server.createQueue(source)
+    const { connectionString } = server
+    await using transport = azureServiceBusTransport({ connectionString, maxMessageBytes: 1_000_000 })
+    await work(transport, orders, dead)
+  })
+})

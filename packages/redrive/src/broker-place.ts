@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os'
 import {
   idOfDelivery,
   InvalidOperationError,
@@ -11,6 +12,7 @@ import {
 import {
   portRules,
   readOptions,
+  type Delivery,
   type OptionShape,
   type PublishOutcome,
   type SettlementResult,
@@ -19,9 +21,10 @@ import {
 import { redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
-import { HeldLetters } from './held-letters.ts'
+import { countFitting, HeldLetters } from './held-letters.ts'
 import { readRecords } from './read-records.ts'
 import { readPlace } from './reading.ts'
+import { SpillFile } from './spill-file.ts'
 import { aftermathOf } from './store-place.ts'
 
 /** Options of {@link brokerPlace}. */
@@ -45,10 +48,14 @@ export interface BrokerPlaceOptions {
   readonly keepsReturned?: boolean
   /**
    * Most bytes of bodies in memory. With a transport that has a `scanner` (RabbitMQ, Kafka) the place is read again for each
-   * such window; without one, more of them are refused, and a smaller `limit` is asked for.
-   * @defaultValue 64 MiB with a `scanner`, else 512 MiB
+   * such window; without one, the others wait in a temporary file. @defaultValue 64 MiB
    */
   readonly maxHeldBytes?: number
+  /**
+   * Most bytes of that file, which is encrypted and has no name. More are refused, and a smaller `limit` is asked for; with
+   * 0 nothing is written to disk. @defaultValue 4 GiB
+   */
+  readonly maxSpilledBytes?: number
   /**
    * How long nothing may come until a place counts as read to its end, in milliseconds: longer where letters come slowly,
    * and five times as long before the first one. @defaultValue 1000
@@ -68,6 +75,7 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   inbox: { members: ['query'], optional: true },
   keepsReturned: 'boolean?',
   maxHeldBytes: 'any?',
+  maxSpilledBytes: 'any?',
   quietMs: 'any?',
   retentionMs: 'any?',
   clock: portRules.clock,
@@ -75,8 +83,10 @@ const shape: OptionShape<BrokerPlaceOptions> = {
 
 /** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
 const roomForReturns = { least: 100, most: 1000 }
-const defaultMaxHeldBytes = 512 * 1024 * 1024
-const defaultWindowBytes = 64 * 1024 * 1024
+const defaultMaxHeldBytes = 64 * 1024 * 1024
+const defaultMaxSpilledBytes = 4 * 1024 * 1024 * 1024
+/** Of a browser that answers with all messages at once. */
+const defaultMaxBrowsedBytes = 512 * 1024 * 1024
 /** How often one window is read while letters are missing. */
 const readingsOfWindow = 3
 const done: MoveResult = { kind: 'done' }
@@ -132,12 +142,18 @@ function isCounted(transport: Transport, source: string): boolean {
 /** Looks without taking: nothing is held, and nobody notices. */
 async function browse(
   browser: TransportBrowser,
-  { transport, source, maxHeldBytes: maxBytes = defaultMaxHeldBytes }: BrokerPlaceOptions,
+  { transport, source, maxHeldBytes: maxBytes = defaultMaxBrowsedBytes }: BrokerPlaceOptions,
   { name, limit }: { readonly name: string; readonly limit: number },
 ): Promise<OpenPlace> {
-  const seen = new HeldLetters(name)
-  for (const delivery of await browser.browse(source, limit + 1, { maxBytes })) seen.add(delivery)
-  if (seen.bytes > maxBytes) throw tooMuch(source, { maxBytes, letters: seen.size })
+  const seen = new HeldLetters(name, 0)
+  seen.keepNoMore()
+  const onDelivery = (delivery: Delivery): void => {
+    seen.add(delivery)
+  }
+  const atOnce = await browser.browse(source, limit + 1, { maxBytes, onDelivery })
+  if (atOnce.reduce((sum, { message }) => sum + message.body.byteLength, 0) > maxBytes)
+    throw tooMuch(source, { maxBytes, letters: atOnce.length })
+  atOnce.forEach(onDelivery)
   const refuse = (): Promise<never> =>
     Promise.reject(new InvalidOperationError(`expected ${name} to be looked at only, found a change of it`))
   return {
@@ -163,6 +179,12 @@ function tooMuch(
 ): InvalidOperationError {
   return new InvalidOperationError(
     `expected dead letters of at most ${String(maxBytes)} bytes to hold, found more in the first ${String(letters)} of ${source}: look at fewer at a time, with a limit of ${String(Math.ceil(letters / 3))}`,
+  )
+}
+
+function noRoomOnDisk(source: string, code: string): InvalidOperationError {
+  return new InvalidOperationError(
+    `expected to write dead letters of ${source} to a temporary file in ${tmpdir()}, found ${code}: none has moved; make room there, set TMPDIR to another folder, or look at fewer at a time with a smaller limit`,
   )
 }
 
@@ -197,22 +219,28 @@ async function openBroker(
 ): Promise<OpenPlace> {
   const { transport, source, inbox, quietMs = 1000, clock = systemClock } = options
   const { scanner } = transport
-  const { maxHeldBytes = scanner === undefined ? defaultMaxHeldBytes : defaultWindowBytes } = options
-  const windowBytes = onlyLooks ? 0 : maxHeldBytes
-  const held = new HeldLetters(name, scanner === undefined ? undefined : windowBytes)
+  const { maxHeldBytes = defaultMaxHeldBytes, maxSpilledBytes = defaultMaxSpilledBytes } = options
+  const file = scanner === undefined && !onlyLooks ? new SpillFile(maxSpilledBytes) : undefined
+  const held = new HeldLetters(name, maxHeldBytes, file)
+  if (onlyLooks) held.keepNoMore()
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
   const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
   let heldUntil = clock.monotonic() + maxHoldMs
   const how = { consumer: scanner ?? transport.consumer, source, maxInFlight, quietMs, clock }
-  const isTooMuch = (): boolean => held.bytes > maxHeldBytes
   // One more than the limit tells that there are more.
   let reading = await readPlace(
     held,
     how,
-    (patience) => held.size > limit || patience.isSpent() || isTooMuch(),
-  )
+    (patience) => held.size > limit || patience.isSpent() || file?.refusal !== undefined,
+  ).catch((error: unknown) => {
+    file?.close()
+    throw error
+  })
+  // What comes later is only counted.
+  held.keepNoMore()
   const close = async (): Promise<void> => {
     const { subscription } = reading
+    file?.close()
     // All goes back to where it was. A quorum queue would put what is returned by name at its end.
     if (scanner !== undefined) {
       await subscription.stop({ budgetMs: 0 })
@@ -224,10 +252,13 @@ async function openBroker(
     await Promise.all(left.map(({ delivery }) => delivery.returnToQueue()))
     await subscription.stop({ budgetMs: left.length === 0 ? 0 : 5000 })
   }
-  if (isTooMuch()) {
-    const { size } = held
+  const refusal = file?.refusal
+  if (refusal !== undefined) {
+    const fitted = held.all().filter(({ message, spilled }) => (message ?? spilled) !== undefined).length
     await close()
-    throw tooMuch(source, { maxBytes: maxHeldBytes, letters: size })
+    throw refusal === 'FULL'
+      ? tooMuch(source, { maxBytes: maxHeldBytes + maxSpilledBytes, letters: fitted + 1 })
+      : noRoomOnDisk(source, refusal)
   }
   const hasMore = held.size > limit || !reading.isComplete
   const letters = held
@@ -287,7 +318,9 @@ async function openBroker(
     },
     targetOf,
     isItself: isItselfFor(transport, source),
-    ...(scanner === undefined ? {} : { load, reclaim }),
+    ...(scanner === undefined
+      ? { load: (upcoming) => Promise.resolve(countFitting(upcoming, maxHeldBytes)) }
+      : { load, reclaim }),
     async publish(chosen, { redriveId, target }) {
       // After its consumer timeout a broker takes the letters back, and a copy published then would be a duplicate.
       if (clock.monotonic() >= heldUntil)
@@ -295,7 +328,7 @@ async function openBroker(
       const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
       const handled = await handledBefore(inbox, chosen.map(idOf))
       const copies = chosen.flatMap((letter) => {
-        const [message, destination] = [held.get(letter.letterId)?.message, targetOf(letter, target)]
+        const [message, destination] = [held.messageOf(letter.letterId), targetOf(letter, target)]
         if (message === undefined || destination === undefined) return []
         const { letterId } = letter
         return redriveCopy(message, idOfCopy(letter), { destination, redriveId, letterId })

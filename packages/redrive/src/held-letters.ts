@@ -1,8 +1,9 @@
-import { types } from 'node:util'
 import type { InboundMessage } from '@litebus/core'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
+import { detached } from './detached.ts'
 import { readDelivery } from './read-delivery.ts'
+import type { Spilled, SpillFile } from './spill-file.ts'
 
 /** A letter with the right to take it off its place. */
 export interface HeldLetter {
@@ -10,12 +11,15 @@ export interface HeldLetter {
   readonly delivery: Pick<Delivery, 'accept' | 'returnToQueue'>
   /** Undefined where it is outside the window. */
   readonly message: InboundMessage | undefined
+  /** Where its message is instead, if it was written to the file. */
+  readonly spilled?: Spilled | undefined
 }
 
 /** Letters of a broker that are held, by their ids. What was lost with a connection comes again under the same ones. */
 export class HeldLetters {
   readonly #place: string
-  readonly #windowBytes: number | undefined
+  readonly #windowBytes: number
+  readonly #file: SpillFile | undefined
   readonly #held = new Map<string, HeldLetter>()
   /** Letters that nothing tells apart are counted, in the order in which they come. */
   readonly #alike = new Map<string, number>()
@@ -29,10 +33,11 @@ export class HeldLetters {
   #wanted: ReadonlySet<string> | undefined
   #bytes = 0
 
-  /** Without `windowBytes` all messages are kept. */
-  constructor(place: string, windowBytes?: number) {
+  /** With a file the window stays where it is, and the messages beyond it go there. */
+  constructor(place: string, windowBytes: number, file?: SpillFile) {
     this.#place = place
     this.#windowBytes = windowBytes
+    this.#file = file
   }
 
   /** How many there are. */
@@ -45,11 +50,6 @@ export class HeldLetters {
     return this.#awaited.size
   }
 
-  /** Bytes of the bodies in memory. */
-  get bytes(): number {
-    return this.#bytes
-  }
-
   /** Takes a delivery in, and answers whether its letter has come before. */
   add(delivery: Delivery): boolean {
     const read = readDelivery(delivery, this.#place)
@@ -59,10 +59,11 @@ export class HeldLetters {
     }
     const letter = { ...read, letterId: this.#idOf(delivery, read.letterId) }
     const isKnown = this.#awaited.delete(letter.letterId)
-    this.#dropMessage(letter.letterId)
-    const held = this.#hold(letter, delivery)
-    if (held.message !== undefined) this.#bytes += letter.bytes
-    this.#held.set(letter.letterId, held)
+    const { message, ...withoutMessage } = delivery
+    const before = this.#held.get(letter.letterId)
+    // The same id says that it is the same message.
+    const kept = (before?.message ?? before?.spilled) === undefined ? this.#keep(letter, message) : before
+    this.#held.set(letter.letterId, { message: undefined, ...kept, letter, delivery: withoutMessage })
     return isKnown
   }
 
@@ -71,20 +72,25 @@ export class HeldLetters {
     this.#alike.clear()
     this.#byDeliveryId.clear()
     this.#awaited = new Set(this.#held.keys())
-    if (this.#windowBytes !== undefined) for (const letterId of this.#awaited) this.#dropMessage(letterId)
+    if (this.#file === undefined) for (const letterId of this.#awaited) this.#dropMessage(letterId)
   }
 
   /** Moves the window to the first of these letters, at least one: their messages are kept when they come again. */
   want(letters: readonly DeadLetter[]): void {
-    const wanted = new Set<string>()
-    let room = this.#windowBytes ?? Number.POSITIVE_INFINITY
-    for (const { letterId, bytes } of letters) {
-      room -= bytes
-      if (room < 0 && wanted.size > 0) break
-      wanted.add(letterId)
-    }
-    this.#wanted = wanted
+    const wanted = letters.slice(0, countFitting(letters, this.#windowBytes))
+    this.#wanted = new Set(wanted.map(({ letterId }) => letterId))
     this.revoked()
+  }
+
+  /** Keeps no message of letters that come from now on, until some are wanted. */
+  keepNoMore(): void {
+    this.#wanted = new Set()
+  }
+
+  /** The message of a letter, from memory or from the file. */
+  messageOf(letterId: string): InboundMessage | undefined {
+    const { message, spilled } = this.#held.get(letterId) ?? {}
+    return spilled === undefined ? message : this.#file?.read(spilled)
   }
 
   /** Whether the delivery of a letter was revoked, and has not come again. */
@@ -137,11 +143,15 @@ export class HeldLetters {
     }
   }
 
-  #hold(letter: DeadLetter, delivery: Delivery): HeldLetter {
-    if (this.#windowBytes === undefined) return { letter, delivery, message: delivery.message }
-    const { message, ...withoutMessage } = delivery
-    const isKept = this.#wanted?.has(letter.letterId) ?? this.#bytes + letter.bytes <= this.#windowBytes
-    return { letter, delivery: withoutMessage, message: isKept ? detached(message) : undefined }
+  #keep({ letterId, bytes }: DeadLetter, message: InboundMessage): Pick<HeldLetter, 'message' | 'spilled'> {
+    if (this.#wanted?.has(letterId) ?? this.#bytes + bytes <= this.#windowBytes) {
+      this.#bytes += bytes
+      return { message: detached(message) }
+    }
+    return {
+      message: undefined,
+      spilled: this.#wanted === undefined ? this.#file?.write(message) : undefined,
+    }
   }
 
   #dropMessage(letterId: string): void {
@@ -158,11 +168,9 @@ export class HeldLetters {
   }
 }
 
-/** A copy with bytes of its own: a client hands out views, each of which keeps a whole fetch in memory. */
-function detached<T>(value: T): T
-function detached(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || types.isDate(value)) return value
-  if (types.isUint8Array(value)) return new Uint8Array(value)
-  if (Array.isArray(value)) return value.map((inner: unknown) => detached(inner))
-  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, detached(inner)]))
+/** How many of the first letters have room in so many bytes: at least one, if there is one. */
+export function countFitting(letters: readonly DeadLetter[], maxBytes: number): number {
+  let room = maxBytes
+  const over = letters.findIndex(({ bytes }) => (room -= bytes) < 0)
+  return over === -1 ? letters.length : Math.max(1, over)
 }

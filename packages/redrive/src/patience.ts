@@ -31,6 +31,11 @@ export class Patience {
     this.#lastMs = nowMs
   }
 
+  /** Nothing could come until now, so that silence says nothing. */
+  excuse(): void {
+    if (this.#lastMs !== undefined) this.#lastMs = this.#clock.monotonic()
+  }
+
   /** Waits a moment. What it takes longer was a stall of this process, and does not count as silence of the broker. */
   async wait(): Promise<void> {
     const waitMs = Math.min(this.#quietMs, 100)

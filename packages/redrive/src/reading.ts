@@ -34,13 +34,18 @@ export async function readPlace(
     wasRevoked = true
     held.revoked()
   }
-  const subscription = await consumer.subscribe({ source, maxInFlight, onRevoked }, (delivery) => {
+  const request = { source, maxInFlight, holdsMany: true, onRevoked }
+  const subscription = await consumer.subscribe(request, (delivery) => {
     const isKnown = held.add(delivery)
     patience.came()
     // Known letters have an end, so their time is not counted.
     if (isKnown) patience.begin()
   })
   patience.begin()
-  while (!patience.isOver() && !isEnough(patience)) await patience.wait()
+  while (!patience.isOver() && !isEnough(patience)) {
+    await patience.wait()
+    // Between two connections, or two links of Service Bus.
+    if (subscription.state === 'recovering') patience.excuse()
+  }
   return { subscription, maxInFlight, isComplete: patience.isOver(), wasRevoked }
 }

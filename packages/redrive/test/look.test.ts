@@ -110,7 +110,7 @@ it('names a letter without an id alike however often it was delivered', async ()
 it('holds no more bodies than fit, and says how many letters do', async () => {
   const { park, transport, ready } = bench()
   await park(30)
-  const place = brokerPlace({ transport, source, quietMs: 20, maxHeldBytes: 500 })
+  const place = brokerPlace({ transport, source, quietMs: 20, maxHeldBytes: 500, maxSpilledBytes: 0 })
   await expect(place.open(1000)).rejects.toThrow(
     /at most 500 bytes to hold, found more.* with a limit of \d+$/,
   )
@@ -130,6 +130,26 @@ it('takes a slow broker for no empty one', async () => {
     },
   }
   const place = brokerPlace({ transport: slow, source, quietMs: 50 })
+  const open = await place.open(10)
+  expect(open.letters).toHaveLength(3)
+  await open.close()
+})
+
+it('takes the time between two links for no end of a place', async () => {
+  const { park, transport } = bench()
+  await park(1)
+  // Longer than the silence after which a place counts as read.
+  let looksLeft = 6
+  const subscribe: Transport['consumer']['subscribe'] = async (request, onDelivery) => {
+    const subscription = await transport.consumer.subscribe(request, onDelivery)
+    const get = (): string => {
+      looksLeft -= 1
+      if (looksLeft === 0) void park(2)
+      return looksLeft >= 0 ? 'recovering' : 'consuming'
+    }
+    return Object.create(subscription, { state: { get } }) as typeof subscription
+  }
+  const place = brokerPlace({ transport: { ...transport, consumer: { subscribe } }, source, quietMs: 20 })
   const open = await place.open(10)
   expect(open.letters).toHaveLength(3)
   await open.close()
