@@ -99,6 +99,8 @@ async function handleUntilSettled(
   const revoked = context.revoked()
   const name = JSON.stringify([delivery.deliveryId ?? messageId, metadata.contractName])
   for (let attempt = first; ;) {
+    // Another consumer may have handled it by now, and the later messages of its key.
+    if (isLost(delivery)) return settleDelivery(delivery, { act: 'return' }, context.budget)
     const formerId = messageId === delivery.identity ? delivery.formerIdentity : undefined
     const run = {
       message,
@@ -121,7 +123,7 @@ async function handleUntilSettled(
       return context.deployment.wait(delivery, { takenAtMs: context.takenAtMs, attempt })
     }
     // What was lost comes again: a copy of it would be one too many.
-    if (outcome.kind !== 'failed' || revoked.aborted) {
+    if (outcome.kind !== 'failed' || revoked.aborted || isLost(delivery)) {
       const delayMs = outcome.kind === 'heldTooLong' ? heldTooLongDelayMs : 0
       return settleDelivery(delivery, { act: 'return', options: { delayMs } }, context.budget)
     }
@@ -146,6 +148,10 @@ async function handleUntilSettled(
     if (terminal === 'nextAttempt') attempt = { ...attempt, attempt: attempt.attempt + 1 }
     else if (terminal !== 'sameAttempt') return terminal
   }
+}
+
+function isLost(delivery: Delivery): boolean {
+  return delivery.isLost?.() === true
 }
 
 /**
@@ -183,7 +189,7 @@ async function meet(
     case 'publishToRetryDestination': {
       // What the broker cannot delay, all of it where it delays nothing, is waited for here: no copy is early.
       const restMs = failed.delayMs - (delayedDelivery ? maxDelayMs : 0)
-      if (restMs > 0 && (await waitHere(restMs, context)) === 'interrupted')
+      if (restMs > 0 && ((await waitHere(restMs, context)) === 'interrupted' || isLost(delivery)))
         return settleDelivery(delivery, { act: 'return' }, budget)
       return handOff(delivery, { kind: 'retry', destination: copies, failed }, context)
     }

@@ -63,20 +63,15 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
     deadLetterDestination: 'orders.dead',
     backoff: { initialDelayMs: 10_000, jitter: 'none' },
   } as const
+  const byCopy = {
+    mode: 'retryDestination',
+    ordering: 'allowReorder',
+    retryDestination: 'orders.retry',
+  } as const
 
   it.each<[string, Partial<ConsumerOptions>]>([
     ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
-    [
-      'gets no retry copy',
-      {
-        retry: {
-          ...retry,
-          mode: 'retryDestination',
-          ordering: 'allowReorder',
-          retryDestination: 'orders.retry',
-        },
-      },
-    ],
+    ['gets no retry copy', { retry: { ...retry, ...byCopy } }],
   ])('%s behind the later messages that another instance has handled', async (_name, options) => {
     const { broker, clock, consumer, put, seen, waiting } = bench()
     const transport = memoryTransport({ broker, reconnectDelayMs: 60_000 })
@@ -96,6 +91,35 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
     expect(seen.map(({ context }) => context.messageId)).toEqual(['first', 'first', 'second'])
     expect(waiting('orders.retry')).toEqual([])
     await Promise.all([cutOff.stop(), other.stop()])
+  })
+
+  it.each<[string, Partial<ConsumerOptions>]>([
+    ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
+    ['gets no retry copy', { retry: { ...retry, ...byCopy } }],
+  ])('%s where it alone was lost, as with a lock', async (_name, options) => {
+    const { clock, consumer, order, seen, transport, waiting } = bench()
+    let isLost = false
+    const locking: Transport = {
+      ...transport,
+      capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
+      consumer: {
+        subscribe: (request, onDelivery) =>
+          transport.consumer.subscribe(request, (delivery) => {
+            onDelivery({ ...delivery, isLost: () => isLost, returnToQueue: () => Promise.resolve('revoked') })
+          }),
+      },
+    }
+    const subject = consumer(() => Promise.reject(new Error('not now')), { ...options, transport: locking })
+    order('a')
+    await subject.start()
+    await clock.advance(1)
+    isLost = true
+    await clock.advance(120_000)
+    expect([seen.length, waiting('orders.retry'), waiting('orders.dead')]).toEqual([1, [], []])
+    expect(subject.counts()).toMatchObject({ pending_redelivery: 1, inFlight: 0 })
+    const stopped = subject.stop({ budgetMs: 0 })
+    await clock.advance(60_000)
+    await stopped
   })
 
   it('is not run when the run that it waited for has failed', async () => {

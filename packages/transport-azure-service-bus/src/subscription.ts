@@ -197,6 +197,7 @@ export async function createServiceBusSubscription(
         // The last one first: what is back may be delivered again before the next one is.
         for (const held of refs.toReversed()) void settle(held, abandon)
       },
+      isLost: (held) => held.lost || held.link.closed.aborted,
       accept: (held) => settle(held, complete),
       returnToQueue: (held) => settle(held, abandon),
       discard: (held, reason) =>

@@ -89,6 +89,7 @@ describe('locks', () => {
       { expectation: 'the loss to be told' },
     )
     arranged.server.faults.refuseRenewals = 0
+    expect(deliveries.slice(0, 2).map((delivery) => delivery.isLost?.())).toEqual([true, false])
     const before = arranged.server.operations.dispositions
     expect(await deliveries[0]?.accept()).toBe('revoked')
     expect(arranged.server.operations.dispositions).toBe(before)

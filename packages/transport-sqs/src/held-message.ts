@@ -1,5 +1,5 @@
 import type { Message } from '@aws-sdk/client-sqs'
-import { wireHeaders } from '@litebus/core'
+import { wireHeaders, type Clock } from '@litebus/core'
 import { isStorableText, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import { readMessage } from './headers.ts'
 import { isFifo } from './queues.ts'
@@ -23,6 +23,11 @@ export interface HeldMessage {
   isLost: boolean
   /** True once it is on its way back or off the queue. */
   isLeaving: boolean
+}
+
+/** Whether the queue still hides a message from other consumers, as far as is known here. */
+export function isHidden({ isLost, hiddenUntilMs }: HeldMessage, clock: Clock): boolean {
+  return !isLost && clock.monotonic() < hiddenUntilMs
 }
 
 const noBody = new Uint8Array()

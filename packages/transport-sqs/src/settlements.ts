@@ -2,7 +2,7 @@ import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type SendResult } from '@litebus/core/adapter'
 import type { HeldEntry, SqsCalls } from './calls.ts'
 import { createEntryBatcher, type EntryBatcher } from './entry-batcher.ts'
-import type { HeldMessage } from './held-message.ts'
+import { isHidden, type HeldMessage } from './held-message.ts'
 import type { VisibilityKeeper } from './visibility.ts'
 
 /** How the messages of a subscription leave it. */
@@ -47,9 +47,9 @@ export function createSettlements(options: SettlementsOptions): Settlements {
     for (let attempt = 1; ; attempt += 1) {
       const result = await batcher.add(entry)
       // An old handle may be answered with success and settle nothing.
-      const isHidden = !held.isLost && clock.monotonic() < held.hiddenUntilMs
-      if (result === 'done') return isHidden ? 'settled' : 'unknown'
-      if (result === 'refused' || !isHidden || over.aborted) return 'unknown'
+      const isOurs = isHidden(held, clock)
+      if (result === 'done') return isOurs ? 'settled' : 'unknown'
+      if (result === 'refused' || !isOurs || over.aborted) return 'unknown'
       await sleep(clock, backoffDelayMs(attempt, pauses, random), over)
     }
   }

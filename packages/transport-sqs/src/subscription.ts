@@ -12,7 +12,7 @@ import {
 import type { SqsCalls } from './calls.ts'
 import { explained, readFault, unavailable } from './errors.ts'
 import { createGroupLines } from './group-lines.ts'
-import { forgetContent, holdMessage, type HeldMessage } from './held-message.ts'
+import { forgetContent, holdMessage, isHidden, type HeldMessage } from './held-message.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type Queues } from './queues.ts'
 import { createReceiveSize } from './receive-size.ts'
@@ -191,6 +191,7 @@ export async function createSqsSubscription(
         })
         setup.afterwards(Promise.all([returned, receiver.idle(over)]))
       },
+      isLost: (one) => !isHidden(one, clock),
       accept: remove,
       discard: remove,
       returnToQueue(one, { delayMs }) {

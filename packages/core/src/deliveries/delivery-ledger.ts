@@ -7,7 +7,7 @@ import { createSettlementAuthority, type SettlementAuthority } from './settlemen
 import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
 
 /** The data of a delivery; the ledger adds the settlement methods. */
-export type DeliveryFacts = Omit<Delivery, 'accept' | 'returnToQueue' | 'discard' | 'extend'>
+export type DeliveryFacts = Omit<Delivery, 'accept' | 'returnToQueue' | 'discard' | 'extend' | 'isLost'>
 
 /** A driver's result for one settlement; `revoked` if this delivery alone was lost. */
 export type SendResult = SettlementResult
@@ -22,6 +22,8 @@ export interface SettlementDriver<Ref> {
   discard(ref: Ref, reason: string): Promise<SendResult>
   /** Extends the time for which the delivery may stay unsettled. */
   extend?(ref: Ref, holdMs: number): Promise<void>
+  /** Whether this delivery alone was lost, as with its lock. */
+  isLost?(ref: Ref): boolean
 }
 
 /** What a ledger needs. */
@@ -237,6 +239,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   }
 
   const extend = driver.extend?.bind(driver)
+  const isLost = driver.isLost?.bind(driver)
   const deliveryOf = (entry: Entry<Ref>, facts: DeliveryFacts): Delivery => {
     const { ref } = entry
     const calls: Mutable<Omit<Delivery, keyof DeliveryFacts>> = {
@@ -246,6 +249,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     }
     // V8 allocates a function literal that is assigned to a property in the old generation, where it keeps the message alive.
     if (extend !== undefined) calls.extend = extend.bind(undefined, ref)
+    if (isLost !== undefined) calls.isLost = isLost.bind(undefined, ref)
     // V8 is slow at adding properties to an object that began as a spread.
     return Object.assign({}, facts, calls)
   }

@@ -58,4 +58,9 @@ export interface Delivery {
   discard(options: { readonly reason: string }): Promise<SettlementResult>
   /** Extends the time for which it may be held, where the broker limits it. */
   extend?(holdMs: number): Promise<void>
+  /**
+   * Whether its own lock or visibility timeout is known to be lost, so that another consumer may have the message. Absent
+   * where deliveries are only lost together, which `onRevoked` of the subscription reports.
+   */
+  isLost?(): boolean
 }

@@ -1,0 +1,44 @@
+import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { silentLogger } from '@litebus/core'
+import type { Delivery } from '@litebus/core/adapter'
+import type { SqsCalls } from '../src/calls.ts'
+import { resolveSqsOptions } from '../src/options.ts'
+import { createQueues } from '../src/queues.ts'
+import { createSqsSubscription } from '../src/subscription.ts'
+import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
+
+it.each(['refused', 'unanswered'])('says that a delivery is lost whose extensions are %s', async (fault) => {
+  const clock = manualClock()
+  const options = resolveSqsOptions({ clock, logger: silentLogger, visibilityTimeoutMs: 30_000 })
+  const queue = fakeFifoQueue()
+  let isExtended = true
+  const calls: SqsCalls = {
+    ...queue,
+    hide() {
+      if (isExtended) return Promise.resolve({ Successful: [{ Id: '0' }] })
+      const refusal = { Id: '0', Code: 'ReceiptHandleIsInvalid', SenderFault: true }
+      return fault === 'refused' ? Promise.resolve({ Failed: [refusal] }) : Promise.reject(new Error('down'))
+    },
+  }
+  const deliveries: Delivery[] = []
+  queue.put('a/1')
+  const subscription = await createSqsSubscription({
+    options,
+    calls,
+    queues: createQueues(options, calls),
+    request: { source: 'orders.fifo', maxInFlight: 1 },
+    onDelivery: (delivery) => deliveries.push(delivery),
+    afterwards: () => undefined,
+    over: new AbortController().signal,
+  })
+  while (deliveries.length === 0) await clock.advance(1)
+  await clock.advance(120_000)
+  expect(deliveries[0]?.isLost?.()).toBe(false)
+  isExtended = false
+  await clock.advance(fault === 'refused' ? 15_000 : 30_000)
+  expect(deliveries[0]?.isLost?.()).toBe(true)
+  const stopped = subscription.stop({ budgetMs: 0 })
+  await clock.advance(1)
+  await stopped
+})
