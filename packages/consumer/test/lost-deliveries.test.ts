@@ -79,7 +79,10 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
       ...transport,
       capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
     }
-    const cutOff = consumer(() => Promise.reject(new Error('not now')), { ...options, transport: undelayed })
+    const cutOff = consumer(() => Promise.reject<undefined>(new Error('not now')), {
+      ...options,
+      transport: undelayed,
+    })
     const other = consumer(done)
     put({ messageId: 'first', orderingKey: 'k' }, { messageId: 'second', orderingKey: 'k' })
     await cutOff.start()
@@ -109,7 +112,10 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
           }),
       },
     }
-    const subject = consumer(() => Promise.reject(new Error('not now')), { ...options, transport: locking })
+    const subject = consumer(() => Promise.reject<undefined>(new Error('not now')), {
+      ...options,
+      transport: locking,
+    })
     order('a')
     await subject.start()
     await clock.advance(1)
@@ -145,9 +151,12 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
 
 it('publishes no more copies of a delivery that was lost while its handoff failed', async () => {
   const { broker, clock, consumer, order, seen, waiting } = bench()
-  const subject = consumer(() => (seen.length === 1 ? Promise.reject(new Error('once')) : undefined), {
-    retry: { deadLetterDestination: 'late' },
-  })
+  const subject = consumer(
+    () => (seen.length === 1 ? Promise.reject<undefined>(new Error('once')) : undefined),
+    {
+      retry: { deadLetterDestination: 'late' },
+    },
+  )
   order('a')
   await subject.start()
   await clock.advance(1)
