@@ -48,14 +48,21 @@ type AcceptedBy<Transaction> = {
   [Handle in keyof Handles]: Handles[Handle] extends Transaction ? Handle : never
 }[keyof Handles]
 
-/** The libraries whose stores take a handle. */
+/**
+ * The libraries whose stores take a handle.
+ *
+ * @public for the program that a long test compiles against a generated client
+ */
 export type Accepting<Handle> = {
   [Library in keyof Wanted]: Handle extends Wanted[Library] ? Library : never
 }[keyof Wanted]
 
 /** Does not compile when a library takes the handle of another one, or its own connection, or not its transaction. */
 export const takesOnlyItsOwn: {
-  readonly [Library in keyof Wanted]: Exactly<AcceptedBy<Wanted[Library]>, Library>
+  readonly [Library in keyof Wanted]: Exactly<
+    AcceptedBy<Wanted[Library]> | Accepting<Handles[Library]>,
+    Library
+  >
 } = {
   drizzle: true,
   kysely: true,
