@@ -116,9 +116,9 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     await connection.close()
   })
 
-  it('that Service Bus parked for a plain client go back to their queue', async () => {
+  it('that Service Bus parked for a plain client go back to their queue, past its duplicate detection', async () => {
     await using server = await startServiceBus({})
-    server.createQueue('orders')
+    server.createQueue('orders', { duplicateWindowMs: 600_000 })
     const url = server.connectionString()
     const { ServiceBusClient } = await import('@azure/service-bus')
     const client = new ServiceBusClient(url)
@@ -135,8 +135,9 @@ await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ ra
     expect(await redriveAll({ system: 'servicebus', url }, 'orders/$DeadLetterQueue')).toEqual([
       ['orders', 'NO_STOCK', 1],
     ])
+    expect(server.counts('orders').ready).toBe(1)
     const [again] = await receiver.receiveMessages(1)
-    expect(again).toMatchObject({ body, messageId: 'a' })
+    expect(again).toMatchObject({ body, applicationProperties: { 'litebus-own-message-id': 'a' } })
     expect(again?.applicationProperties).toMatchObject(typed)
     expect(again?.applicationProperties).not.toHaveProperty('DeadLetterReason')
     await client.close()

@@ -30,7 +30,7 @@ export interface ServiceBusEntity {
    * @defaultValue true
    */
   readonly nativeDeadLetter?: boolean
-  /** It drops a second message of one id. @defaultValue false */
+  /** It drops a second message of one id. @defaultValue unknown: retry and redrive copies get new ids */
   readonly deduplicates?: boolean
   /** It is partitioned: one batch carries one session. @defaultValue false */
   readonly partitioned?: boolean

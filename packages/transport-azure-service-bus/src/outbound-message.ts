@@ -36,14 +36,15 @@ export function writeMessage(
 }
 
 /**
- * The id by which the service detects duplicates. A copy that goes back to its own source always has another one than its
- * original: where duplicate detection is on and not declared, it would be confirmed and dropped.
+ * The id by which the service detects duplicates. A copy that goes back to where its original was gets a new one, unless the
+ * entity is declared without duplicate detection: where that is on and not declared, it would be confirmed and dropped.
  */
 function idAtService(
   { messageId, deduplicationId, destination, headers }: OutboundMessage,
   entity: ServiceBusEntity,
 ): string {
   if (deduplicationId === undefined) return messageId
-  if (entity.deduplicates === true) return deduplicationId
-  return headers[hopHeaders.originDestination] === destination ? randomUUID() : messageId
+  if (entity.deduplicates !== undefined) return entity.deduplicates ? deduplicationId : messageId
+  const goesBack = headers[hopHeaders.originDestination] === destination || hopHeaders.redriveId in headers
+  return goesBack ? randomUUID() : messageId
 }

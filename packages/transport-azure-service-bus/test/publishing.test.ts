@@ -1,3 +1,4 @@
+import { ServiceBusClient } from '@azure/service-bus'
 import { describe, expect, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { eventually, startTcpProxy } from '../../../integration-tests/services/index.ts'
@@ -93,6 +94,17 @@ describe('publishing to Service Bus', () => {
       rejected,
       { status: 'confirmed' },
     ])
+  })
+
+  test('keeps the id of a redriven message where the queue is declared without duplicate detection', async () => {
+    await using arranged = await arrange({}, { entities: [{ name: 'q', deduplicates: false }] })
+    const copy = outbound('a', { deduplicationId: 'hop', headers: { 'msg.redrive-id': 'redrive' } })
+    await arranged.transport.publisher.publish([copy])
+    await using resources = new AsyncDisposableStack()
+    const client = resources.adopt(new ServiceBusClient(arranged.server.connectionString()), (it) =>
+      it.close(),
+    )
+    expect(await client.createReceiver('q').peekMessages(1)).toMatchObject([{ messageId: 'a' }])
   })
 
   test('names a session where a subscription of the topic is declared with them', async () => {
