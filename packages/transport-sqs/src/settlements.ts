@@ -44,6 +44,8 @@ export function createSettlements(options: SettlementsOptions): Settlements {
     held.isLeaving = true
     // An extension that arrives after it would undo a delay.
     await keeper.release(held)
+    // It is back already, and an old handle might uncover it while another consumer works on it.
+    if (batcher === returns && !isHidden(held, clock)) return 'unknown'
     for (let attempt = 1; ; attempt += 1) {
       const result = await batcher.add(entry)
       // An old handle may be answered with success and settle nothing.

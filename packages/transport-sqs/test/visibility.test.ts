@@ -160,6 +160,16 @@ describe('a settlement', () => {
     expect(await removing).toBe('unknown')
   })
 
+  it('returns nothing that is hidden no more: an old handle could uncover it for a third consumer', async () => {
+    const { clock, hold, settlements, answers, sent } = arrange()
+    const held = hold()
+    answers.push(() => Promise.resolve(refused))
+    await clock.advance(timeoutMs / 2)
+    const returning = settlements.giveBack(held)
+    await clock.advance(0)
+    expect([await returning, sent.length]).toEqual(['unknown', 1])
+  })
+
   it('that fails is tried again for as long as the message is hidden, and is unknown afterwards', async () => {
     const { clock, hold, settlements, answers, sent } = arrange()
     const [first, second] = [hold(), hold()]
