@@ -221,7 +221,7 @@ async function openBroker(
   const { scanner } = transport
   const { maxHeldBytes = defaultMaxHeldBytes, maxSpilledBytes = defaultMaxSpilledBytes } = options
   const file = scanner === undefined && !onlyLooks ? new SpillFile(maxSpilledBytes) : undefined
-  const held = new HeldLetters(name, maxHeldBytes, file)
+  const held = new HeldLetters(name, maxHeldBytes, { file, limit })
   if (onlyLooks) held.keepNoMore()
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
   const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)

@@ -20,6 +20,7 @@ export class HeldLetters {
   readonly #place: string
   readonly #windowBytes: number
   readonly #file: SpillFile | undefined
+  readonly #limit: number
   readonly #held = new Map<string, HeldLetter>()
   /** Letters that nothing tells apart are counted, in the order in which they come. */
   readonly #alike = new Map<string, number>()
@@ -33,8 +34,16 @@ export class HeldLetters {
   #wanted: ReadonlySet<string> | undefined
   #bytes = 0
 
-  /** With a file the window stays where it is, and the messages beyond it go there. */
-  constructor(place: string, windowBytes: number, file?: SpillFile) {
+  /** With a file the window stays where it is, and the messages beyond it go there, of the first `limit` letters. */
+  constructor(
+    place: string,
+    windowBytes: number,
+    {
+      file,
+      limit = Number.POSITIVE_INFINITY,
+    }: { readonly file?: SpillFile | undefined; readonly limit?: number } = {},
+  ) {
+    this.#limit = limit
     this.#place = place
     this.#windowBytes = windowBytes
     this.#file = file
@@ -148,10 +157,8 @@ export class HeldLetters {
       this.#bytes += bytes
       return { message: detached(message) }
     }
-    return {
-      message: undefined,
-      spilled: this.#wanted === undefined ? this.#file?.write(message) : undefined,
-    }
+    const isNeeded = this.#wanted === undefined && this.#held.size < this.#limit
+    return { message: undefined, spilled: isNeeded ? this.#file?.write(message) : undefined }
   }
 
   #dropMessage(letterId: string): void {

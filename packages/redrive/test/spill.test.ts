@@ -87,6 +87,13 @@ it('moves nothing where the file would exceed its bound, and names a limit', asy
   expect([ready('orders'), ready(source)]).toEqual([0, 30])
 })
 
+it('needs no room for the letters beyond its limit', async () => {
+  const { park, tool, ready } = spilling({ maxSpilledBytes: 0 })
+  await park(30)
+  await tool.execute(await tool.plan({ limit: 3 }), fast)
+  expect([ready('orders'), ready(source)]).toEqual([3, 27])
+})
+
 it('keeps types in a file that has no name, shows nothing to others, and notices damage', () => {
   jest.clearAllMocks()
   const message: InboundMessage = {
