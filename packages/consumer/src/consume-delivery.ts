@@ -12,6 +12,7 @@ import {
 } from '@litebus/core/adapter'
 import {
   admit,
+  headerBoundsHold,
   isOversize,
   attemptOf,
   type Attempt,
@@ -58,7 +59,8 @@ export async function consumeDelivery(
   const messageId = messageIdOf({ ...delivery, message })
   const admitted = readDelivery(delivery, message, options)
   if ('refused' in admitted) {
-    const refused = { ...unhandled, messageId, failure: admitted.refused }
+    const sanitized = !oversize || !headerBoundsHold(message.headers)
+    const refused = { ...unhandled, messageId, failure: admitted.refused, sanitized }
     return park(delivery, { ...refused, refusal: oversize ? 'oversize' : 'metadata' }, context)
   }
   const { attempt, metadata } = admitted
@@ -99,8 +101,6 @@ async function handleUntilSettled(
   const revoked = context.revoked()
   const name = JSON.stringify([delivery.deliveryId ?? messageId, metadata.contractName])
   for (let attempt = first; ;) {
-    // Another consumer may have handled it by now, and the later messages of its key.
-    if (isLost(delivery)) return settleDelivery(delivery, { act: 'return' }, context.budget)
     const formerId = messageId === delivery.identity ? delivery.formerIdentity : undefined
     const run = {
       message,
@@ -111,6 +111,7 @@ async function handleUntilSettled(
       stopping,
       forcing,
       revoked,
+      delivery,
     }
     const outcome = await (context.dedup === undefined
       ? underWay.run(name, run, () => runHandler(run, context.handlers, options))
@@ -123,7 +124,7 @@ async function handleUntilSettled(
       return context.deployment.wait(delivery, { takenAtMs: context.takenAtMs, attempt })
     }
     // What was lost comes again: a copy of it would be one too many.
-    if (outcome.kind !== 'failed' || revoked.aborted || isLost(delivery)) {
+    if (outcome.kind !== 'failed' || revoked.aborted) {
       const delayMs = outcome.kind === 'heldTooLong' ? heldTooLongDelayMs : 0
       return settleDelivery(delivery, { act: 'return', options: { delayMs } }, context.budget)
     }
@@ -165,6 +166,10 @@ async function meet(
   decided: (next: ErrorContext['next']) => void,
 ): Promise<SettlementTerminal | 'nextAttempt' | 'sameAttempt'> {
   const { options, retry, budget } = context
+  if (isLost(delivery)) {
+    decided('retry')
+    return settleDelivery(delivery, { act: 'return' }, budget)
+  }
   const { orderedStream, pausable } = options.transport.capabilitiesOf(options.source)
   const copies = retry.retryDestination ?? options.source
   const { delayedDelivery, maxDelayMs } = options.transport.capabilitiesOf(copies)

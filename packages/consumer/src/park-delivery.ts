@@ -22,6 +22,8 @@ export interface Failed extends Attempt {
   readonly delayMs: number
   /** Why it was not even looked into, if so. */
   readonly refusal?: 'oversize' | 'metadata'
+  /** Its copy gets only the headers that LiteBus knows. */
+  readonly sanitized?: boolean
 }
 
 type ParkContext = Pick<
@@ -112,7 +114,7 @@ function hopOf({ kind, destination, failed }: HandoffRequest, { options, carries
     attempt: failed.attempt,
     firstFailureAt: failed.firstFailureAt ?? now,
     lastFailureAt: now,
-    sanitized: failed.refusal === 'metadata',
+    sanitized: failed.sanitized === true,
     carries,
     ...(kind === 'retry' && delayedDelivery ? { delayMs: Math.min(failed.delayMs, maxDelayMs) } : {}),
   }

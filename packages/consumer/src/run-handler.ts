@@ -15,6 +15,7 @@ import {
   sleep,
   withinOr,
   type DecodedMessage,
+  type Delivery,
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
@@ -63,6 +64,8 @@ export interface HandlerRun {
   readonly forcing: AbortSignal
   /** Aborts when the delivery is lost and comes again, perhaps to somebody else. */
   readonly revoked: AbortSignal
+  /** Knows whether it alone was lost, as with its lock. */
+  readonly delivery: Pick<Delivery, 'isLost'>
   /** For handlers that are transactional. */
   readonly inTransaction?: InTransaction
 }
@@ -80,7 +83,7 @@ export async function runHandler(
 ): Promise<HandlerOutcome> {
   const { stopping, forcing, revoked } = run
   // Lost while it waited: somebody else may have handled it by now, and the later messages of its key.
-  if (revoked.aborted) return { kind: 'cancelled' }
+  if (revoked.aborted || run.delivery.isLost?.() === true) return { kind: 'cancelled' }
   const controller = new AbortController()
   const abort = (): void => {
     controller.abort()

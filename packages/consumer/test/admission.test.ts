@@ -43,6 +43,16 @@ describe('a body over the limit', () => {
     await subject.stop()
   })
 
+  it('loses those headers where they are beyond their bounds too', async () => {
+    const { clock, consumer, put, waiting } = bench()
+    const subject = consumer(done, { maxMessageBytes: 100 })
+    put({ ...big, headers: { 'ce-type': 'order-placed', long: 'x'.repeat(100_000) } })
+    await subject.start()
+    await clock.advance(1)
+    expect(waiting('orders.dead').map(({ headers }) => 'long' in headers)).toEqual([false])
+    await subject.stop()
+  })
+
   it('is no body of exactly the limit, and no body at all with the limit 0', async () => {
     const { clock, consumer, put, seen } = bench()
     const body = new TextEncoder().encode('{"id":"1"}'.padEnd(100))

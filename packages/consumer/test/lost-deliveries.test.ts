@@ -5,6 +5,46 @@ import { memoryTransport } from '@litebus/transport-memory'
 import type { ConsumerOptions } from '../src/index.ts'
 import { bench, done } from './arrange.ts'
 
+/** A transport without delays, whose deliveries are lost one by one when the test says so. */
+function withLocks(transport: Transport): { locking: Transport; loseLock: () => void } {
+  let isLost = false
+  const locking: Transport = {
+    ...transport,
+    capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
+    consumer: {
+      subscribe: (request, onDelivery) =>
+        transport.consumer.subscribe(request, (delivery) => {
+          onDelivery({ ...delivery, isLost: () => isLost, returnToQueue: () => Promise.resolve('revoked') })
+        }),
+    },
+  }
+  return {
+    locking,
+    loseLock: () => {
+      isLost = true
+    },
+  }
+}
+
+it('tells onError what a handler threw after its lock had run out', async () => {
+  const { clock, consumer, order, transport, waiting } = bench()
+  const { locking, loseLock } = withLocks(transport)
+  const told: unknown[] = []
+  const error = new Error('too slow')
+  const subject = consumer(
+    () => {
+      loseLock()
+      throw error
+    },
+    { transport: locking, onError: (thrown, { next }) => void told.push(thrown, next) },
+  )
+  order('a')
+  await subject.start()
+  await clock.advance(1)
+  expect([told, waiting('orders.dead')]).toEqual([[error, 'retry'], []])
+  await Promise.all([subject.stop({ budgetMs: 0 }), clock.advance(60_000)])
+})
+
 describe('a handler whose delivery is lost with its connection', () => {
   it('is told so', async () => {
     const { broker, clock, consumer, order, seen } = bench()
@@ -99,19 +139,10 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
   it.each<[string, Partial<ConsumerOptions>]>([
     ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
     ['gets no retry copy', { retry: { ...retry, ...byCopy } }],
+    ['gets no dead-letter copy', { retry: { deadLetterDestination: 'late' } }],
   ])('%s where it alone was lost, as with a lock', async (_name, options) => {
-    const { clock, consumer, order, seen, transport, waiting } = bench()
-    let isLost = false
-    const locking: Transport = {
-      ...transport,
-      capabilitiesOf: (place) => ({ ...transport.capabilitiesOf(place), delayedDelivery: false }),
-      consumer: {
-        subscribe: (request, onDelivery) =>
-          transport.consumer.subscribe(request, (delivery) => {
-            onDelivery({ ...delivery, isLost: () => isLost, returnToQueue: () => Promise.resolve('revoked') })
-          }),
-      },
-    }
+    const { broker, clock, consumer, order, seen, transport, waiting } = bench()
+    const { locking, loseLock } = withLocks(transport)
     const subject = consumer(() => Promise.reject<undefined>(new Error('not now')), {
       ...options,
       transport: locking,
@@ -119,13 +150,12 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
     order('a')
     await subject.start()
     await clock.advance(1)
-    isLost = true
+    loseLock()
+    broker.declareQueue({ name: 'late' })
     await clock.advance(120_000)
-    expect([seen.length, waiting('orders.retry'), waiting('orders.dead')]).toEqual([1, [], []])
+    expect([seen.length, ...['orders.retry', 'orders.dead', 'late'].flatMap(waiting)]).toEqual([1])
     expect(subject.counts()).toMatchObject({ pending_redelivery: 1, inFlight: 0 })
-    const stopped = subject.stop({ budgetMs: 0 })
-    await clock.advance(60_000)
-    await stopped
+    await Promise.all([subject.stop({ budgetMs: 0 }), clock.advance(60_000)])
   })
 
   it('is not run when the run that it waited for has failed', async () => {

@@ -44,12 +44,17 @@ export interface Handoff {
    * published, `whenRefused: 'hold'` (the default) keeps holding the original, and `'answer'` returns `unpublishable`.
    *
    * A copy rejected for its size or headers is republished without application headers, unless `mayStrip` is false: a
-   * retried handler must see the same headers as on its first attempt.
+   * retried handler must see the same headers as on its first attempt. It is not published again once `isLost` says
+   * that of the original.
    */
   deliver(
     copy: OutboundMessage,
     heldUntil: number,
-    options?: { readonly whenRefused?: 'hold' | 'answer'; readonly mayStrip?: boolean },
+    options?: {
+      readonly whenRefused?: 'hold' | 'answer'
+      readonly mayStrip?: boolean
+      readonly isLost?: () => boolean
+    },
   ): Promise<HandoffResult>
 }
 
@@ -117,6 +122,8 @@ interface OpenHop {
   readonly givenUp: AbortSignal
   /** Aborts when the original is revoked. It is redelivered, so a further copy would be one too many. */
   readonly revoked: AbortSignal
+  /** Whether the original alone was lost, as with its lock. */
+  readonly isLost: (() => boolean) | undefined
   /** Whether the caller has a fallback for an unpublishable copy. */
   readonly answersRefusal: boolean
 }
@@ -250,7 +257,7 @@ export function createHandoff(given: HandoffOptions): Handoff {
       const delayMs = Math.min(left, backoffDelayMs(attempt, waits, random))
       await sleep(clock, delayMs, AbortSignal.any(wakers))
       if (ended() !== undefined) break
-      if (hop.revoked.aborted) return mayBeTaken ? 'cancelled' : 'failed'
+      if (hop.revoked.aborted || hop.isLost?.() === true) return mayBeTaken ? 'cancelled' : 'failed'
       const outcome = await publishAnyForm(hop)
       if (outcome.status === 'confirmed') return 'confirmed'
       mayBeTaken ||= outcome.status === 'ambiguous'
@@ -277,11 +284,11 @@ export function createHandoff(given: HandoffOptions): Handoff {
     })
   }
   return {
-    async deliver(copy, heldUntil, { whenRefused = 'hold', mayStrip = true } = {}) {
+    async deliver(copy, heldUntil, { whenRefused = 'hold', mayStrip = true, isLost } = {}) {
       const startedAt = clock.monotonic()
       const answersRefusal = whenRefused === 'answer'
       const signals = { givenUp: givingUp.signal, revoked: options.revoked?.() ?? forcing }
-      const hop = { copy, heldUntil, ...signals, answersRefusal, mayStrip, stripped: false }
+      const hop = { copy, heldUntil, ...signals, isLost, answersRefusal, mayStrip, stripped: false }
       const result = await handOff(hop)
       if (result === 'unpublishable') tellRefusal(hop)
       telemetry.record(transportInstruments.handoffDuration, clock.monotonic() - startedAt, {

@@ -191,7 +191,7 @@ function carriedHeaders(
   const converted = Object.keys(headers).filter((name) => textOf(received[name] ?? '') === undefined)
   converted.sort((one, other) => (headers[other]?.length ?? 0) - (headers[one]?.length ?? 0))
   for (const longest of converted) {
-    if (boundsHold(headers)) break
+    if (headerBoundsHold(headers)) break
     Reflect.deleteProperty(headers, longest)
   }
   return headers
@@ -218,8 +218,8 @@ function isRouting(name: string, value: unknown): boolean {
   return name === 'CC' && Array.isArray(value)
 }
 
-/** Whether the headers are within the limits; otherwise the retry copy would be unreadable. */
-function boundsHold(headers: Headers): boolean {
+/** Whether headers are within the limits; a copy with more could not be read again. */
+export function headerBoundsHold(headers: Headers): boolean {
   try {
     checkHeaderBounds(headers)
     return true

@@ -26,6 +26,7 @@ export { lossyLimitFaults, assertSeenPlaces, type LossyLimit, type SeenPlaces } 
 export { messageIdOf } from './admission.ts'
 export { tellOmittedHeaders, type TellOmitted } from './admission.ts'
 export { parkDelivery, type Parking, type ParkingContext } from './park.ts'
+export { headerBoundsHold } from './hop-copy.ts'
 export { probeIntake } from './intake.ts'
 export { createQueueEnd, type MovedAs, type QueueEnd, type QueueEndOptions } from './queue-end.ts'
 export { reportGivenUp, type EndedDelivery } from './report-given-up.ts'

@@ -138,7 +138,7 @@ function perform(state: OpenState, { delivery, decision, budget }: Settlement): 
         ? untilSent(() => delivery.accept(), budget)
         : budget.answerTo(delivery.accept())
     case 'handOff':
-      return handOver(state.hop, decision)
+      return handOver(state.hop, decision, delivery)
     case 'return': {
       const { options = {} } = decision.act === 'return' ? decision : {}
       const budgetMs = budget.budgetMs + (options.delayMs ?? 0)
@@ -151,7 +151,11 @@ function perform(state: OpenState, { delivery, decision, budget }: Settlement): 
   }
 }
 
-function handOver(hop: 'retry' | 'deadLetter', decision: SettlementDecision): Promise<HandoffResult> {
+function handOver(
+  hop: 'retry' | 'deadLetter',
+  decision: SettlementDecision,
+  delivery: Delivery,
+): Promise<HandoffResult> {
   if (!('copy' in decision)) return Promise.resolve('failed')
   const { handoff, heldUntil, mayDiscard = false } = decision
   const copy = hop === decision.act ? decision.copy : decision.parked?.()
@@ -159,6 +163,7 @@ function handOver(hop: 'retry' | 'deadLetter', decision: SettlementDecision): Pr
   return handoff.deliver(copy, heldUntil, {
     whenRefused: hop === 'retry' || mayDiscard ? 'answer' : 'hold',
     mayStrip: hop !== 'retry',
+    ...(delivery.isLost === undefined ? {} : { isLost: delivery.isLost.bind(delivery) }),
   })
 }
 

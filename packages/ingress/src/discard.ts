@@ -1,4 +1,5 @@
 import {
+  headerBoundsHold,
   headerRuleOf,
   isOversize,
   messageIdOf,
@@ -10,14 +11,7 @@ import {
   type SettlementBudget,
   type SettlementTerminal,
 } from '@litebus/delivery'
-import type { Headers } from '@litebus/core'
-import {
-  checkHeaderBounds,
-  classifyFailure,
-  sleep,
-  type Delivery,
-  type GivenUpLog,
-} from '@litebus/core/adapter'
+import { classifyFailure, sleep, type Delivery, type GivenUpLog } from '@litebus/core/adapter'
 import { discardReason } from './discard-reason.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 
@@ -74,7 +68,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
         firstFailureAt: now,
         lastFailureAt: now,
         carries,
-        sanitized: !boundsHold(delivery.message.headers),
+        sanitized: !headerBoundsHold(delivery.message.headers),
       },
       nativeFirst: oversize,
       // A delivery that no dead-letter destination takes would otherwise be redelivered for ever.
@@ -126,14 +120,5 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
       inARow = 0
       goOn()
     },
-  }
-}
-
-function boundsHold(headers: Headers): boolean {
-  try {
-    checkHeaderBounds(headers)
-    return true
-  } catch {
-    return false
   }
 }
