@@ -104,7 +104,8 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       const admitted = breaker.admitting
       if (admitted === undefined) return { kind: 'unavailable', delayMs: await breaker.waitMs() }
       const outcome = await batcher.publishAlone(message)
-      if (outcome.status !== 'ambiguous') return outcomeOf(outcome, { ...sent, admitted })
+      if (outcome.status !== 'ambiguous')
+        return outcomeOf(outcome, { message, breaker, context: sent.context, admitted })
       await breaker.failed(admitted)
       // A connection that is lost over it says something about the message; no answer, about its destination.
       if (outcome.failure.category === 'TIMEOUT') places.silent(message, outcome.failure)
@@ -139,9 +140,9 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     }
   }
   /** One promise a message, since a relay has many thousands of them a second. */
-  const send = ({ message, context, breaker, admitted }: Sent): Promise<DispatchOutcome> =>
+  const send = (sent: Sent): Promise<DispatchOutcome> =>
     new Promise((resolve) => {
-      batcher.publish({ message, context, breaker, admitted, resolve })
+      batcher.publish(new Waiting(sent, resolve))
     })
   const sendOnceAdmitted = async (waiting: Omit<Sent, 'admitted'>): Promise<DispatchOutcome> => {
     const { breaker, context } = waiting
@@ -208,9 +209,21 @@ interface Sent {
   readonly admitted: number
 }
 
-/** With the one who waits for it. */
-interface Waiting extends Sent {
+/** With the one who waits for it. A class, since V8 may allocate a literal in the old generation. */
+class Waiting implements Sent {
+  readonly message: OutboundMessage
+  readonly context: DispatchContext
+  readonly breaker: DestinationBreaker
+  readonly admitted: number
   readonly resolve: (outcome: DispatchOutcome | Promise<DispatchOutcome>) => void
+
+  constructor({ message, context, breaker, admitted }: Sent, resolve: Waiting['resolve']) {
+    this.message = message
+    this.context = context
+    this.breaker = breaker
+    this.admitted = admitted
+    this.resolve = resolve
+  }
 }
 
 /**
@@ -257,14 +270,14 @@ function contentTypeOf(
 }
 
 function outboundOf({ message }: LeasedEnvelope, options: TransportDispatcherOptions): OutboundMessage {
-  const outbound: Mutable<OutboundMessage> = {
-    ...routeOf(message, options),
+  // V8 is slow at adding properties to an object that began as a spread.
+  const outbound: Mutable<OutboundMessage> = Object.assign({}, routeOf(message, options), {
     messageId: message.id,
     body: message.body,
     headers: writeHeaders(message),
     contentType: contentTypeOf(message, options),
     deduplicationId: message.id,
-  }
+  })
   if (message.orderingKey !== undefined) outbound.orderingKey = message.orderingKey
   return outbound
 }
