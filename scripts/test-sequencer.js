@@ -1,6 +1,6 @@
 import Sequencer from '@jest/test-sequencer'
 
-const isSuite = ({ path }) => path.endsWith('conformance.test.ts')
+const isSuite = ({ path }) => /(?:conformance|broken-\w+)\.test\.ts$/u.test(path)
 
 /**
  * Starts the conformance suites first. In a fresh clone Jest goes by the size of a file, so these short files with minutes
