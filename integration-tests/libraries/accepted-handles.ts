@@ -59,10 +59,7 @@ export type Accepting<Handle> = {
 
 /** Does not compile when a library takes the handle of another one, or its own connection, or not its transaction. */
 export const takesOnlyItsOwn: {
-  readonly [Library in keyof Wanted]: Exactly<
-    AcceptedBy<Wanted[Library]> | Accepting<Handles[Library]>,
-    Library
-  >
+  readonly [Library in keyof Wanted]: Exactly<AcceptedBy<Wanted[Library]>, Library>
 } = {
   drizzle: true,
   kysely: true,

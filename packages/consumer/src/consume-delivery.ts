@@ -61,7 +61,7 @@ export async function consumeDelivery(
   if ('refused' in admitted) {
     const sanitized = !oversize || !headerBoundsHold(message.headers)
     const refused = { ...unhandled, messageId, failure: admitted.refused, sanitized }
-    return park(delivery, { ...refused, refusal: oversize ? 'oversize' : 'metadata' }, context)
+    return park(delivery, refused, { ...context, nativeFirst: oversize })
   }
   const { attempt, metadata } = admitted
   context.tellOmitted(metadata, messageId)

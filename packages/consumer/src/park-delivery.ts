@@ -20,8 +20,6 @@ export interface Failed extends Attempt {
   readonly failure: Failure
   /** Delay before another attempt. */
   readonly delayMs: number
-  /** Why it was not even looked into, if so. */
-  readonly refusal?: 'oversize' | 'metadata'
   /** Its copy gets only the headers that LiteBus knows. */
   readonly sanitized?: boolean
 }
@@ -44,7 +42,7 @@ export function park(
     {
       ...failed,
       hop: deadLetterHop(failed, context),
-      nativeFirst: context.nativeFirst === true || failed.refusal === 'oversize',
+      nativeFirst: context.nativeFirst === true,
       mayLose: false,
       heldUntil: context.takenAtMs + holdLimitMs,
     },

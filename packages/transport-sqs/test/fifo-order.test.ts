@@ -1,27 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
-import type { Delivery, Subscription } from '@litebus/core/adapter'
-import { resolveSqsOptions } from '../src/options.ts'
-import { createQueues } from '../src/queues.ts'
-import { createSqsSubscription } from '../src/subscription.ts'
-import { fakeFifoQueue, type FakeFifoQueue } from './support/fake-fifo-queue.ts'
+import type { Delivery } from '@litebus/core/adapter'
+import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
+import { subscribe } from './support/subscribe.ts'
 import { until } from './support/until.ts'
-
-function subscribe(
-  calls: FakeFifoQueue,
-  onDelivery: (delivery: Delivery) => void,
-  maxInFlight = 10,
-): Promise<Subscription> {
-  const options = resolveSqsOptions({})
-  return createSqsSubscription({
-    options,
-    calls,
-    queues: createQueues(options, calls),
-    request: { source: 'orders.fifo', maxInFlight },
-    onDelivery,
-    afterwards: () => undefined,
-    over: new AbortController().signal,
-  })
-}
 
 function nameOf({ deliveryId = '' }: Delivery): string {
   return deliveryId

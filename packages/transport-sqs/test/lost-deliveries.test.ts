@@ -3,14 +3,12 @@ import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import type { SqsCalls } from '../src/calls.ts'
-import { resolveSqsOptions } from '../src/options.ts'
-import { createQueues } from '../src/queues.ts'
-import { createSqsSubscription } from '../src/subscription.ts'
 import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
+import { subscribe } from './support/subscribe.ts'
 
 it.each(['refused', 'unanswered'])('says that a delivery is lost whose extensions are %s', async (fault) => {
   const clock = manualClock()
-  const options = resolveSqsOptions({ clock, logger: silentLogger, visibilityTimeoutMs: 30_000 })
+  const options = { clock, logger: silentLogger, visibilityTimeoutMs: 30_000 }
   const queue = fakeFifoQueue()
   let isExtended = true
   const calls: SqsCalls = {
@@ -23,15 +21,7 @@ it.each(['refused', 'unanswered'])('says that a delivery is lost whose extension
   }
   const deliveries: Delivery[] = []
   queue.put('a/1')
-  const subscription = await createSqsSubscription({
-    options,
-    calls,
-    queues: createQueues(options, calls),
-    request: { source: 'orders.fifo', maxInFlight: 1 },
-    onDelivery: (delivery) => deliveries.push(delivery),
-    afterwards: () => undefined,
-    over: new AbortController().signal,
-  })
+  const subscription = await subscribe(calls, (delivery) => deliveries.push(delivery), 1, options)
   while (deliveries.length === 0) await clock.advance(1)
   await clock.advance(120_000)
   expect(deliveries[0]?.isLost?.()).toBe(false)
