@@ -16,6 +16,7 @@ export {
   type DeliveryLedgerOptions,
   type DeliveryLedger,
 } from './deliveries/delivery-ledger.ts'
+export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './deliveries/answer-to.ts'
 export { shortLived } from './deliveries/short-lived.ts'
 export { createLinkedList, type LinkedList, type ListEntry } from './deliveries/linked-list.ts'
 export { createTransport, type SimpleBroker } from './publishing/create-transport.ts'
@@ -24,6 +25,7 @@ export {
   type ManagedConsumer,
   type ConsumerLimits,
   type Subscribe,
+  type SubscribeRequest,
 } from './deliveries/transport-consumer.ts'
 export { plainQueue, publishRefusal } from './publishing/publish-refusal.ts'
 export {
@@ -38,6 +40,7 @@ export {
   type SettlementAuthorityState,
   type SettlementAuthority,
 } from './deliveries/settlement-authority.ts'
+export { brokerUnavailable, transportClosed, withoutSecrets } from './errors/transport-errors.ts'
 export { errorText } from './errors/error-text.ts'
 export { errorFields, errorType } from './errors/error-type.ts'
 export { type DeliveryFault, type DeliveryPart } from './errors/delivery-fault.ts'
@@ -212,7 +215,7 @@ export { createDeadline, type Deadline } from './time/deadline.ts'
 export { createCommonLimit, type CommonLimit } from './time/common-limit.ts'
 export { inTime, within, withinOr, type Patience, type TimeLimit } from './time/in-time.ts'
 export { sleep } from './time/sleep.ts'
-export { untilAborted } from './time/until-aborted.ts'
+export { untilAborted, whenAborted } from './time/until-aborted.ts'
 export { maxTimerMs, clampTimerMs } from './time/timer-limits.ts'
 export { headerBounds, checkHeaderBounds, type HeaderBounds } from './wire/header-bounds.ts'
 export {

@@ -1,18 +1,5 @@
-import type { Clock } from '@litebus/core'
-import { unpatched, untilAborted, within } from '@litebus/core/adapter'
-import type { AmqpDriverChannel, AmqpDriverConfirmChannel, AmqpDriverConnection } from './driver.ts'
-
-/** What ends the wait for an answer of the broker. */
-export interface AnswerLimits {
-  /** Aborts when the connection is gone. */
-  readonly lost: AbortSignal
-  /** Time. */
-  readonly clock: Clock
-  /** How long the broker may take to answer, in milliseconds. */
-  readonly answerMs: number
-  /** How long it may take to answer a close, in milliseconds. */
-  readonly closeMs: number
-}
+import { answerTo, boundCalls, unpatched, type AnswerLimits } from '@litebus/core/adapter'
+import type { AmqpDriverChannel, AmqpDriverConnection } from './driver.ts'
 
 /** A connection whose promises all settle. */
 export interface BoundConnection extends AmqpDriverConnection {
@@ -20,41 +7,28 @@ export interface BoundConnection extends AmqpDriverConnection {
   createChannel(use?: { readonly recorded?: boolean | undefined }): Promise<AmqpDriverChannel>
 }
 
-/**
- * The same connection, whose promises all settle: with the answer, with the loss of the connection, or after a time.
- * The client by itself leaves some of them open for ever, such as a close whose answer was on its way when the
- * connection broke.
- */
-export function boundDriver(driver: AmqpDriverConnection, limits: AnswerLimits): BoundConnection {
-  const { lost, clock, answerMs, closeMs } = limits
-  const answer = async <T>(work: Promise<T>, limitMs = answerMs): Promise<T> => {
-    try {
-      return await within(clock, limitMs, untilAborted(work, lost))
-    } catch (error) {
-      // The client says only that a channel ended; why its connection did says more.
-      throw lost.aborted ? lost.reason : error
-    }
-  }
-  /** A channel that comes after its time is nobody's: it is closed, not leaked. */
-  const opened = async <T extends AmqpDriverChannel>(opening: Promise<T>): Promise<T> => {
-    try {
-      return await answer(opening)
-    } catch (error) {
-      void opening.then(closeUnheard, () => undefined)
-      throw error
-    }
-  }
+const questions = [
+  'assertQueue',
+  'checkQueue',
+  'assertExchange',
+  'checkExchange',
+  'bindQueue',
+  'bindExchange',
+  'prefetch',
+  'consume',
+  'cancel',
+] as const
+
+/** The same connection, with a limit on each call. A close has `closeMs`. */
+export function boundDriver(
+  driver: AmqpDriverConnection,
+  limits: AnswerLimits,
+  closeMs: number,
+): BoundConnection {
+  const closing = { ...limits, limitMs: closeMs }
   const bound = (channel: AmqpDriverChannel): AmqpDriverChannel => ({
+    ...boundCalls(channel, questions, limits),
     on: (event, listener) => channel.on(event, listener),
-    assertQueue: (...given) => answer(channel.assertQueue(...given)),
-    checkQueue: (...given) => answer(channel.checkQueue(...given)),
-    assertExchange: (...given) => answer(channel.assertExchange(...given)),
-    checkExchange: (...given) => answer(channel.checkExchange(...given)),
-    bindQueue: (...given) => answer(channel.bindQueue(...given)),
-    bindExchange: (...given) => answer(channel.bindExchange(...given)),
-    prefetch: (...given) => answer(channel.prefetch(...given)),
-    consume: (...given) => answer(channel.consume(...given)),
-    cancel: (...given) => answer(channel.cancel(...given)),
     ack(message, allUpTo) {
       channel.ack(message, allUpTo)
     },
@@ -68,7 +42,7 @@ export function boundDriver(driver: AmqpDriverConnection, limits: AnswerLimits):
             channel.reject?.(message, requeue)
           },
         }),
-    close: () => answer(channel.close(), closeMs),
+    close: () => answerTo(channel.close(), closing),
   })
   const { connection } = driver as { readonly connection?: unknown }
   const boundConnection: BoundConnection & { readonly connection: unknown } = {
@@ -76,23 +50,23 @@ export function boundDriver(driver: AmqpDriverConnection, limits: AnswerLimits):
     connection,
     on: (event, listener) => driver.on(event, listener),
     async createChannel({ recorded = false } = {}) {
-      const channel = await opened(driver.createChannel())
+      const channel = await answerTo(driver.createChannel(), limits, closeUnheard)
       if (!recorded) return bound(channel)
-      return { ...bound(channel), consume: (...given) => answer(unpatched(channel, 'consume')(...given)) }
-    },
-    async createConfirmChannel(): Promise<AmqpDriverConfirmChannel> {
-      const channel = await opened(driver.createConfirmChannel())
       return {
         ...bound(channel),
-        publish: (...given) => channel.publish(...given),
+        consume: (...given) => answerTo(unpatched(channel, 'consume')(...given), limits),
       }
     },
-    close: () => answer(driver.close(), closeMs),
+    async createConfirmChannel() {
+      const channel = await answerTo(driver.createConfirmChannel(), limits, closeUnheard)
+      return { ...bound(channel), publish: (...given) => channel.publish(...given) }
+    },
+    close: () => answerTo(driver.close(), closing),
   }
   return boundConnection
 }
 
-function closeUnheard(channel: AmqpDriverChannel): void {
+function closeUnheard(channel: AmqpDriverChannel): Promise<void> {
   channel.on('error', () => undefined)
-  channel.close().catch(() => undefined)
+  return channel.close()
 }

@@ -1,8 +1,15 @@
-import { absenceOf, backoffDelayMs, sleep, untilAborted, within, withinOr } from '@litebus/core/adapter'
+import {
+  absenceOf,
+  answerTo,
+  backoffDelayMs,
+  brokerUnavailable,
+  sleep,
+  whenAborted,
+} from '@litebus/core/adapter'
 import { boundDriver, type BoundConnection } from './bounded-driver.ts'
 import { ConnectionLossError } from './connection-loss.ts'
 import type { AmqpDriverConnection } from './driver.ts'
-import { closedTransport, safeText, unavailable } from './errors.ts'
+import { closedTransport, safeText } from './errors.ts'
 import type { AmqpConnectionRole, ResolvedAmqpOptions } from './options.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { destroySocket, dial, secretsOf } from './socket.ts'
@@ -93,33 +100,26 @@ export function createAmqpConnection(
       logger.info('the broker takes publishes again', { role })
       changed()
     })
-    const limits = {
-      lost: lost.signal,
-      clock,
-      answerMs: options.connectTimeoutMs,
-      closeMs: options.closeTimeoutMs,
-    }
-    return { driver: boundDriver(driver, limits), lost: lost.signal, abandon }
+    const limits = { clock, limitMs: options.connectTimeoutMs, lost: lost.signal }
+    return { driver: boundDriver(driver, limits, options.closeTimeoutMs), lost: lost.signal, abandon }
   }
 
-  /** A broker that says nothing holds up no attempt for longer than this, and no close at all. */
-  const inTime = <T>(work: Promise<T>): Promise<T> =>
-    within(clock, options.connectTimeoutMs, untilAborted(work, over.signal))
-
   const open = async (): Promise<Watched> => {
+    const limits = { clock, limitMs: options.connectTimeoutMs, lost: over.signal }
     const attempt = new AbortController()
     const dialling = dial(options, role, attempt.signal)
-    const driver = await inTime(dialling).catch((error: unknown) => {
+    const driver = await answerTo(dialling, limits, destroySocket).catch((error: unknown) => {
       attempt.abort()
-      // A connection that arrives after its time is nobody's: it is closed, not leaked.
-      void dialling.then(destroySocket, () => undefined)
       throw error
     })
     const opened = watch(driver)
     try {
       // One that ended before anybody listened says nothing of it, and opens no channel either.
-      await inTime(onScratchChannel(opened.driver, () => Promise.resolve()))
-      await inTime(prepare(opened.driver))
+      await answerTo(
+        onScratchChannel(opened.driver, () => Promise.resolve()),
+        limits,
+      )
+      await answerTo(prepare(opened.driver), limits)
     } catch (error) {
       void driver.close().catch(() => undefined)
       opened.abandon()
@@ -127,19 +127,6 @@ export function createAmqpConnection(
     }
     return opened
   }
-
-  const lossOf = (opened: OpenConnection): Promise<void> =>
-    new Promise((resolve) => {
-      if (opened.lost.aborted) resolve()
-      else
-        opened.lost.addEventListener(
-          'abort',
-          () => {
-            resolve()
-          },
-          { once: true },
-        )
-    })
 
   const pause = (attempt: number): Promise<void> =>
     sleep(clock, backoffDelayMs(attempt, options.reconnect, options.random), over.signal)
@@ -162,7 +149,7 @@ export function createAmqpConnection(
         absence.end()
         told = undefined
         changed()
-        await lossOf(opened)
+        await whenAborted(opened.lost)
         current = undefined
         blocked = false
         if (!isOver()) logger.warn('the AMQP connection is lost and will be opened again', { role })
@@ -173,7 +160,7 @@ export function createAmqpConnection(
       } catch (error) {
         if (isOver()) return
         const reason = safeText(error, secrets)
-        failure = unavailable('the broker cannot be reached', reason, error)
+        failure = brokerUnavailable('the broker cannot be reached', reason, error)
         const isDue = reason !== told?.reason || clock.monotonic() - told.atMs >= repeatMs
         if (isDue && absence.isNews(failure)) {
           logger.warn('the AMQP connection cannot be opened; trying again', { role, attempt, reason })
@@ -188,7 +175,7 @@ export function createAmqpConnection(
   const isOver = (): boolean => over.signal.aborted
 
   const shut = async ({ driver, abandon }: Watched): Promise<void> => {
-    await withinOr(driver.close(), { clock, limitMs: options.closeTimeoutMs, otherwise: undefined })
+    await driver.close().catch(() => undefined)
     abandon()
   }
 

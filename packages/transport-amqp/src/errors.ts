@@ -1,4 +1,5 @@
-import { TopologyMismatchError, TransportClosedError, TransportUnavailableError } from '@litebus/core'
+import { TopologyMismatchError, type TransportClosedError } from '@litebus/core'
+import { transportClosed, withoutSecrets } from '@litebus/core/adapter'
 import { readServerClose } from './server-close.ts'
 
 /** All that the client says when the broker answers the name of a virtual host by closing the connection. */
@@ -8,8 +9,6 @@ const refusedVirtualHost =
 
 /** The broker says no more than this to a wrong name or password. */
 const refusedLogin = 'ACCESS_REFUSED - Login was refused'
-
-const credentialsInUrl = /\/\/[^/@\s]*@/gu
 
 /**
  * Text of an error of the client or the broker without credentials: those of a URL in it, and the password in use
@@ -21,9 +20,7 @@ export function safeText(error: unknown, secrets: readonly string[] = []): strin
   // Connection errors to several addresses come as an aggregate with a code and no text.
   const fallback = typeof code === 'string' ? code : 'no reason given'
   const text = close.text === '' ? fallback : explained(close.text)
-  return secrets
-    .filter((secret) => secret !== '')
-    .reduce((safe, secret) => safe.replaceAll(secret, '***'), text.replaceAll(credentialsInUrl, '//***@'))
+  return withoutSecrets(text, secrets)
 }
 
 function explained(text: string): string {
@@ -31,14 +28,9 @@ function explained(text: string): string {
   return text.startsWith(refusedLogin) ? `${text} Check the user and the password of the connection.` : text
 }
 
-/** The broker cannot be used now. */
-export function unavailable(what: string, reason: string, cause?: unknown): TransportUnavailableError {
-  return new TransportUnavailableError(`${what}: ${reason}`, cause === undefined ? {} : { cause })
-}
-
 /** The transport was closed. */
 export function closedTransport(): TransportClosedError {
-  return new TransportClosedError('the AMQP transport was closed by its owner')
+  return transportClosed('AMQP')
 }
 
 /** The source does not exist. */

@@ -1,4 +1,4 @@
-import type { Delivery, SubscribeOptions } from '@litebus/core/adapter'
+import type { Delivery, SubscribeRequest } from '@litebus/core/adapter'
 import type { AmqpConnection } from './connection.ts'
 import type { ResolvedAmqpOptions } from './options.ts'
 import type { DeadLetters } from './topology/dead-letters.ts'
@@ -17,8 +17,8 @@ export interface SubscriptionSetup {
   readonly deadLetters: DeadLetters
   /** The limit of deliveries that the server sets by itself. */
   readonly defaultLimit: Pick<DefaultLimit, 'of'>
-  /** Options of this subscription; with `scans` it keeps nothing of a message that it has handed out. */
-  readonly request: SubscribeOptions & { readonly scans?: boolean }
+  /** Options of this subscription. */
+  readonly request: SubscribeRequest
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }

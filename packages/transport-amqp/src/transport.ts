@@ -1,15 +1,16 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
 import {
+  answerIfAny,
+  answerTo,
+  brokerUnavailable,
   createTransportConsumer,
   shareAbsence,
-  within,
-  withinOr,
   transportInstruments,
 } from '@litebus/core/adapter'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
 import type { AmqpDriverConnection } from './driver.ts'
-import { missingDestination, safeText, unavailable } from './errors.ts'
+import { missingDestination, safeText } from './errors.ts'
 import { resolveAmqpOptions, type AmqpConnectionRole, type AmqpTransportOptions } from './options.ts'
 import { createAmqpPublisher } from './publisher.ts'
 import { onScratchChannel } from './scratch-channel.ts'
@@ -65,7 +66,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   const shut = async (): Promise<void> => {
     await consumer.close()
     if (publishing.current !== undefined)
-      await withinOr(publisher.idle(), { clock, limitMs: options.closeTimeoutMs, otherwise: undefined })
+      await answerIfAny(publisher.idle(), { clock, limitMs: options.closeTimeoutMs })
     await Promise.all([publishing.close(), consuming.close()])
     for (const unregister of gauges) unregister()
   }
@@ -78,15 +79,11 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
     publisher,
     consumer,
-    scanner: {
-      subscribe(request, onDelivery) {
-        const scan = { ...request, scans: true }
-        return consumer.subscribe(scan, onDelivery)
-      },
-    },
+    scanner: consumer.scanner,
     async probe(destination, { delayMs } = {}) {
       const { driver } = await publishing.ready()
-      if (publishing.blocked) throw unavailable('the broker takes no publishes', 'the connection is blocked')
+      if (publishing.blocked)
+        throw brokerUnavailable('the broker takes no publishes', 'the connection is blocked')
       if (consuming.started) await consuming.ready()
       const names = destination === undefined ? [] : placesOf(options.topology, destination, delayMs)
       let asked = ''
@@ -94,15 +91,14 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
         await topology.ask(driver, names)
         const problem = topology.problemOf(names)
         if (problem !== undefined) throw problem
-        if (names.length === 0) {
-          await within(clock, options.connectTimeoutMs, probeDestination(driver, undefined))
-        }
-        for (asked of names) await within(clock, options.connectTimeoutMs, probeDestination(driver, asked))
+        const limits = { clock, limitMs: options.connectTimeoutMs }
+        if (names.length === 0) await answerTo(probeDestination(driver, undefined), limits)
+        for (asked of names) await answerTo(probeDestination(driver, asked), limits)
         await deadLetters.lookAgain(driver, queueOf(options.topology, destination))
       } catch (error) {
         if (isLiteBusError(error)) throw error
         if (readServerClose(error).code === 404) throw missingDestination(asked)
-        throw unavailable('the broker does not answer', safeText(error, secretsOf(options)), error)
+        throw brokerUnavailable('the broker does not answer', safeText(error, secretsOf(options)), error)
       }
     },
     close,

@@ -46,13 +46,13 @@ const questions: readonly [string, (channel: AmqpDriverChannel) => Promise<unkno
 
 it.each(questions)('%s ends with its connection, and after its time', async (_name, ask) => {
   const lost = new AbortController()
-  const patient = { lost: lost.signal, clock: systemClock, answerMs: 600_000, closeMs: 600_000 }
-  const asked = ask(await boundDriver(silentDriver(), patient).createChannel())
+  const patient = { lost: lost.signal, clock: systemClock, limitMs: 600_000 }
+  const asked = ask(await boundDriver(silentDriver(), patient, 600_000).createChannel())
   lost.abort(new Error('the connection is lost'))
   await expect(asked).rejects.toThrow('the connection is lost')
 
-  const hasty = { ...patient, lost: new AbortController().signal, answerMs: 1, closeMs: 1 }
-  await expect(ask(await boundDriver(silentDriver(), hasty).createConfirmChannel())).rejects.toThrow(
+  const hasty = { ...patient, lost: new AbortController().signal, limitMs: 1 }
+  await expect(ask(await boundDriver(silentDriver(), hasty, 1).createConfirmChannel())).rejects.toThrow(
     /no answer within 1 ms/u,
   )
 })
@@ -61,8 +61,8 @@ it('closes a channel that opens after its time', async () => {
   const { promise, resolve } = Promise.withResolvers<AmqpDriverChannel>()
   const closed = Promise.withResolvers<string>()
   const driver = { ...silentDriver(), createChannel: () => promise }
-  const hasty = { lost: new AbortController().signal, clock: systemClock, answerMs: 1, closeMs: 1 }
-  await expect(boundDriver(driver, hasty).createChannel()).rejects.toThrow(/no answer/u)
+  const hasty = { lost: new AbortController().signal, clock: systemClock, limitMs: 1 }
+  await expect(boundDriver(driver, hasty, 1).createChannel()).rejects.toThrow(/no answer/u)
   resolve({
     ...(await silentDriver().createChannel()),
     close() {

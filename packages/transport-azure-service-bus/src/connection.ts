@@ -1,6 +1,5 @@
 import { ServiceBusClient, ServiceBusError } from '@azure/service-bus'
-import { TransportClosedError } from '@litebus/core'
-import { inTime, untilAborted, withinOr } from '@litebus/core/adapter'
+import { answerIfAny, answerTo, transportClosed } from '@litebus/core/adapter'
 import type { ResolvedServiceBusOptions } from './options.ts'
 import { watchConnection } from './sdk-internals.ts'
 
@@ -46,8 +45,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
     const opened: ClientGeneration = {
       client,
       lost: lost.signal,
-      answerTo: (call) =>
-        inTime(untilAborted(call, lost.signal), { clock, limitMs: answerTimeoutMs, onLate }),
+      answerTo: (call) => answerTo(call, { clock, limitMs: answerTimeoutMs, lost: lost.signal, onLate }),
       end() {
         if (lost.signal.aborted) return
         if (generation === opened) generation = undefined
@@ -65,7 +63,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
   }
   return {
     current() {
-      if (closed) throw new TransportClosedError('the Service Bus transport was closed by its owner')
+      if (closed) throw transportClosed('Service Bus')
       return (generation ??= open())
     },
     async close() {
@@ -74,8 +72,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
       generation = undefined
       if (last === undefined) return
       // A client whose connection is lost while it closes never answers.
-      const closing = untilAborted(last.client.close(), last.lost)
-      await withinOr(closing, { clock, limitMs: answerTimeoutMs, otherwise: undefined })
+      await answerIfAny(last.client.close(), { clock, limitMs: answerTimeoutMs, lost: last.lost })
       last.end()
     },
   }

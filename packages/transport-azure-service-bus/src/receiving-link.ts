@@ -8,8 +8,7 @@ import type {
 import type { Clock } from '@litebus/core'
 import {
   createLinkedList,
-  untilAborted,
-  withinOr,
+  answerIfAny,
   type LinkedList,
   type ListEntry,
   type SettlementResult,
@@ -282,8 +281,8 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
         drained()
         return retiring
       }
-      const draining = untilAborted(drainCredit(receiver) ?? subscription.close(), over.signal)
-      return (retiring = withinOr(draining, { clock, limitMs: drainLimitMs, otherwise: undefined }).then(
+      const draining = drainCredit(receiver) ?? subscription.close()
+      return (retiring = answerIfAny(draining, { clock, limitMs: drainLimitMs, lost: over.signal }).then(
         drained,
       ))
     },

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { ServiceBusSessionReceiver } from '@azure/service-bus'
-import { sleep, untilAborted } from '@litebus/core/adapter'
+import { sleep, untilAborted, whenAborted } from '@litebus/core/adapter'
 import type { Clock } from '@litebus/core'
 import type { ClientGeneration } from './connection.ts'
 import { codeOf } from './errors.ts'
@@ -86,12 +86,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       await sleep(clock, options.idleMs, either)
     }
     await link.retire()
-    if (!link.closed.aborted)
-      await new Promise<void>((resolve) => {
-        link.closed.addEventListener('abort', () => {
-          resolve()
-        })
-      })
+    await whenAborted(link.closed)
   }
   const acceptNext = async (
     { client }: ClientGeneration,

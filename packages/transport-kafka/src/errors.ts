@@ -1,28 +1,16 @@
-import { TopologyMismatchError, TransportClosedError, TransportUnavailableError } from '@litebus/core'
+import { TopologyMismatchError } from '@litebus/core'
+import { withoutSecrets } from '@litebus/core/adapter'
 import type { ResolvedKafkaOptions } from './options.ts'
-
-const credentialsInUrl = /\/\/[^/@\s]*@/gu
 
 /** Text of an error of the client or the broker without credentials. */
 export function safeText(error: unknown, options: Pick<ResolvedKafkaOptions, 'clientOptions'>): string {
   const text = error instanceof Error ? error.message : String(error)
   const { sasl } = options.clientOptions as { readonly sasl?: Readonly<Record<string, unknown>> }
-  return Object.values(sasl ?? {})
-    .filter((secret) => typeof secret === 'string' && secret !== '' && secret !== sasl?.['mechanism'])
-    .reduce<string>(
-      (safe, secret) => safe.replaceAll(String(secret), '***'),
-      text === '' ? 'no reason given' : text.replaceAll(credentialsInUrl, '//***@'),
-    )
-}
-
-/** Kafka cannot be used now. */
-export function unavailable(what: string, reason: string, cause?: unknown): TransportUnavailableError {
-  return new TransportUnavailableError(`${what}: ${reason}`, cause === undefined ? {} : { cause })
-}
-
-/** The transport was closed. */
-export function closedTransport(): TransportClosedError {
-  return new TransportClosedError('the Kafka transport was closed by its owner')
+  const secrets = Object.values(sasl ?? {}).filter((value) => value !== sasl?.['mechanism'])
+  return withoutSecrets(
+    text === '' ? 'no reason given' : text,
+    secrets.filter((value) => typeof value === 'string'),
+  )
 }
 
 /** The topic does not exist. */

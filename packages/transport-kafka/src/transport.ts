@@ -1,8 +1,9 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { within, withinOr } from '@litebus/core/adapter'
+import { answerIfAny, brokerUnavailable, transportClosed } from '@litebus/core/adapter'
+import { boundDriver } from './bounded-driver.ts'
 import { kafkaCapabilities } from './capabilities.ts'
 import { createKafkaConsumer } from './consuming/consumer.ts'
-import { closedTransport, missingTopic, safeText, unavailable } from './errors.ts'
+import { missingTopic, safeText } from './errors.ts'
 import { createConfluentDriver } from './confluent/confluent-driver.ts'
 import { isConfluentClient } from './confluent/confluent-client.ts'
 import type { DescribedPartition, KafkaDriver } from './driver.ts'
@@ -22,40 +23,42 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const driver = driverOf(options)
   const topics = createTopics(driver, options)
   const publisher = createKafkaPublisher(options, driver, topics)
+  const asking = boundDriver(driver, options)
   const consumer = createKafkaConsumer(options, driver)
   let closing: Promise<void> | undefined
 
   const shut = async (): Promise<void> => {
     await consumer.close()
-    await withinOr(publisher.close(), { clock, limitMs: options.closeTimeoutMs, otherwise: undefined })
-    await withinOr(driver.close(), { clock, limitMs: options.closeTimeoutMs, otherwise: undefined })
+    await answerIfAny(publisher.close(), { clock, limitMs: options.closeTimeoutMs })
+    await answerIfAny(driver.close(), { clock, limitMs: options.closeTimeoutMs })
   }
   const close = (): Promise<void> => (closing ??= shut())
 
   const probe = async (destination: string | undefined): Promise<void> => {
-    if (consumer.closed) throw closedTransport()
+    if (consumer.closed) throw transportClosed('Kafka')
     try {
-      const reached =
-        destination === undefined ? driver.ping().then(() => []) : driver.describeTopic(destination)
-      const found = await within(clock, options.connectTimeoutMs, reached)
+      const found = await (destination === undefined
+        ? asking.ping().then(() => [])
+        : asking.describeTopic(destination))
       if (found === undefined) throw missingTopic(destination ?? '')
       if (destination !== undefined) await expectWritable(destination, found)
     } catch (error) {
       if (isLiteBusError(error)) throw error
-      throw unavailable('Kafka does not answer', safeText(error, options), error)
+      throw brokerUnavailable('Kafka does not answer', safeText(error, options), error)
     }
   }
 
   /** A topic that is described may still take nothing. */
   const expectWritable = async (topic: string, partitions: readonly DescribedPartition[]): Promise<void> => {
-    const asking = driver.replicasNeeded(topic).catch(() => undefined)
-    const needed =
-      (await withinOr(asking, { clock, limitMs: options.connectTimeoutMs, otherwise: undefined })) ?? 1
+    const needed = (await asking.replicasNeeded(topic).catch(() => undefined)) ?? 1
     for (const { partition, leader, inSync = needed } of partitions) {
       const where = `partition ${String(partition)} of ${topic} takes nothing`
-      if (leader < 0) throw unavailable(where, 'it has no leader')
+      if (leader < 0) throw brokerUnavailable(where, 'it has no leader')
       if (inSync < needed)
-        throw unavailable(where, `${String(inSync)} replicas are in sync, and ${String(needed)} are needed`)
+        throw brokerUnavailable(
+          where,
+          `${String(inSync)} replicas are in sync, and ${String(needed)} are needed`,
+        )
     }
   }
 
@@ -70,12 +73,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     },
     publisher,
     consumer,
-    scanner: {
-      subscribe(request, onDelivery) {
-        const scan = { ...request, scans: true }
-        return consumer.subscribe(scan, onDelivery)
-      },
-    },
+    scanner: consumer.scanner,
     probe,
     close,
     [Symbol.asyncDispose]: close,

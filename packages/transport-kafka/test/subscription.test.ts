@@ -164,6 +164,18 @@ describe('a Kafka subscription', () => {
     expect(subscription.state).toBe('consuming')
   })
 
+  it('commits again where a commit was never answered', async () => {
+    const { kafka, clock, nth } = await arrange()
+    await kafka.fetch(0, [0])
+    kafka.isSilent = true
+    void nth(0).accept()
+    await clock.advance(1)
+    kafka.isSilent = false
+    expect(kafka.committed.get(0)?.offset).toBe(0n)
+    await clock.advance(2 * minute)
+    expect(kafka.committed.get(0)?.offset).toBe(1n)
+  })
+
   it('stops fetching a partition whose records wait, without holding the fetch, and fetches it again', async () => {
     const { kafka, clock, nth } = await arrange({ maxInFlight: 1, prefetch: 2, fetchMaxWaitMs: 250 })
     const fetched = kafka.fetch(0, [0, 1, 2])

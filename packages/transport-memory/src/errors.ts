@@ -1,4 +1,4 @@
-import { TopologyMismatchError, TransportClosedError, TransportUnavailableError } from '@litebus/core'
+import { TopologyMismatchError, TransportUnavailableError } from '@litebus/core'
 
 /** The queue to consume from does not exist. */
 export function missingQueue(source: string): TopologyMismatchError {
@@ -10,9 +10,4 @@ export function missingQueue(source: string): TopologyMismatchError {
 /** The broker is set unreachable. */
 export function unreachable(): TransportUnavailableError {
   return new TransportUnavailableError('the memory broker cannot be reached; see faults.setReachable()')
-}
-
-/** The transport was closed. */
-export function closedTransport(): TransportClosedError {
-  return new TransportClosedError('the memory transport was closed by its owner')
 }

@@ -3,12 +3,12 @@ import {
   hasMessageShape,
   publishFailures,
   publishInKeyOrder,
+  untilAborted,
   type OutboundMessage,
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import type { MemoryQueue } from './broker/memory-queue.ts'
-import { untilAborted } from './broker/wait.ts'
 import type { MemoryConnection } from './connection.ts'
 import { headersAreCarried, messageBytes } from './headers.ts'
 import type { ResolvedMemoryOptions } from './options.ts'
@@ -75,7 +75,7 @@ export function createMemoryPublisher(
   const confirm = async (lost: AbortSignal, signal: AbortSignal): Promise<PublishOutcome> => {
     const held = internals.heldConfirms()
     if (held === undefined) return confirmed
-    await untilAborted(held, [lost, signal])
+    await untilAborted(untilAborted(held, lost), signal).catch(() => undefined)
     if (internals.heldConfirms() !== held) return confirmed
     const failure = lost.aborted
       ? publishFailures.connectionLost

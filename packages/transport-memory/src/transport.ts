@@ -1,8 +1,8 @@
 import type { Transport } from '@litebus/core'
-import { createTransportConsumer } from '@litebus/core/adapter'
+import { createTransportConsumer, transportClosed } from '@litebus/core/adapter'
 import { memoryCapabilities } from './capabilities.ts'
 import { createMemoryConnection } from './connection.ts'
-import { closedTransport, missingQueue, unreachable } from './errors.ts'
+import { missingQueue, unreachable } from './errors.ts'
 import { resolveMemoryOptions, type MemoryTransportOptions } from './options.ts'
 import { createMemoryPublisher } from './publisher.ts'
 import { createMemorySubscription } from './subscription.ts'
@@ -31,7 +31,7 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     consumer,
     async probe(destination) {
       await Promise.resolve()
-      if (connection.closed) throw closedTransport()
+      if (connection.closed) throw transportClosed('memory')
       if (connection.current() === undefined) throw unreachable()
       if (destination !== undefined && !options.broker.internals.knows(destination))
         throw missingQueue(destination)

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { inTime } from '@litebus/core/adapter'
+import { answerTo } from '@litebus/core/adapter'
 
 /** How long a request may take. */
 export interface RequestLimit {
@@ -27,7 +27,7 @@ export async function requestWithin<T>(
     return new RequestTimeout(`expected an answer of SQS within ${String(limitMs)} ms, found none`)
   }
   try {
-    return await inTime(send(controller.signal), { clock, limitMs, onLate })
+    return await answerTo(send(controller.signal), { clock, limitMs, onLate })
   } finally {
     signal?.removeEventListener('abort', abort)
   }

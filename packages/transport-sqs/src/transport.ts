@@ -1,5 +1,5 @@
 import { isLiteBusError, TransportClosedError, type Transport } from '@litebus/core'
-import { createTransportConsumer, withinOr } from '@litebus/core/adapter'
+import { createTransportConsumer, answerIfAny } from '@litebus/core/adapter'
 import { createSqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
 import { readFault, unavailable } from './errors.ts'
@@ -31,7 +31,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
   )
   const shut = async (): Promise<void> => {
     await consumer.close()
-    await withinOr(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs, otherwise: undefined })
+    await answerIfAny(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs })
     over.abort()
     calls.close()
   }

@@ -9,8 +9,7 @@ import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } fr
 import { createDeadline } from '../time/deadline.ts'
 import { sleep } from '../time/sleep.ts'
 import { systemClock } from '../time/system-clock.ts'
-import { inTime, withinOr } from '../time/in-time.ts'
-import { untilAborted } from '../time/until-aborted.ts'
+import { answerIfAny, answerTo } from './answer-to.ts'
 import {
   createDeliveryLedger,
   type DeliveryFacts,
@@ -143,8 +142,8 @@ function defaultFailure(error: unknown): AttachFailure {
 
 /**
  * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
- * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
- * a client's response are bounded here, by connection loss or a timeout.
+ * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Each wait
+ * for the driver ends with its connection or a timeout, see {@link answerTo}.
  */
 export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { request, driver, clock = systemClock, logger = consoleLogger, random = Math.random } = setup
@@ -193,7 +192,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
   })
   /** Runs `detach` or `close`, treating an error or a timeout as done. */
   const quietly = (work: () => Promise<void> | void): Promise<unknown> =>
-    withinOr(Promise.resolve().then(work), { clock, limitMs, otherwise: undefined })
+    answerIfAny(Promise.resolve().then(work), { clock, limitMs })
 
   /** One attach attempt; rejects on connection loss or timeout. */
   const askToAttach = async (lost: AbortSignal | undefined): Promise<void> => {
@@ -206,7 +205,7 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
     // Do not wait for a synchronous attach: it may have delivered already, and a connection loss may follow at once.
     if (!(asked instanceof Promise)) return
     try {
-      await inTime(untilAborted(asked, lost), { clock, limitMs: attachTimeoutMs, onLate })
+      await answerTo(asked, { clock, limitMs: attachTimeoutMs, lost, onLate })
     } catch (error) {
       attempt.abort(error)
       throw error
@@ -274,9 +273,9 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
       if (!attached || isOver()) return
       const began = generation
       const asked = Promise.resolve().then(() => driver.isAlive?.() ?? true)
-      void withinOr(asked, { clock, limitMs, otherwise: false }).then((alive) => {
+      void answerIfAny(asked, { clock, limitMs }).then((alive) => {
         if (!attached || isOver() || generation !== began) return
-        if (alive) keepWatch()
+        if (alive === true) keepWatch()
         else {
           logger.warn('a consumer failed its liveness check; it subscribes again', place)
           lost()

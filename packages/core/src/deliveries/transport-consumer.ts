@@ -1,4 +1,5 @@
-import { OptionsError, TransportClosedError } from '../errors/errors.ts'
+import { OptionsError } from '../errors/errors.ts'
+import { transportClosed } from '../errors/transport-errors.ts'
 import { checkOptions, type OptionChecks } from '../options/option-checks.ts'
 import type { Delivery } from '../ports/delivery.ts'
 import type { SubscribeOptions, TransportConsumer } from '../ports/transport.ts'
@@ -8,13 +9,21 @@ import type { ManagedSubscription } from './subscription.ts'
 export interface ManagedConsumer extends TransportConsumer {
   /** True once it was closed. */
   readonly closed: boolean
+  /** Subscribes with `scans`, for an adapter that offers `Transport.scanner`. */
+  readonly scanner: TransportConsumer
   /** Stops all subscriptions immediately, including those still starting. */
   close(): Promise<void>
 }
 
+/** What an adapter is asked to subscribe with. */
+export interface SubscribeRequest extends SubscribeOptions {
+  /** The subscription keeps no message that it has handed out, and hands out none twice. @defaultValue false */
+  readonly scans?: boolean
+}
+
 /** Creates a subscription; rejects if the source cannot be subscribed to. */
 export type Subscribe = (
-  request: SubscribeOptions,
+  request: SubscribeRequest,
   onDelivery: (delivery: Delivery) => void,
 ) => Promise<Pick<ManagedSubscription<never>, 'ended' | 'state' | 'pause' | 'resume' | 'stop'>>
 
@@ -35,11 +44,17 @@ export function createTransportConsumer(
   const running = new Set<{ readonly stop: (options: { readonly budgetMs: number }) => Promise<unknown> }>()
   let closed = false
   const refuse = (): never => {
-    throw new TransportClosedError(`the ${system} transport was closed by its owner`)
+    throw transportClosed(system)
   }
-  return {
+  const consumer: ManagedConsumer = {
     get closed() {
       return closed
+    },
+    scanner: {
+      subscribe(request, onDelivery) {
+        const scan: SubscribeRequest = { ...request, scans: true }
+        return consumer.subscribe(scan, onDelivery)
+      },
     },
     async subscribe(request, onDelivery) {
       if (closed) refuse()
@@ -64,4 +79,5 @@ export function createTransportConsumer(
       await Promise.all([...running].map((subscription) => subscription.stop({ budgetMs: 0 })))
     },
   }
+  return consumer
 }

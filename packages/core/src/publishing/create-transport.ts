@@ -1,5 +1,5 @@
 import { createTransportConsumer, type Subscribe } from '../deliveries/transport-consumer.ts'
-import { TransportClosedError } from '../errors/errors.ts'
+import { transportClosed } from '../errors/transport-errors.ts'
 import type { OutboundMessage } from '../ports/transport-message.ts'
 import type { PublishOutcome, Transport, TransportCapabilities } from '../ports/transport.ts'
 import { publishFailures } from './publish-failures.ts'
@@ -62,8 +62,7 @@ export function createTransport(broker: SimpleBroker): Transport {
     },
     consumer,
     async probe(destination) {
-      if (consumer.closed)
-        throw new TransportClosedError(`the ${broker.system} transport was closed by its owner`)
+      if (consumer.closed) throw transportClosed(broker.system)
       await broker.probe(destination)
     },
     close,

@@ -12,3 +12,8 @@ export function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefine
     })
   })
 }
+
+/** Resolves when the signal aborts. */
+export function whenAborted(signal: AbortSignal): Promise<void> {
+  return untilAborted(new Promise<never>(() => undefined), signal).catch(() => undefined)
+}

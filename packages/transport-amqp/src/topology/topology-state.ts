@@ -1,5 +1,5 @@
 import type { Clock, Logger, TopologyMismatchError } from '@litebus/core'
-import { within } from '@litebus/core/adapter'
+import { answerTo } from '@litebus/core/adapter'
 import type { AmqpDriverConnection } from '../driver.ts'
 import type { AmqpConnectionRole } from '../options.ts'
 import { applyTopology, waysTo, type TopologyPart, type TopologyProblems } from './apply-topology.ts'
@@ -41,7 +41,7 @@ const askAgainMs = 1000
 
 /** Starts without having asked. */
 export function createTopologyState(options: TopologyStateOptions): TopologyState {
-  const { topology, connectTimeoutMs, clock, logger } = options
+  const { topology, connectTimeoutMs: limitMs, clock, logger } = options
   let problems: TopologyProblems = new Map()
   let askedAt = Number.NEGATIVE_INFINITY
 
@@ -61,7 +61,7 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     const part = partFor('publish')
     const only = new Set(names.filter((name) => problems.has(name) && !part.without.has(name)))
     if (only.size === 0) return
-    const found = await within(clock, connectTimeoutMs, applyTopology(driver, topology, { ...part, only }))
+    const found = await answerTo(applyTopology(driver, topology, { ...part, only }), { clock, limitMs })
     const others = [...problems].filter(([name]) => !only.has(name))
     problems = new Map([...others, ...found])
     for (const name of only) {

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { withinOr } from '@litebus/core/adapter'
+import { answerIfAny, answerTo } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
@@ -57,19 +57,16 @@ export async function joinGroup({
 }: MembershipSetup): Promise<KafkaMembership> {
   const assigned = new Set<number>()
   const paused = new Set<number>()
+  const limits = { clock, limitMs: patienceMs }
   let left = false
 
   const places = (partitions: Iterable<number>): { topic: string; partition: number }[] =>
     [...partitions].map((partition) => ({ topic, partition }))
 
-  const commitFinished = async (): Promise<void> => {
-    await withinOr(events.onRebalancing(), { clock, limitMs: patienceMs, otherwise: undefined })
-  }
-
   /** An assignment starts at what is committed; of partitions that are kept the client would go on where it stands. */
   const rewind = async (kept: readonly number[]): Promise<void> => {
     if (kept.length === 0) return
-    const committed = await consumer.committed(places(kept), patienceMs)
+    const committed = await answerTo(consumer.committed(places(kept), patienceMs), limits)
     for (const { partition, offset } of committed) {
       const isKnown = offset !== null && !offset.startsWith('-')
       consumer.seek({ topic, partition, offset: isKnown ? offset : beginning })
@@ -80,7 +77,7 @@ export async function joinGroup({
     if (left) return
     const partitions = changed.filter((one) => one.topic === topic).map(({ partition }) => partition)
     const isIncremental = consumer.rebalanceProtocol() === 'COOPERATIVE'
-    await commitFinished()
+    await answerIfAny(events.onRebalancing(), limits)
     if (!isIncremental) assigned.clear()
     const kept = [...assigned]
     for (const partition of partitions)

@@ -1,4 +1,4 @@
-import { backoffDelayMs, within, type SubscribeOptions } from '@litebus/core/adapter'
+import { backoffDelayMs, type SubscribeOptions } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaDriver, KafkaMembership } from '../driver.ts'
 import { offsetOutOfRange, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
@@ -32,8 +32,7 @@ export async function assignPartitions(
   partitions: readonly number[],
 ): Promise<Assignment> {
   const request = { group, topic }
-  const finding = findStarts(driver, { ...request, partitions }, options)
-  const starts = await within(options.clock, options.joinTimeoutMs, finding)
+  const starts = await findStarts(driver, { ...request, partitions }, options)
   const progresses = new Map(
     [...starts].map(([partition, start]) => [partition, createPartitionProgress(start)]),
   )

@@ -1,7 +1,14 @@
 import { isLiteBusError } from '@litebus/core'
-import { backoffDelayMs, sleep, within, withinOr, type SubscribeOptions } from '@litebus/core/adapter'
+import {
+  answerIfAny,
+  answerTo,
+  backoffDelayMs,
+  brokerUnavailable,
+  sleep,
+  type SubscribeOptions,
+} from '@litebus/core/adapter'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
-import { missingTopic, safeText, unavailable } from '../errors.ts'
+import { missingTopic, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { openGroupSession, type GroupSession, type GroupSessionEvents } from './group-session.ts'
 
@@ -85,7 +92,7 @@ export function createGroupMember({
       events: { ...events, onReady, onEnded: reopen, onFailed: fail },
     })
     try {
-      const opened = await within(clock, options.joinTimeoutMs, session)
+      const opened = await answerTo(session, { clock, limitMs: options.joinTimeoutMs })
       joinedAt = clock.monotonic()
       return opened
     } catch (error) {
@@ -152,17 +159,17 @@ export function createGroupMember({
   /** The client looks for a topic that is gone without end and without a word, and goes on where one is made again. */
   const watchTopic = async (): Promise<void> => {
     const grace = options.missingSourceGraceMs
-    const patience = { clock, limitMs: options.connectTimeoutMs }
     let missingSince: number | undefined
     while (!isOver()) {
       await sleep(clock, Math.max(100, grace / 3), over.signal)
       if (isOver()) return
-      const found = await withinOr(driver.describeTopic(request.topic), { ...patience, otherwise: 'unknown' })
+      const found = await driver.describeTopic(request.topic).catch(() => 'unknown')
       if (found !== undefined) missingSince = undefined
       else missingSince ??= clock.monotonic()
       if (missingSince !== undefined && clock.monotonic() - missingSince >= grace)
         fail(missingTopic(request.topic))
-      if (session !== undefined) await withinOr(session.lookAtLog(), { ...patience, otherwise: undefined })
+      if (session !== undefined)
+        await answerIfAny(session.lookAtLog(), { clock, limitMs: options.connectTimeoutMs })
     }
   }
 
@@ -174,7 +181,7 @@ export function createGroupMember({
       } catch (error) {
         over.abort()
         if (isLiteBusError(error)) throw error
-        throw unavailable(`cannot consume from ${request.topic}`, safeText(error, options), error)
+        throw brokerUnavailable(`cannot consume from ${request.topic}`, safeText(error, options), error)
       }
       started = true
       if (session.ended) reopen(new Error('the session ended with its first assignment'))

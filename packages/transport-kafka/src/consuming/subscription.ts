@@ -4,10 +4,11 @@ import {
   type Delivery,
   type ManagedSubscription,
   type ReturnOptions,
-  type SubscribeOptions,
+  type SubscribeRequest,
   type Timer,
   transportInstruments,
 } from '@litebus/core/adapter'
+import { boundDriver } from '../bounded-driver.ts'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { Assignment, RecordRef } from './assignment.ts'
@@ -23,8 +24,8 @@ export interface SubscriptionSetup {
   readonly options: ResolvedKafkaOptions
   /** Kafka. */
   readonly driver: KafkaDriver
-  /** Options of this subscription; with `scans` it keeps no record that it has handed out, and hands out none twice. */
-  readonly request: SubscribeOptions & { readonly scans?: boolean }
+  /** Options of this subscription. */
+  readonly request: SubscribeRequest
   /** Consumer group. */
   readonly group: string
   /** Receives the deliveries. */
@@ -35,7 +36,8 @@ export interface SubscriptionSetup {
 export async function startKafkaSubscription(
   setup: SubscriptionSetup,
 ): Promise<ManagedSubscription<RecordRef>> {
-  const { options, driver, request, group } = setup
+  const { options, request, group } = setup
+  const driver = boundDriver(setup.driver, options)
   const { clock, logger } = options
   const { source, maxInFlight, scans = false } = request
   /** The assignment to deliver from; undefined during a rebalance or while disconnected. */

@@ -1,4 +1,4 @@
-import { withinOr } from '@litebus/core/adapter'
+import { answerIfAny } from '@litebus/core/adapter'
 import kafkajs from 'kafkajs'
 import { createAdminCalls } from '../admin-calls.ts'
 import {
@@ -83,7 +83,7 @@ export function createKafkaJsDriver(
         return {
           ...member,
           async leave() {
-            await withinOr(member.leave(), { clock, limitMs, otherwise: undefined })
+            await answerIfAny(member.leave(), { clock, limitMs })
             consuming.destroy()
           },
         }
@@ -133,8 +133,7 @@ export function createKafkaJsDriver(
       await admin.call((to) => to.describeCluster())
     },
     async close() {
-      const closed = Promise.all([admin.close(), logs.close()])
-      await withinOr(closed, { clock, limitMs, otherwise: undefined })
+      await answerIfAny(Promise.all([admin.close(), logs.close()]), { clock, limitMs })
       // What has not answered until now would keep the process alive for as long as its requests may take.
       clients.destroy()
     },

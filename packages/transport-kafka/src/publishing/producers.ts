@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { within } from '@litebus/core/adapter'
+import { answerTo } from '@litebus/core/adapter'
 import type { KafkaDriver, KafkaDriverProducer } from '../driver.ts'
 
 /** A producer that could not be opened: nothing was sent. */
@@ -90,7 +90,7 @@ export function createProducers(
           used.writing.delete(places)
         })
       try {
-        await within(clock, writeTimeoutMs, writing)
+        await answerTo(writing, { clock, limitMs: writeTimeoutMs })
       } catch (error) {
         isLate = true
         giveUp(used)

@@ -12,7 +12,7 @@ export const plainMetadata = writeCommitMetadata({ retries: new Map(), formerUnt
 
 /** A Kafka of one topic that does what a test says, for what a real one cannot be made to do on demand. */
 export interface FakeKafka extends KafkaDriver {
-  /** Commits in their order; each waits for the test where `holdCommits` is set. */
+  /** Commits in their order. */
   readonly commits: (readonly OffsetToCommit[])[]
   /** Members that joined and have not left. */
   readonly members: MembershipEvents[]
@@ -30,7 +30,7 @@ export interface FakeKafka extends KafkaDriver {
   failingJoins: number
   /** Writes are not answered. */
   holdWrites: boolean
-  /** Questions about the topic and its group are never answered. */
+  /** Commits, and questions about the topic and its group, are never answered. */
   isSilent: boolean
   /** Names the log of the topic. */
   log: string | undefined
@@ -100,7 +100,7 @@ export function fakeKafka(): FakeKafka {
       return {
         async commit(offsets) {
           commits.push(offsets)
-          await Promise.resolve()
+          await answer(undefined)
           if (fake.commitError !== undefined) throw fake.commitError
           for (const { partition, offset, metadata } of offsets)
             committed.set(partition, { offset, metadata })

@@ -2,6 +2,7 @@ import { systemClock, InvalidOperationError, type Clock } from '@litebus/core'
 import {
   portRules,
   readOptions,
+  whenAborted,
   type OptionShape,
   type OutboundMessage,
   type ReturnOptions,
@@ -9,7 +10,6 @@ import {
 import { createCountdown, type MemoryFaults, type PublishFault, type SettlementFault } from './faults.ts'
 import { createMemoryQueue, type MemoryQueue } from './memory-queue.ts'
 import { createSignalBoard, type SignalBoard } from './signal-board.ts'
-import { untilAborted } from './wait.ts'
 import type { StoredMessage } from './stored-message.ts'
 import type { MemoryExchangeOptions, MemoryQueueCount, MemoryQueueOptions } from './topology.ts'
 
@@ -219,7 +219,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
       },
       holdConfirms() {
         const gate = new AbortController()
-        confirms = untilAborted(new Promise(() => undefined), [gate.signal])
+        confirms = whenAborted(gate.signal)
         return () => {
           confirms = undefined
           gate.abort()

@@ -1,0 +1,48 @@
+import { describe, expect, it } from '@jest/globals'
+import { systemClock } from '../src/index.ts'
+import { answerIfAny, answerTo, boundCalls } from '../src/adapter.ts'
+
+const never = (): Promise<never> => Promise.withResolvers<never>().promise
+const patient = { clock: systemClock, limitMs: 600_000 }
+const hasty = { clock: systemClock, limitMs: 1 }
+
+describe("a wait for a client's answer", () => {
+  it('ends with the reason of a lost connection', async () => {
+    const lost = new AbortController()
+    const waiting = answerTo(never(), { ...patient, lost: lost.signal })
+    lost.abort(new Error('the socket closed'))
+    await expect(waiting).rejects.toThrow('the socket closed')
+  })
+
+  it('ends with the timeout error, also where that ends the connection', async () => {
+    const lost = new AbortController()
+    const onLate = (): Error => {
+      lost.abort()
+      return new Error('late')
+    }
+    await expect(answerTo(never(), { ...hasty, lost: lost.signal, onLate })).rejects.toThrow('late')
+    expect(await answerIfAny<string>(never(), hasty)).toBeUndefined()
+  })
+
+  it('releases what comes too late, and nothing that came in time', async () => {
+    const released = Promise.withResolvers<string>()
+    const late = Promise.withResolvers<string>()
+    expect(await answerTo(Promise.resolve('in time'), patient, released.resolve)).toBe('in time')
+    await expect(answerTo(late.promise, hasty, released.resolve)).rejects.toThrow('no answer within 1 ms')
+    late.resolve('late')
+    expect(await released.promise).toBe('late')
+  })
+
+  it('bounds the named methods of a client, which keep their receiver and arguments', async () => {
+    const client = {
+      base: 1,
+      add(more: number) {
+        return Promise.resolve(this.base + more)
+      },
+      hang: never,
+    }
+    const bound = boundCalls(client, ['add', 'hang'], hasty)
+    expect(await bound.add(2)).toBe(3)
+    await expect(bound.hang()).rejects.toThrow('no answer within 1 ms')
+  })
+})
