@@ -17,6 +17,9 @@ import { requestWithin } from './request-within.ts'
 /** Most entries of one request. */
 export const maxEntries = 10
 
+/** The id of an entry is its place in the request. */
+export const entryIds: readonly string[] = Array.from({ length: maxEntries }, (_, index) => String(index))
+
 const manySockets = { keepAlive: true, maxSockets: Infinity }
 
 /** Answer to a request with several entries; the service may leave some out. */
@@ -112,7 +115,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
           new DeleteMessageBatchCommand({
             QueueUrl: url,
             Entries: entries.map(({ receiptHandle }, index) => ({
-              Id: String(index),
+              Id: entryIds[index],
               ReceiptHandle: receiptHandle,
             })),
           }),
@@ -125,7 +128,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
           new ChangeMessageVisibilityBatchCommand({
             QueueUrl: url,
             Entries: entries.map(({ receiptHandle, hiddenS = 0 }, index) => ({
-              Id: String(index),
+              Id: entryIds[index],
               ReceiptHandle: receiptHandle,
               VisibilityTimeout: hiddenS,
             })),

@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
+import { entryIds, maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
 import { plainCode, readFault } from './errors.ts'
 
 /**
@@ -67,17 +67,15 @@ export async function sendEntries(
 ): Promise<readonly EntryResult[]> {
   try {
     const { Successful = [], Failed = [] } = await send(entries)
-    const done = new Set(Successful.map(({ Id }) => Id))
-    const refused = new Set(
-      Failed.filter(({ Code = '', SenderFault }) => SenderFault === true && !isPassing(Code)).map(
-        ({ Id }) => Id,
-      ),
-    )
-    return entries.map((_, index) => {
-      const id = String(index)
-      if (refused.has(id)) return 'refused'
-      return done.has(id) ? 'done' : 'failed'
-    })
+    const results = entries.map((): EntryResult => 'failed')
+    const mark = (id: string | undefined, result: EntryResult): void => {
+      const index = entryIds.indexOf(id ?? '')
+      if (index >= 0 && index < results.length) results[index] = result
+    }
+    for (const { Id } of Successful) mark(Id, 'done')
+    for (const { Id, Code = '', SenderFault } of Failed)
+      if (SenderFault === true && !isPassing(Code)) mark(Id, 'refused')
+    return results
   } catch (error) {
     const { kind } = readFault(error)
     return entries.map(() => (kind === 'refused' ? 'refused' : 'failed'))

@@ -188,8 +188,10 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
   const isEncoded = attributes[wireHeaders.contentEncoding]?.StringValue === 'base64'
   const headers: Record<string, HeaderValue> = {}
   let types: Record<string, string> | undefined
-  for (const [name, attribute] of Object.entries(attributes)) {
+  for (const name of Object.keys(attributes)) {
+    const attribute = attributes[name]
     if (
+      attribute === undefined ||
       (name === packedAttribute && packed !== undefined) ||
       (isEncoded && name === wireHeaders.contentEncoding)
     )
@@ -198,7 +200,8 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
     const { DataType = 'String' } = attribute
     if (DataType !== 'String') types = { ...types, [typeProperty + name]: DataType }
   }
-  for (const [name, value] of Object.entries(packed?.headers ?? {})) setOwn(headers, name, value)
+  if (packed?.headers !== undefined)
+    for (const [name, value] of Object.entries(packed.headers)) setOwn(headers, name, value)
   const read: Mutable<ReadMessage> = { body: Buffer.from(text, isEncoded ? 'base64' : 'utf8'), headers }
   const messageId = packed?.messageId ?? readLenientText(headers, wireHeaders.messageId)
   const implied = messageId === undefined ? undefined : defaultContentType

@@ -55,11 +55,14 @@ export function holdMessage(
   const { Attributes = {}, MessageId: deliveryId, ReceiptHandle: receiptHandle = '' } = message
   const { MessageGroupId: group, ApproximateReceiveCount, SentTimestamp } = Attributes
   const count = Math.max(1, Number(ApproximateReceiveCount ?? 1) || 1)
-  const inbound: Mutable<DeliveryFacts['message']> = { destination: source, ...readMessage(message) }
+  const inbound: Mutable<DeliveryFacts['message']> = Object.assign(readMessage(message), {
+    destination: source,
+  })
   // On a standard queue a group says whose message it is, and nothing about order.
   const ordered = isFifo(source) ? group : undefined
   if (ordered?.startsWith(singleGroupPrefix) === false) inbound.orderingKey = ordered
-  if (Number(SentTimestamp) > 0) inbound.timestamp = new Date(Number(SentTimestamp))
+  const sentAt = Number(SentTimestamp)
+  if (sentAt > 0) inbound.timestamp = new Date(sentAt)
   const facts: Mutable<DeliveryFacts> = { message: inbound, redelivered: count > 1, deliveryCount: count }
   if (deliveryId !== undefined) facts.deliveryId = deliveryId
   const ownId = readLenientText(inbound.headers, wireHeaders.messageId)

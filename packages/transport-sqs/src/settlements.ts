@@ -40,20 +40,28 @@ export function createSettlements(options: SettlementsOptions): Settlements {
   const removals = createEntryBatcher({ send: (entries) => calls.remove(url(), entries), lingerMs, clock })
   const returns = createEntryBatcher({ send: (entries) => calls.hide(url(), entries), lingerMs, clock })
 
-  const settle = async (held: HeldMessage, batcher: EntryBatcher, entry: HeldEntry): Promise<SendResult> => {
-    held.isLeaving = true
-    // An extension that arrives after it would undo a delay.
-    await keeper.release(held)
+  /** Not async, like `settle`: each message passes here, and each `await` costs it a promise. */
+  const send = (
+    held: HeldMessage,
+    batcher: EntryBatcher,
+    entry: HeldEntry,
+    attempt = 1,
+  ): Promise<SendResult> => {
     // It is back already, and an old handle might uncover it while another consumer works on it.
-    if (batcher === returns && !isHidden(held, clock)) return 'unknown'
-    for (let attempt = 1; ; attempt += 1) {
-      const result = await batcher.add(entry)
+    if (batcher === returns && !isHidden(held, clock)) return Promise.resolve('unknown')
+    return batcher.add(entry).then((result) => {
       // An old handle may be answered with success and settle nothing.
       const isOurs = isHidden(held, clock)
       if (result === 'done') return isOurs ? 'settled' : 'unknown'
       if (result === 'refused' || !isOurs || over.aborted) return 'unknown'
-      await sleep(clock, backoffDelayMs(attempt, pauses, random), over)
-    }
+      const pauseMs = backoffDelayMs(attempt, pauses, random)
+      return sleep(clock, pauseMs, over).then(() => send(held, batcher, entry, attempt + 1))
+    })
+  }
+  const settle = (held: HeldMessage, batcher: EntryBatcher, entry: HeldEntry): Promise<SendResult> => {
+    held.isLeaving = true
+    // An extension that arrives after it would undo a delay.
+    return keeper.release(held)?.then(() => send(held, batcher, entry)) ?? send(held, batcher, entry)
   }
   return {
     remove: (held) => settle(held, removals, { receiptHandle: held.receiptHandle }),

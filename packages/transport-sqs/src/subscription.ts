@@ -75,8 +75,8 @@ export async function createSqsSubscription(
     clock,
     random,
   })
-  const hold = (message: Message): HeldMessage => {
-    const one = holdMessage(message, { source, nowMs: clock.monotonic(), hiddenMs: visibilityTimeoutMs })
+  const hold = (message: Message, nowMs: number): HeldMessage => {
+    const one = holdMessage(message, { source, nowMs, hiddenMs: visibilityTimeoutMs })
     held.add(one)
     keeper.keep(one)
     return one
@@ -109,8 +109,9 @@ export async function createSqsSubscription(
     }
     await Promise.all([...byGroup.values()].map((line) => returnInOrder(line)))
   }
-  const remove = async (one: HeldMessage): Promise<SendResult> => {
-    const result = await settlements.remove(one)
+  const remove = (one: HeldMessage): Promise<SendResult> =>
+    settlements.remove(one).then((result) => removed(one, result))
+  const removed = (one: HeldMessage, result: SendResult): SendResult => {
     letGo(one)
     if (one.group === undefined) return result
     if (result === 'settled' && stopping?.aborted !== true) {
@@ -129,7 +130,8 @@ export async function createSqsSubscription(
     maxReceives: options.maxConcurrentReceives,
     onMessages(messages) {
       failures = 0
-      const taken = messages.map(hold)
+      const nowMs = clock.monotonic()
+      const taken = messages.map((message) => hold(message, nowMs))
       if (subscription.ending.aborted) return returnAll(taken)
       // All are in line before one is handed out: it may go back within that call, and takes those behind it along.
       const firsts = taken.filter((one) => lines.enter(one))

@@ -13,8 +13,8 @@ const looksInTimeout = 6
 export interface VisibilityKeeper {
   /** Extends a message from now on. */
   keep(held: HeldMessage): void
-  /** Extends it no more, and resolves once no extension is under way. */
-  release(held: HeldMessage): Promise<void>
+  /** Extends it no more, and returns the extension that is under way, if any. */
+  release(held: HeldMessage): Promise<void> | undefined
 }
 
 /** What a keeper works with. */
@@ -90,13 +90,13 @@ export function createVisibilityKeeper(options: VisibilityKeeperOptions): Visibi
       kept.add(held)
       schedule()
     },
-    async release(held) {
+    release(held) {
       kept.delete(held)
       if (kept.size === 0) {
         timer?.cancel()
         timer = undefined
       }
-      await held.extension
+      return held.extension
     },
   }
 }

@@ -22,17 +22,14 @@ export interface AnswerLimits {
  * Awaits a client's call until its connection is lost or its time is up. The call itself is not cancelled: `release`
  * closes what it opens too late.
  */
-export async function answerTo<T>(
+export function answerTo<T>(
   call: Promise<T>,
   { clock, limitMs, lost, onLate = () => new Error(`no answer within ${String(limitMs)} ms`) }: AnswerLimits,
   release?: (late: T) => unknown,
 ): Promise<T> {
-  try {
-    return await inTime(untilAborted(call, lost), { clock, limitMs, onLate })
-  } catch (error) {
-    if (release !== undefined) call.then(release).catch(() => undefined)
-    throw error
-  }
+  const answer = inTime(untilAborted(call, lost), { clock, limitMs, onLate })
+  if (release !== undefined) answer.catch(() => call.then(release)).catch(() => undefined)
+  return answer
 }
 
 /** Like {@link answerTo}, but resolves with undefined instead of rejecting. */

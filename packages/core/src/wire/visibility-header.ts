@@ -39,9 +39,8 @@ const iso8601 =
  * about them. PostgreSQL writes a blank before the time, and hours alone as zone.
  */
 function parseTime(text: string | undefined): number | undefined {
-  const [, date, clock, hours = '+00', minutes = '00'] = (iso8601.exec(text ?? '') ?? []) as (
-    string | undefined
-  )[]
+  if (text === undefined) return undefined
+  const [, date, clock, hours = '+00', minutes = '00'] = (iso8601.exec(text) ?? []) as (string | undefined)[]
   if (date === undefined) return undefined
   const time = Date.parse(clock === undefined ? date : `${date}T${clock}${hours}:${minutes}`)
   return Number.isNaN(time) ? undefined : time
