@@ -152,7 +152,13 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const forcing = new AbortController()
   const keyOf = orderingKeysBy(options.contractOf, options.maxMessageBytes)
   const laneOf: LaneOf = options.preserveOrder === true ? strictLaneOf : keyOf
-  const budget = createSettlementBudget(options.settlementBudgetMs, clock)
+  const budget: SettlementBudget = {
+    ...createSettlementBudget(options.settlementBudgetMs, clock),
+    onReturnNotSent(delivery) {
+      if (laneOf(delivery) !== undefined && transport.capabilitiesOf(source).orderedStream)
+        restoreOrder(delivery)
+    },
+  }
   const attributes = { 'messaging.system': transport.system, 'messaging.destination.name': source }
   /** Made once for each outcome, not for each delivery. */
   const byOutcome = new Map<SettlementTerminal, Readonly<Record<string, string>>>()
@@ -173,6 +179,29 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   /** Names of deliveries that ended unresolved since a stop was asked for. */
   const unresolved: string[] = []
 
+  /** True until the subscription in which order was lost has ended. */
+  let isOutOfOrder = false
+
+  /**
+   * While a requeue is not sent, the broker delivers later messages of its key ahead of it. Everything goes back, and a
+   * new subscription receives it in the order of the source.
+   */
+  const restoreOrder = (delivery: Delivery): void => {
+    if (isOutOfOrder) return
+    isOutOfOrder = true
+    lines.tell('return not sent', (count) => {
+      logger.warn('a requeue was not sent: subscribing again to keep the order of its key', {
+        source,
+        messageId: nameOf(delivery),
+        count,
+      })
+    })
+    intake.suspend(() => {
+      isOutOfOrder = false
+      return Promise.resolve()
+    })
+    lanes.cut()
+  }
   const giveBack = (delivery: Delivery, how: ReturnOptions = {}): Promise<SettlementTerminal> =>
     settleDelivery(delivery, { act: 'return', options: how }, budget)
   const onBug = (delivery: Delivery, error: unknown): Promise<SettlementTerminal> => {
@@ -205,6 +234,8 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     const takenAtMs = clock.monotonic()
     const key = laneOf(delivery)
     if (key === undefined) return handle(delivery, takenAtMs)
+    // Once the subscription is closing: before, it would be redelivered at once.
+    if (isOutOfOrder) return sleep(clock, 0).then(() => giveBack(delivery))
     return lanes.run(key, delivery, {
       handle: (events) =>
         guarded(

@@ -22,6 +22,8 @@ interface Taken {
   readonly end: (terminal: SettlementTerminal | Promise<SettlementTerminal>) => void
   /** Whether its redelivery is already expected, after a requeue or a lost subscription. */
   isAwaited: boolean
+  /** Its entry among the awaited ones. */
+  awaited?: Awaited
 }
 
 /** A requeued message that has not been redelivered yet. */
@@ -30,7 +32,9 @@ interface Awaited {
   readonly count: number | undefined
   readonly rank: number
   /** Sequence number of the requeue; messages requeued earlier are redelivered first. */
-  readonly turn: number
+  turn: number
+  /** Its requeue has no result yet: it may not have been sent, and be repeated. */
+  isReturning: boolean
 }
 
 interface Lane {
@@ -82,17 +86,29 @@ export function createOrderedLanes({
     const { delivery, rank } = taken
     // Past the delivery limit there is no redelivery to wait for.
     if ((delivery.deliveryCount ?? 0) > deliveryLimit) return
-    lane.awaited = [...lane.awaited, { id: idOf(delivery), count: delivery.deliveryCount, rank, turn }]
+    taken.awaited = { id: idOf(delivery), count: delivery.deliveryCount, rank, turn, isReturning: false }
+    lane.awaited = [...lane.awaited, taken.awaited]
   }
   const wentBackNow = (lane: Lane, taken: Taken): void => {
     lastTurn += 1
     expect(lane, taken, lastTurn)
   }
+  /** Called for each try of a requeue: the last one decides when the message comes again. */
+  const returning = (lane: Lane, taken: Taken): void => {
+    wentBackNow(lane, taken)
+    if (taken.awaited === undefined) return
+    taken.awaited.turn = lastTurn
+    taken.awaited.isReturning = true
+  }
   const giveBack = (lane: Lane, taken: Taken): void => {
     const onSent = (): void => {
-      wentBackNow(lane, taken)
+      returning(lane, taken)
     }
-    taken.end(taken.work.giveBack(onSent))
+    taken.end(
+      taken.work.giveBack(onSent).finally(() => {
+        answered(taken)
+      }),
+    )
   }
   const giveBackWaiting = (lane: Lane): void => {
     for (const taken of lane.waiting.splice(0)) giveBack(lane, taken)
@@ -119,7 +135,7 @@ export function createOrderedLanes({
     try {
       const terminal = await taken.work.handle({
         onReturned: () => {
-          wentBackNow(lane, taken)
+          returning(lane, taken)
         },
         // No need to continue early: an ack on a channel resolves as soon as it is sent.
         onAccepted: () => undefined,
@@ -127,6 +143,7 @@ export function createOrderedLanes({
       if (wentBack.has(terminal)) wentBackNow(lane, taken)
       return terminal
     } finally {
+      answered(taken)
       lane.running = undefined
       goOn(key, lane)
     }
@@ -154,11 +171,18 @@ export function createOrderedLanes({
   const rankOf = (lane: Lane, delivery: Delivery): number => {
     const own = ownOf(lane.awaited, delivery)
     if (own === undefined) {
+      const { running } = lane
+      // A redelivery may overtake the result of the settlement that failed.
+      if (running?.isAwaited === false && isRedeliveryOf(running.delivery, delivery)) {
+        running.isAwaited = true
+        return running.rank
+      }
       lastRank += 1
       return lastRank
     }
     const { rank, turn } = own
-    lane.awaited = lane.awaited.filter((one) => one !== own && !(one.rank < rank && one.turn < turn))
+    const isGone = (one: Awaited): boolean => one.rank < rank && one.turn < turn && !one.isReturning
+    lane.awaited = lane.awaited.filter((one) => one !== own && !isGone(one))
     return rank
   }
   return {
@@ -178,7 +202,7 @@ export function createOrderedLanes({
     lost() {
       lastTurn += 1
       for (const lane of lanes.values()) {
-        lane.awaited = lane.awaited.map((one) => ({ ...one, turn: lastTurn }))
+        for (const one of lane.awaited) one.turn = lastTurn
         const { running } = lane
         if (running !== undefined) expect(lane, running, lastTurn)
         for (const taken of lane.waiting.splice(0)) {
@@ -191,6 +215,19 @@ export function createOrderedLanes({
       for (const lane of lanes.values()) giveBackWaiting(lane)
     },
   }
+}
+
+function answered({ awaited }: Taken): void {
+  if (awaited !== undefined) awaited.isReturning = false
+}
+
+/** Compares bodies too, since ids may be missing or shared, and after a crash every message is a redelivery. */
+function isRedeliveryOf(earlier: Delivery, delivery: Delivery): boolean {
+  if (!delivery.redelivered || idOf(earlier) !== idOf(delivery)) return false
+  const { deliveryCount } = delivery
+  const isLater =
+    deliveryCount === undefined ? idOf(delivery) !== undefined : deliveryCount > (earlier.deliveryCount ?? 0)
+  return isLater && Buffer.compare(earlier.message.body, delivery.message.body) === 0
 }
 
 /** Matches a redelivery to its awaited entry, by id and delivery count. */

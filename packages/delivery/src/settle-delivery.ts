@@ -142,7 +142,11 @@ function perform(state: OpenState, { delivery, decision, budget }: Settlement): 
     case 'return': {
       const { options = {} } = decision.act === 'return' ? decision : {}
       const budgetMs = budget.budgetMs + (options.delayMs ?? 0)
-      return untilSent(() => delivery.returnToQueue(options), { ...budget, budgetMs })
+      return untilSent(
+        () => delivery.returnToQueue(options),
+        { ...budget, budgetMs },
+        () => budget.onReturnNotSent?.(delivery),
+      )
     }
     case 'discard': {
       const reason = reasonOf(decision)
@@ -179,12 +183,14 @@ const firstRepeatMs = 50
 async function untilSent(
   settle: () => Promise<SettlementResult>,
   { budgetMs, clock }: Pick<SettlementBudget, 'budgetMs' | 'clock'>,
+  onNotSent?: () => void,
 ): Promise<SettlementResult> {
   const deadline = clock.monotonic() + budgetMs
   for (let waitMs = firstRepeatMs; ; waitMs *= 2) {
     // A call that times out may still reach the broker, so its result is `unknown`.
     const left = { clock, limitMs: deadline - clock.monotonic(), otherwise: 'unknown' } as const
     const result = await withinOr(settle(), left)
+    if (result === 'notSent') onNotSent?.()
     if (result !== 'notSent' || clock.monotonic() + waitMs >= deadline) return result
     await sleep(clock, waitMs)
   }
@@ -297,6 +303,8 @@ export interface SettlementBudget {
   readonly budgetMs: number
   /** Time. */
   readonly clock: Clock
+  /** Called for each try of a requeue that answers `notSent`. */
+  onReturnNotSent?(delivery: Delivery): void
   /** Awaits a settlement. Resolves with `unknown` after the budget, since the call may still reach the broker. */
   answerTo(settlement: Promise<SettlementResult>): Promise<SettlementResult>
   /** Callback form of `answerTo`; saves a promise. @defaultValue by `answerTo` */

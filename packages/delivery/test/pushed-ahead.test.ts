@@ -23,6 +23,13 @@ interface Sent {
   readonly hasId?: boolean
 }
 
+interface Behaviour {
+  readonly fails?: number
+  readonly maxInFlight?: number
+  /** The broker's answer to the first ack. */
+  readonly firstAck?: Promise<'unknown'>
+}
+
 interface Bench {
   readonly pipeline: DeliveryPipeline
   /** Delivers messages of one key at once. */
@@ -37,7 +44,7 @@ interface Bench {
 /** A broker that delivers what the test says, and a pipeline in which the first one goes back as often as it `fails`. */
 async function bench(
   capabilities: Partial<TransportCapabilities> = {},
-  { fails = 1, maxInFlight = 10 }: { readonly fails?: number; readonly maxInFlight?: number } = {},
+  { fails = 1, maxInFlight = 10, firstAck }: Behaviour = {},
 ): Promise<Bench> {
   const clock = manualClock()
   const done: string[] = []
@@ -59,7 +66,7 @@ async function bench(
           throw fault
         },
         driver: {
-          accept: () => settled,
+          accept: () => (done.length === 1 ? firstAck : undefined) ?? settled,
           discard: () => settled,
           returnToQueue: ({ name }) => {
             done.push(`<${name}`)
@@ -193,6 +200,21 @@ describe('a delivery prefetched from an ordered source behind a requeued one of 
     deliver(again('second'), { name: 'third' }, again('first'))
     await advance(1)
     expect(done).toEqual(['<first', 'first', 'second', 'third'])
+    await pipeline.stop()
+  })
+
+  it.each([
+    { ids: 'with ids', hasId: true },
+    { ids: 'without ids', hasId: false },
+  ])('follows a redelivery that came before the unknown result of its ack, $ids', async ({ hasId }) => {
+    const ack = Promise.withResolvers<'unknown'>()
+    const { pipeline, deliver, done, advance } = await bench({}, { fails: 0, firstAck: ack.promise })
+    deliver({ name: 'first', hasId }, { name: 'second', hasId })
+    await advance(1)
+    deliver({ name: 'first', times: 2, hasId }, { name: 'third', hasId })
+    ack.resolve('unknown')
+    await advance(5000)
+    expect(done).toEqual(['first', 'first', 'second', 'third'])
     await pipeline.stop()
   })
 

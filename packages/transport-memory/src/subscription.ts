@@ -46,8 +46,10 @@ export async function createMemorySubscription(
     const fault = internals.settlementFaults.next()
     if (fault?.result === 'notSent') return Promise.resolve('notSent')
     held.delete(ref)
-    if (fault !== undefined && fault.arrived !== true) internals.giveBack(ref.queue, ref.stored)
-    else act()
+    if (fault !== undefined && fault.arrived !== true) {
+      internals.giveBack(ref.queue, ref.stored)
+      if (ref.queue.options.ordered === true) giveBackUnstarted()
+    } else act()
     ref.queue.offer()
     return Promise.resolve(fault?.result ?? 'settled')
   }
