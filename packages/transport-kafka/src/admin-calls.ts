@@ -50,11 +50,13 @@ export function createAdminCalls<Admin extends Administrator>({
       const isOld = current !== undefined
       for (let isRepeated = false; ; isRepeated = true) {
         const used = (current ??= open())
+        let admin: Admin | undefined
         try {
-          return await use(await used)
+          admin = await used
+          return await use(admin)
         } catch (error) {
           // An answer leaves the connection as good as it was, and other calls may be waiting on it.
-          if (isAnswer(error)) throw error
+          if (admin !== undefined && isAnswer(error)) throw error
           const wasTaken = current !== used
           discard(used)
           if (closed || isRepeated || !(isOld || wasTaken)) throw error

@@ -66,3 +66,13 @@ it('opens no other connection for a call that a close has ended', async () => {
   await expect(asked).rejects.toThrow('Closed connection')
   expect(made).toEqual([{ connected: false }])
 })
+
+it('connects again after the broker has answered a connect with an error', async () => {
+  const { made, make } = administrators()
+  const admin = createAdminCalls({
+    make: () => (made.length === 0 ? { ...make(), connect: () => Promise.reject(missing) } : make()),
+    isAnswer,
+  })
+  await expect(admin.call((to) => to.describeCluster())).rejects.toBe(missing)
+  await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
+})

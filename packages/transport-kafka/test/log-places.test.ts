@@ -120,6 +120,29 @@ describe('the place of a Kafka subscription in its log', () => {
     ])
   })
 
+  it('notices a topic that was made again although its id could not be read at the assignment', async () => {
+    const warnings: string[] = []
+    const { kafka, clock, nth } = await arrange({
+      logger: { ...silentLogger, warn: (line) => warnings.push(line) },
+    })
+    kafka.log = new Error('Connection timeout')
+    kafka.assign(0, 1)
+    await clock.advance(10_000)
+    kafka.log = 'first'
+    await kafka.fetch(0, [0])
+    void nth(0).accept()
+    await clock.advance(10_000)
+    expect(kafka.committed.get(0)).toMatchObject({
+      offset: 1n,
+      metadata: expect.stringContaining('"first"') as unknown,
+    })
+    kafka.log = 'second'
+    kafka.bounds.set(0, { first: 0n, end: 20n })
+    await clock.advance(10_000)
+    expect(kafka.committed.get(0)?.offset).toBe(0n)
+    expect(warnings).toContainEqual(expect.stringContaining('the id of the topic could not be read'))
+  })
+
   it('is the first record again where the topic is another one under the same name, now or at the next assignment', async () => {
     const { kafka, clock, nth } = await arrange()
     kafka.log = 'first'

@@ -69,7 +69,13 @@ export async function findStarts(
   const [committed, bounds, log] = await Promise.all([
     driver.committedOffsets(request),
     driver.offsetBounds(topic),
-    driver.topicId(topic).catch(() => undefined),
+    driver.topicId(topic).catch(() => {
+      logger.warn(
+        'the id of the topic could not be read: until it can, a topic that is made again is not noticed',
+        { topic, group },
+      )
+      return undefined
+    }),
   ])
   // Offsets are kept for a week after a group was last at work: then its topic comes again from its beginning.
   const unread = partitions.filter(

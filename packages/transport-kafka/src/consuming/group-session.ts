@@ -213,10 +213,17 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
   const current = (): Assignment | undefined => assignment
   const lookAtLog = async (): Promise<void> => {
     const mine = assignment
-    const [known] = mine?.partitions.values() ?? []
-    if (mine === undefined || known?.progress.log === undefined) return
+    if (mine === undefined || mine.partitions.size === 0) return
     const log = await driver.topicId(request.topic)
-    if (mine !== assignment || log === undefined || log === known.progress.log) return
+    if (mine !== assignment || log === undefined) return
+    const progresses = [...mine.partitions.values()].map(({ progress }) => progress)
+    if (progresses.every((progress) => (progress.log ?? log) === log)) {
+      // The id could not be read at the assignment: from now on this one is compared with.
+      const unnamed = progresses.filter((progress) => progress.log === undefined)
+      for (const progress of unnamed) progress.nameLog(log)
+      if (unnamed.length > 0) mine.committer.touch()
+      return
+    }
     assign([...mine.partitions.keys()])
     await preparing
     // The client would wait at its old place until there is a record again.

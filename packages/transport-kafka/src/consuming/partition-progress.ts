@@ -49,6 +49,8 @@ export interface PartitionProgress {
   returned(offset: bigint, retry: RecordRetry | undefined): void
   /** What a record carries from its last return. */
   retryOf(offset: bigint): RecordRetry | undefined
+  /** Names a log that was not known; the name travels with the next commit. */
+  nameLog(log: string): void
   /** What to commit now. */
   commitPoint(): CommitPoint
   /** The broker confirmed a commit of this point. */
@@ -80,7 +82,8 @@ export function createPartitionProgress(start: ProgressStart): PartitionProgress
   let head = 0
   const finished = new Set<bigint>()
   const retries = new Map<bigint, RecordRetry>(start.retries)
-  const { formerUntil = 0n, log } = start
+  const { formerUntil = 0n } = start
+  let { log } = start
   let position = start.offset
   let committed = start.isCommitted ? start.offset : undefined
   let version = 0
@@ -101,7 +104,9 @@ export function createPartitionProgress(start: ProgressStart): PartitionProgress
 
   return {
     formerUntil,
-    log,
+    get log() {
+      return log
+    },
     get position() {
       return position
     },
@@ -136,6 +141,10 @@ export function createPartitionProgress(start: ProgressStart): PartitionProgress
       version += 1
     },
     retryOf: (offset) => retries.get(offset),
+    nameLog(name) {
+      log = name
+      version += 1
+    },
     commitPoint: () => ({ offset: committable(), retries: new Map(retries), version, formerUntil, log }),
     confirmed(point) {
       committed = point.offset

@@ -32,8 +32,8 @@ export interface FakeKafka extends KafkaDriver {
   holdWrites: boolean
   /** Questions about the topic and its group are never answered. */
   isSilent: boolean
-  /** Names the log of the topic. */
-  log: string | undefined
+  /** Names the log of the topic; an error fails each lookup. */
+  log: string | Error | undefined
   /** False: the topic does not exist. */
   exists: boolean
   /** The last member is given partitions. */
@@ -117,7 +117,7 @@ export function fakeKafka(): FakeKafka {
     describeTopic: () =>
       answer(fake.exists ? [...bounds.keys()].map((partition) => ({ partition, leader: 1 })) : undefined),
     replicasNeeded: () => Promise.resolve(1),
-    topicId: () => Promise.resolve(fake.log),
+    topicId: () => (fake.log instanceof Error ? Promise.reject(fake.log) : Promise.resolve(fake.log)),
     committedOffsets: () => answer(new Map(committed)),
     offsetBounds: () => Promise.resolve(new Map(bounds)),
     refusalOf: () => undefined,
