@@ -163,7 +163,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: billing, litebus_given_up_place: inbox }
             exp_annotations:
-              summary: 'Messages of inbox have no handler or route in billing'
+              summary: 'Messages of inbox are put off again and again by billing'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
   - name: metrics that came by OTLP have their unit in their name
     interval: 1m

@@ -53,7 +53,7 @@ groups:
         for: 30m
         labels: { severity: ticket }
         annotations:
-          summary: 'Messages of {{ $labels.litebus_given_up_place }} have no handler or route in {{ $labels.job }}'
+          summary: 'Messages of {{ $labels.litebus_given_up_place }} are put off again and again by {{ $labels.job }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
       - alert: LiteBusIntakePaused
         expr: max by (job, messaging_destination_name, reason) (litebus_consumer_intake_paused) == 1

@@ -118,6 +118,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     settler,
     metrics,
     onDeadLetters,
+    onKeptAlive: (messageId, { category, code }) => {
+      trouble.keptAlive(code)
+      // Each release makes it due anew, so the age of the oldest due message does not show it.
+      givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
+    },
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)
     },

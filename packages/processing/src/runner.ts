@@ -57,6 +57,8 @@ export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
   readonly onError: (error: unknown, context: ErrorContext) => void
   /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
+  /** Called for a message that is released on its last attempt, because the timeout budget is used up. */
+  readonly onKeptAlive: (messageId: string, failure: Failure) => void
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -176,7 +178,7 @@ export function createRunner(options: RunnerOptions): Runner {
     // Rejected messages bypass the timeout budget: a retry would not help.
     const isLastAttempt = settled.kind === 'deadLettered' && outcome.kind === 'failed'
     if (isLastAttempt && timeouts?.applies(settled.category) === true && !timeouts.take()) {
-      options.trouble.keptAlive(settled.code)
+      options.onKeptAlive(work.envelope.message.id, settled)
       tellError(work, outcome, 'retry')
       const delayMs = backoffDelayMs(work.envelope.attempt, options.backoff, options.random)
       giveBack(work, delayMs)

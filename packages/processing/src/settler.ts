@@ -40,7 +40,7 @@ export interface Settler {
 /** What a settler works with. */
 export interface SettlerOptions {
   /** The store. */
-  readonly store: Pick<MessageStore, 'settle' | 'release'>
+  readonly store: Pick<MessageStore, 'settle' | 'release' | 'get'>
   /** Time. */
   readonly clock: Clock
   /** Where trouble is logged. */
@@ -77,8 +77,13 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
           settleOptions,
         ),
       onAnswer({ work, outcome, onAnswer }, answer, isRepeated) {
-        // We still hold the lease, so `leaseLost` on a repeat means that the first settle worked and its answer was lost.
-        onAnswer(work, outcome, isRepeated && answer === 'leaseLost' ? 'applied' : answer)
+        if (!isRepeated || answer !== 'leaseLost') {
+          onAnswer(work, outcome, answer)
+          return
+        }
+        void lookUp(store, work, outcome).then((found) => {
+          onAnswer(work, outcome, found)
+        })
       },
     })
   const successes = settling('settle')
@@ -110,6 +115,30 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
       releasing.abort()
       ending.abort()
     },
+  }
+}
+
+/**
+ * `leaseLost` on a repeat means that the first settle worked and its answer was lost, or that another worker has taken the
+ * message over. The stored message tells which.
+ */
+async function lookUp(
+  store: SettlerOptions['store'],
+  { envelope }: HeldWork,
+  outcome: SettleOutcome,
+): Promise<SettleAnswer> {
+  try {
+    const record = await store.get(envelope.message.id)
+    // Retention may delete a message as soon as it has succeeded.
+    const { state = 'succeeded', failures = [] } = record ?? {}
+    const isStored =
+      outcome.kind === 'succeeded'
+        ? state === 'succeeded'
+        : (outcome.kind === 'retry' || state === 'parked') &&
+          failures.some(({ attempt, code }) => attempt === envelope.attempt && code === outcome.code)
+    return isStored ? 'applied' : 'leaseLost'
+  } catch {
+    return 'failed'
   }
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { noTelemetry, type Telemetry } from '@litebus/core'
 import { bench, succeed } from './arrange.ts'
 
 const away = { kind: 'failed', failure: { category: 'DEPENDENCY', code: 'ECONNREFUSED' } } as const
@@ -17,6 +18,23 @@ describe('during an outage of a handler dependency', () => {
     await clock.advance(600_000)
     await subject.stop()
     expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, retryScheduled: 0, parked: 10 })
+  })
+
+  it('a message that is put off again and again is counted as skipped, since its age begins anew each time', async () => {
+    const { add, clock, processor } = bench()
+    await add(...Array.from({ length: 11 }, () => undefined))
+    let skipped = 0
+    const telemetry: Telemetry = {
+      ...noTelemetry,
+      count(_, value, attributes) {
+        if (attributes?.['litebus.given_up.as'] === 'skipped') skipped += value
+      },
+    }
+    const subject = processor(() => away, { maxAttempts: 1, telemetry })
+    subject.start()
+    await clock.advance(60_000)
+    await subject.stop()
+    expect(skipped).toBeGreaterThan(1)
   })
 
   it('every message is dead-lettered after its last attempt if the timeout budget is off', async () => {

@@ -3,6 +3,7 @@ import { noTelemetry, StoreUnavailableError, type MessageStore, type Telemetry }
 import { bench, gate, succeed, type Bench } from './arrange.ts'
 
 const prefix = 'litebus.inbox.processor.'
+const refusal = { category: 'UNKNOWN', code: 'NO' } as const
 
 /** Telemetry that adds up the counters of a processor, under their names without the prefix. */
 function counting(): { readonly telemetry: Telemetry; readonly counted: Record<string, number> } {
@@ -91,6 +92,48 @@ describe('the instruments of a processor', () => {
     expect(await pass).toMatchObject({ deadLettered: 1, leaseLost: 0 })
     expect(counted).toEqual({ passes: 1, leases_acquired: 1, dead_lettered: 1 })
     expect(subject.logged).toContain('messages became dead letters')
+  })
+
+  it.each([succeed(), { kind: 'failed', failure: refusal }, { kind: 'rejected', failure: refusal }] as const)(
+    'count a settle without an answer as a lost lease where another worker has taken over: $kind',
+    async (outcome) => {
+      const subject = bench()
+      await subject.add(undefined)
+      let isFirst = true
+      const store = changed(subject, (inner) => ({
+        async settle(outcomes) {
+          if (!isFirst) return inner.settle(outcomes)
+          isFirst = false
+          await inner.release(outcomes.map(({ lease }) => lease))
+          await inner.lease({ owner: 'other', limit: 1, leaseMs: 60_000, maxAttempts: 10 })
+          throw new StoreUnavailableError('the connection was lost')
+        },
+      }))
+      const pass = subject.processor(() => outcome, { store }).processPending()
+      await subject.clock.advance(1000)
+      expect(await pass).toMatchObject({ succeeded: 0, failed: 0, deadLettered: 0, leaseLost: 1 })
+      expect(subject.logged).toContain('a message was not settled and may run again')
+    },
+  )
+
+  it.each([
+    [succeed(), { succeeded: 1 }],
+    [{ kind: 'failed', failure: refusal }, { failed: 1 }],
+  ] as const)('count %j whose settle was applied though its answer was lost', async (outcome, counts) => {
+    const subject = bench()
+    await subject.add(undefined)
+    let isFirst = true
+    const store = changed(subject, (inner) => ({
+      async settle(outcomes) {
+        const results = await inner.settle(outcomes)
+        if (!isFirst) return results
+        isFirst = false
+        throw new StoreUnavailableError('the connection was lost')
+      },
+    }))
+    const pass = subject.processor(() => outcome, { store }).processPending()
+    await subject.clock.advance(1000)
+    expect(await pass).toMatchObject({ ...counts, leaseLost: 0 })
   })
 
   it('count nothing as failed to persist where a handler does not end before a stop', async () => {
