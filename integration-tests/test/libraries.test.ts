@@ -107,6 +107,8 @@ await describeWithServices('a handler that works through a library', ['postgres'
   let storage: PostgresStorage
   let admin: pg.Pool
   let last = 0
+  /** Errors that the latest worker has logged. */
+  let errors: string[] = []
 
   beforeAll(async () => {
     const { url } = scope.use(await postgres.createDatabase())
@@ -148,8 +150,9 @@ await describeWithServices('a handler that works through a library', ['postgres'
         }),
       ],
       backoff,
-      logger: silentLogger,
+      logger: { ...silentLogger, error: (line) => errors.push(line) },
     })
+    errors = []
     await worker.processPending()
     const { rows } = await admin.query('select from orders where id = $1', [id])
     return { ...(await storage.inbox.get(receipt.id)), isStored: rows.length === 1 }
@@ -206,6 +209,20 @@ await describeWithServices('a handler that works through a library', ['postgres'
           state: 'retryScheduled',
           isStored: false,
         })
+      },
+    )
+
+    it.each(testedLibraries.map(({ name }) => name).filter((name) => /^(Prisma|Sequelize)/u.test(name)))(
+      'is told so where the commit overtakes it: %s',
+      async (name) => {
+        const { state, isStored } = await handled(name, ({ completeIn }, library, id) =>
+          library.transaction(async (transaction) => {
+            await library.insert(transaction, id)
+            void completeIn(transaction)
+          }),
+        )
+        const told = errors.some((line) => line.includes('await completeIn'))
+        expect({ isStored, told }).toEqual({ isStored: true, told: state !== 'succeeded' })
       },
     )
   })

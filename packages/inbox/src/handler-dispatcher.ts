@@ -1,6 +1,7 @@
 import type { Clock, FailureClassifier, HandlerResult, Logger, MessageStore } from '@litebus/core'
 import {
   classifyFailure,
+  createBoundedLines,
   deploymentDelayMs,
   errorFields,
   failureOfResult,
@@ -42,6 +43,7 @@ export function createHandlerDispatcher<TTransaction>({
   logger,
   classifier,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
+  const lines = createBoundedLines({ clock })
   /** Leases go on working while other handlers keep the connections, so nothing else would tell. */
   const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
@@ -78,10 +80,22 @@ export function createHandlerDispatcher<TTransaction>({
   }
   /** The transaction of the handler decides, if it has completed the message there. */
   const completed = async (
-    { completion }: MessageContext<TTransaction>,
+    { completion, messageId, handler }: MessageContext<TTransaction>,
     answered: DispatchOutcome,
-  ): Promise<DispatchOutcome> =>
-    (await completion?.outcome(answered.kind === 'succeeded' ? 'succeeded' : 'failed')) ?? answered
+  ): Promise<DispatchOutcome> => {
+    const onUnnoticed = (error: unknown): void => {
+      lines.tell(handler, (count) => {
+        logger.error(
+          'a handler succeeded although completeIn failed, so another attempt repeats what it has committed: await completeIn before the commit, and let it throw',
+          { messageId, handler, count, ...errorFields(error) },
+        )
+      })
+    }
+    return (
+      (await completion?.outcome(answered.kind === 'succeeded' ? 'succeeded' : 'failed', onUnnoticed)) ??
+      answered
+    )
+  }
   const failedWithCompletion = async (
     { completion, messageId }: MessageContext<TTransaction>,
     error: unknown,
@@ -124,6 +138,7 @@ export function createHandlerDispatcher<TTransaction>({
     },
     close() {
       givenUp.close()
+      lines.close()
     },
   }
 }

@@ -1,5 +1,5 @@
 import type { HandlingContext, TraceContext } from '@litebus/core'
-import { toCaller, type Lease, type LeasedEnvelope, type RegisteredHandler } from '@litebus/core/adapter'
+import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
@@ -66,6 +66,6 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   get completeIn(): (transaction: TTransaction) => Promise<void> {
     const terms = { store: this.#store, lease: this.#lease, dispatch: this.#dispatch }
     const completion = (this.completion ??= new HandlerCompletion(terms))
-    return (transaction) => toCaller(completion.completeIn(transaction))
+    return (transaction) => completion.completeIn(transaction)
   }
 }

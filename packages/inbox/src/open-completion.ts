@@ -1,5 +1,11 @@
 import { InvalidOperationError, isLiteBusError, type Logger, type MessageStore } from '@litebus/core'
-import { classifyHandlerFailure, errorFields, type Lease, type OpenCompletion } from '@litebus/core/adapter'
+import {
+  classifyHandlerFailure,
+  errorFields,
+  toCaller,
+  type Lease,
+  type OpenCompletion,
+} from '@litebus/core/adapter'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** What a handler needs to complete its message itself. */
@@ -23,8 +29,18 @@ export class HandlerCompletion<TTransaction> {
     this.#terms = terms
   }
 
-  /** Completes the message; a throw tells the handler to roll back. Nothing is awaited before the first statement. */
-  async completeIn(transaction: TTransaction): Promise<void> {
+  /** Completes the message; a throw tells the handler to roll back. */
+  completeIn(transaction: TTransaction): Promise<void> {
+    const answer = toCaller(this.#complete(transaction))
+    // A call that the commit has overtaken is not awaited: `outcome` reports it, and it must not end the process.
+    this.#completion?.catch((error: unknown) => {
+      if (isLiteBusError(error, 'INVALID_OPERATION')) answer.catch(() => undefined)
+    })
+    return answer
+  }
+
+  /** Nothing is awaited before the first statement. */
+  async #complete(transaction: TTransaction): Promise<void> {
     const { store, lease, dispatch } = this.#terms
     if (store.completeIn === undefined) {
       throw new InvalidOperationError(
@@ -51,14 +67,17 @@ export class HandlerCompletion<TTransaction> {
    * What became of the message: the transaction decides, whatever the handler answered or threw afterwards. Undefined where
    * the answer of the handler counts, since it has completed nothing.
    */
-  async outcome(handler: 'succeeded' | 'failed'): Promise<DispatchOutcome | undefined> {
+  async outcome(
+    handler: 'succeeded' | 'failed',
+    onUnnoticed?: (error: unknown) => void,
+  ): Promise<DispatchOutcome | undefined> {
     const [called] = await Promise.allSettled([this.#completion])
     if (called.status === 'rejected') {
       // What it wrote went with the transaction, whatever the handler made of the error.
       const error: unknown = called.reason
-      return handler === 'failed'
-        ? undefined
-        : { kind: 'failed', failure: classifyHandlerFailure(error), error }
+      if (handler === 'failed') return undefined
+      onUnnoticed?.(error)
+      return { kind: 'failed', failure: classifyHandlerFailure(error), error }
     }
     const completion = called.value
     if (completion === undefined) return this.#refusal

@@ -19,16 +19,18 @@ it('tries a message again whose completion failed, also where the handler took n
     },
   })
   const heard: unknown[] = []
+  const errors: string[] = []
   const worker = createInboxProcessor({
     store,
     handlers: [handler],
-    logger: silentLogger,
+    logger: { ...silentLogger, error: (line) => errors.push(line) },
     onError: (error) => heard.push(error),
   })
   expect(await worker.processPending()).toMatchObject({ succeeded: 0, failed: 1 })
   await worker.stop()
   expect(await storage.inbox.get(id)).toMatchObject({ state: 'retryScheduled' })
   expect(heard).toEqual([lost])
+  expect(errors).toEqual([expect.stringContaining('await completeIn')])
 })
 
 it('completes a message with the transaction of the handler, or not', async () => {
