@@ -9,7 +9,11 @@ export type HandlerReturn = Promise<HandlerResult> | Promise<void> | HandlerResu
 export interface MessageHandler<T, TTransaction = unknown> {
   /** Contract in the version that the handler knows; older stored versions are lifted to it. */
   readonly contract: MessageContract<T>
-  /** Name, unique within the service; ids of what the handler sends depend on it. @defaultValue the contract name */
+  /**
+   * Name, unique within the service. Ids of what the handler sends depend on it, so it also has to differ between services
+   * that handle one message and send the same contract.
+   * @defaultValue the contract name
+   */
   readonly name?: string
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
