@@ -5,6 +5,7 @@ import {
   createDeploymentWait,
   createHandoff,
   assertSeenPlaces,
+  checkCopyPlaces,
   tellOmittedHeaders,
   probeIntake,
   type IntakeState,
@@ -21,7 +22,6 @@ import { countContractFaults } from './contract-faults.ts'
 import { createDeduplication, type Deduplication } from './deduplication.ts'
 import { createDependencyOutage } from './dependency-outage.ts'
 import { forgetOldKeys } from './dedup-retention.ts'
-import { tellMissingPlaces } from './missing-copies.ts'
 import { createMissingPlace } from './missing-place.ts'
 import { createUnderWay } from './under-way.ts'
 
@@ -121,7 +121,10 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     async start() {
       await pipeline.start()
       void forgetOldKeys(options, stopping)
-      void tellMissingPlaces(options)
+      void checkCopyPlaces(options, {
+        'retry.deadLetterDestination': options.retry.deadLetterDestination,
+        'retry.retryDestination': options.retry.retryDestination,
+      })
       await assertSeenPlaces(
         { ...options, parks: options.retry.deadLetterDestination === undefined },
         pipeline,

@@ -236,3 +236,19 @@ it('returns what waits behind an accept without an answer once, and not until it
   expect(subject.counts()).toMatchObject({ unresolved: 1, returned: 1, acked: 1 })
   await subject.stop()
 })
+
+it('warns at start of a place that may confirm copies which reach nobody', async () => {
+  const { clock, consumer, logged, transport } = bench()
+  const subject = consumer(() => undefined, {
+    transport: {
+      ...transport,
+      capabilitiesOf: (name) => ({ ...transport.capabilitiesOf(name), mayDropUnrouted: true }),
+    },
+  })
+  await subject.start()
+  await clock.advance(1)
+  expect(logged).toMatchObject([
+    { message: expect.stringContaining('may be a topic') as unknown, fields: { destination: 'orders.dead' } },
+  ])
+  await subject.stop()
+})

@@ -1,5 +1,6 @@
 export { isOversize, admit } from './admission.ts'
 export { attemptOf, type Attempt } from './attempt.ts'
+export { checkCopyPlaces, type CopyingSource } from './copy-places.ts'
 export {
   headerRuleOf,
   checkDeadLetterHeaders,

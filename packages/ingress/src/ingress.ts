@@ -1,5 +1,6 @@
 import {
   assertSeenPlaces,
+  checkCopyPlaces,
   createDeliveryPipeline,
   createDeploymentWait,
   createHandoff,
@@ -120,6 +121,7 @@ export function createIngress(given: IngressOptions): Ingress {
     counts: () => pipeline.counts(),
     async start() {
       await pipeline.start()
+      void checkCopyPlaces(options, { 'onDiscard.deadLetter': options.onDiscard?.deadLetter })
       await assertSeenPlaces({ ...options, parks: false }, pipeline)
       // Only now: a start that fails may be tried again, and would leave a watch behind each time.
       if (options.backlog !== undefined) {

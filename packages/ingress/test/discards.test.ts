@@ -207,3 +207,14 @@ describe('options', () => {
     expect(() => parts.ingress({ onDiscard: { deadLetter: 'billing' } })).toThrow(/other than the source/)
   })
 })
+
+it('says at start that the place of onDiscard does not exist', async () => {
+  const parts = bench()
+  const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.daed' } })
+  await subject.start()
+  await parts.clock.advance(1)
+  expect(parts.logged).toMatchObject([
+    { level: 'error', fields: { option: 'onDiscard.deadLetter', destination: 'billing.daed' } },
+  ])
+  await subject.stop()
+})

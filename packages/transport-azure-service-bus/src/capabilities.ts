@@ -37,6 +37,8 @@ export function serviceBusCapabilities(
     // The service parks what is over the limit, also where consumers make copies.
     ...(counts && !parks ? { parksBeyondLimit: true } : {}),
     ...(isReadOnlyPath(path) ? { receiveOnly: true } : {}),
+    // Without the right to manage, neither the kind of an entity nor the subscriptions of a topic can be read.
+    ...(isReadOnlyPath(path) || entity?.queue === true ? {} : { mayDropUnrouted: true }),
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,
     maxBatchMessages: 4500,

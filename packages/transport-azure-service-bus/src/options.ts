@@ -20,6 +20,8 @@ import { destinationOf } from './entity-path.ts'
 export interface ServiceBusEntity {
   /** Path: a queue, a topic, or `topic/Subscriptions/name`. */
   readonly name: string
+  /** It is a queue, not a topic, which drops what no subscription takes. @defaultValue unknown: copies to it are warned of */
+  readonly queue?: boolean
   /** Messages have sessions: an ordering key is a session. @defaultValue false */
   readonly sessions?: boolean
   /** `maxDeliveryCount` of the entity: failed deliveries after which it dead-letters a message. @defaultValue 10 */
@@ -116,6 +118,7 @@ const shape: OptionShape<AzureServiceBusTransportOptions> = {
 
 const entityShape: OptionShape<ServiceBusEntity> = {
   name: 'text',
+  queue: 'any?',
   sessions: 'any?',
   maxDeliveryCount: 'any?',
   nativeDeadLetter: 'any?',

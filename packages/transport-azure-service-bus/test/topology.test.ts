@@ -58,3 +58,13 @@ describe('the least rights', () => {
     ).rejects.toThrow(/consumers need Listen/u)
   })
 })
+
+test('a topic without subscriptions confirms what it drops, so only a declared queue is known to keep messages', async () => {
+  await using arranged = await arrange({}, { entities: [{ name: 'q', queue: true }] })
+  const { server, transport } = arranged
+  server.createTopic('t', {})
+  expect(await transport.publisher.publish([outbound('a', { destination: 't' })])).toEqual([
+    { status: 'confirmed' },
+  ])
+  expect(['t', 'q'].map((name) => transport.capabilitiesOf(name).mayDropUnrouted)).toEqual([true, undefined])
+})

@@ -32,6 +32,8 @@ export interface TransportCapabilities {
   readonly parksBeyondLimit?: boolean
   /** Nothing can be published to it, as to the subscription of a topic. @defaultValue false */
   readonly receiveOnly?: boolean
+  /** A publish to it may be confirmed and reach nobody, as with a topic without subscriptions. @defaultValue false */
+  readonly mayDropUnrouted?: boolean
   /**
    * How long a delivery may be held before it should go back, in milliseconds: less than what the broker allows by
    * itself. `Infinity` where holding one never costs a redelivery. Absent where that is not known.

@@ -1,0 +1,41 @@
+import { isLiteBusError, type Logger, type Transport } from '@litebus/core'
+
+/** Whose copies go to the destinations that are checked. */
+export interface CopyingSource {
+  /** The broker. */
+  readonly transport: Pick<Transport, 'capabilitiesOf' | 'probe'>
+  /** Queue, topic or subscription. */
+  readonly source: string
+  /** Where log lines go. */
+  readonly logger: Logger
+}
+
+/**
+ * Logs destinations for copies that do not exist, or may drop what they confirm. `places` has them by the names of their
+ * options. Never rejects.
+ */
+export async function checkCopyPlaces(
+  { transport, source, logger }: CopyingSource,
+  places: Readonly<Record<string, string | undefined>>,
+): Promise<void> {
+  for (const [option, destination] of Object.entries(places)) {
+    if (destination === undefined) continue
+    const fields = { source, option, destination }
+    try {
+      if (transport.capabilitiesOf(destination).mayDropUnrouted === true) {
+        logger.warn(
+          'a place for copies may be a topic, which confirms and drops what no subscription takes: name a queue, and declare it as one',
+          fields,
+        )
+      }
+      await transport.probe(destination)
+    } catch (error) {
+      // A broker that is away now is told of by others.
+      if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) continue
+      logger.error(
+        'a place for copies does not exist: intake will stop at the first failure; create it',
+        fields,
+      )
+    }
+  }
+}
