@@ -5,6 +5,7 @@ import type { CountContractFault } from './contract-faults.ts'
 import type { Deduplication } from './deduplication.ts'
 import type { DependencyOutage } from './dependency-outage.ts'
 import type { MissingPlace } from './missing-place.ts'
+import type { Suspects } from './suspects.ts'
 import type { UnderWay } from './under-way.ts'
 
 /** What consuming one delivery works with. */
@@ -39,6 +40,8 @@ export interface ConsumeContext {
   readonly revoked: () => AbortSignal
   /** Runs of deliveries that were lost meanwhile. */
   readonly underWay: UnderWay
+  /** Runs deliveries close to their limit one at a time. */
+  readonly suspects: Suspects
   /** Tells of headers that no handler sees. */
   readonly tellOmitted: TellOmitted
   /** Told what `contractOf` throws. */

@@ -66,9 +66,15 @@ export async function consumeDelivery(
   const { attempt, metadata } = admitted
   context.tellOmitted(metadata, messageId)
   if (isOverLimit) return park(delivery, { ...attempt, messageId, failure: overLimit, delayMs: 0 }, context)
+  const { suspects, stopping } = context
+  const revoked = context.revoked()
+  const endTurn = suspects.includes(delivery)
+    ? await suspects.turn(delivery, AbortSignal.any([stopping, revoked]))
+    : undefined
   try {
-    return await handleUntilSettled(delivery, { ...admitted, messageId }, context)
+    return await handleUntilSettled(delivery, { ...admitted, messageId, revoked, endTurn }, context)
   } finally {
+    endTurn?.()
     context.outage?.release(delivery)
   }
 }
@@ -90,15 +96,18 @@ function readDelivery(
 
 interface Handling extends Admitted {
   readonly messageId: string
+  /** Aborts when this delivery is lost. */
+  readonly revoked: AbortSignal
+  /** Lets the next suspect run, where this delivery is one. */
+  readonly endTurn: (() => void) | undefined
 }
 
 async function handleUntilSettled(
   delivery: Delivery,
-  { message, messageId, metadata, attempt: first }: Handling,
+  { message, messageId, metadata, attempt: first, revoked, endTurn }: Handling,
   context: ConsumeContext,
 ): Promise<SettlementTerminal> {
   const { options, stopping, forcing, underWay } = context
-  const revoked = context.revoked()
   const name = JSON.stringify([delivery.deliveryId ?? messageId, metadata.contractName])
   for (let attempt = first; ;) {
     const formerId = messageId === delivery.identity ? delivery.formerIdentity : undefined
@@ -120,6 +129,8 @@ async function handleUntilSettled(
     if (outcome.kind === 'succeeded' || outcome.kind === 'duplicate') {
       return settleDelivery(delivery, { act: 'accept' }, context.budget)
     }
+    // A success keeps its turn until it is acked, since the next suspect may end the process. Nothing else does.
+    endTurn?.()
     if (outcome.kind === 'awaited') {
       return context.deployment.wait(delivery, { takenAtMs: context.takenAtMs, attempt })
     }

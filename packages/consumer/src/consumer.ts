@@ -23,6 +23,7 @@ import { createDeduplication, type Deduplication } from './deduplication.ts'
 import { createDependencyOutage } from './dependency-outage.ts'
 import { forgetOldKeys } from './dedup-retention.ts'
 import { createMissingPlace } from './missing-place.ts'
+import { createSuspects } from './suspects.ts'
 import { createUnderWay } from './under-way.ts'
 
 /** Handles broker deliveries without an inbox. */
@@ -105,6 +106,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     forcing,
     revoked,
     underWay: createUnderWay(),
+    suspects: createSuspects(options),
     tellOmitted: tellOmittedHeaders({ ...options, lines }),
     countContractFault: countContractFaults({ ...options, lines }),
     budget,

@@ -1,6 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import type { Transport } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
+import { sleep } from '@litebus/core/adapter'
 import { bench, contractHeaders, done } from './arrange.ts'
 
 describe('a body over the limit', () => {
@@ -90,6 +91,27 @@ describe('a message that is delivered again and again', () => {
     expect(subject.counts()).toMatchObject({ deliveries: 4, pending_redelivery: 3, acked_dead_letter: 1 })
     await subject.stop()
   })
+
+  it.each(['a', 'c', 'e'])(
+    'takes none of its neighbours with it when it kills its process: %s',
+    async (poison) => {
+      const { broker, clock, consumer, order, waiting } = bench()
+      const subject = consumer(
+        async ({ id }, { signal }) => {
+          await sleep(clock, id === poison ? 10 : 50, signal)
+          if (id === poison && !signal.aborted) broker.faults.redeliver('orders')
+          signal.throwIfAborted()
+        },
+        { concurrency: 5 },
+      )
+      order('a', 'b', 'c', 'd', 'e')
+      await subject.start()
+      await clock.advance(60_000)
+      expect(waiting('orders.dead').map(({ messageId }) => messageId)).toEqual([poison])
+      expect(subject.counts().acked).toBe(4)
+      await subject.stop()
+    },
+  )
 
   it('is parked beyond maxDeliveries also where contractOf throws for it', async () => {
     const { clock, consumer, put, waiting } = bench()
