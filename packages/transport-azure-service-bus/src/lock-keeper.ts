@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
+import { answerTo, createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
 import { codeOf } from './errors.ts'
 
 /** A lock of a message or session that is held. */
@@ -39,8 +39,9 @@ class Held {
   }
 }
 
-/** Of its duration, how much may pass before a lock is renewed, and between two looks. */
+/** Of its duration, how much may pass before a lock is renewed, until the answer, and between two looks. */
 const renewAfter = 1 / 2
+const answerWithin = 1 / 4
 const lookEvery = 1 / 8
 
 /** No lock of the service is shorter, whatever a clock that is wrong makes of it. */
@@ -59,8 +60,9 @@ export function createLockKeeper(clock: Clock): LockKeeper {
     state.renewing = true
     const askedAt = clock.monotonic()
     try {
-      await state.lock.renew()
-      state.renewedAt = askedAt
+      // A late answer still counts, but the next attempt does not wait for it.
+      const renewal = state.lock.renew().then(() => (state.renewedAt = Math.max(state.renewedAt, askedAt)))
+      await answerTo(renewal, { clock, limitMs: state.durationMs * answerWithin })
     } catch (error) {
       // Anything else may pass while there is time left.
       if (['MessageLockLost', 'SessionLockLost'].includes(codeOf(error) ?? '')) lose(state)

@@ -89,12 +89,15 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
     await whenAborted(link.closed)
   }
   const acceptNext = async (
-    { client }: ClientGeneration,
+    { client, lost }: ClientGeneration,
     stopped: AbortSignal,
   ): Promise<ServiceBusSessionReceiver | undefined> => {
     accepting += 1
     try {
-      return await client.acceptNextSession(path, { ...receiverOptions, abortSignal: stopped })
+      return await untilAborted(
+        client.acceptNextSession(path, { ...receiverOptions, abortSignal: stopped }),
+        lost,
+      )
     } catch (error) {
       const code = codeOf(error)
       // No session has messages: the service has waited for one.

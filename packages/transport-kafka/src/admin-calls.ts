@@ -1,3 +1,5 @@
+import { answerTo, type AnswerLimits } from '@litebus/core/adapter'
+
 /** An administrator of a client. */
 interface Administrator {
   /** Connects. */
@@ -20,12 +22,15 @@ export interface AdminCallsSetup<Admin> {
   readonly make: () => Admin
   /** True where an error is an answer: asking again over another connection would bring the same. */
   readonly isAnswer: (error: unknown) => boolean
+  /** Of connecting, and of each call. */
+  readonly limits: AnswerLimits
 }
 
 /** Without a connection yet. */
 export function createAdminCalls<Admin extends Administrator>({
   make,
   isAnswer,
+  limits,
 }: AdminCallsSetup<Admin>): AdminCalls<Admin> {
   let current: Promise<Admin> | undefined
   let closed = false
@@ -33,7 +38,7 @@ export function createAdminCalls<Admin extends Administrator>({
   const open = async (): Promise<Admin> => {
     const admin = make()
     try {
-      await admin.connect()
+      await answerTo(admin.connect(), limits, () => admin.disconnect())
     } catch (error) {
       void admin.disconnect().catch(() => undefined)
       throw error
@@ -53,7 +58,7 @@ export function createAdminCalls<Admin extends Administrator>({
         let admin: Admin | undefined
         try {
           admin = await used
-          return await use(admin)
+          return await answerTo(use(admin), limits)
         } catch (error) {
           // An answer leaves the connection as good as it was, and other calls may be waiting on it.
           if (admin !== undefined && isAnswer(error)) throw error

@@ -59,7 +59,7 @@ export interface KafkaTransportOptions {
   readonly metadataMaxAgeMs?: number
   /** Longest time for one attempt to connect. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
-  /** Longest time for joining a group, until the first assignment. @defaultValue 60 000 */
+  /** Longest time for joining a group, until the first assignment, and for a commit or a question of a consumer. @defaultValue 60 000 */
   readonly joinTimeoutMs?: number
   /**
    * Pause between attempts to join again, which never end.

@@ -23,7 +23,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const driver = driverOf(options)
   const topics = createTopics(driver, options)
   const publisher = createKafkaPublisher(options, driver, topics)
-  const asking = boundDriver(driver, options)
+  const asking = boundDriver(driver, { clock, limitMs: options.connectTimeoutMs })
   const consumer = createKafkaConsumer(options, driver)
   let closing: Promise<void> | undefined
 

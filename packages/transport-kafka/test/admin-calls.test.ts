@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import { createAdminCalls } from '../src/admin-calls.ts'
 import type { KafkaJsAdmin } from '../src/kafkajs/client-shape.ts'
 import { isAnswer } from '../src/kafkajs/kafkajs-errors.ts'
@@ -25,13 +26,16 @@ function administrators() {
   return { made, make }
 }
 
+const clock = manualClock()
+const limits = { clock, limitMs: 1000 }
+
 const missing = Object.assign(new Error('This server does not host this topic-partition'), {
   type: 'UNKNOWN_TOPIC_OR_PARTITION',
 })
 
 it('keeps the connection of other calls when one is answered with an error', async () => {
   const { made, make } = administrators()
-  const admin = createAdminCalls({ make, isAnswer })
+  const admin = createAdminCalls({ make, isAnswer, limits })
   const refused = admin.call(() => Promise.reject(new Error('retries exceeded', { cause: missing })))
   const other = admin.call((to) => to.describeCluster())
   await expect(refused).rejects.toThrow('retries exceeded')
@@ -41,7 +45,7 @@ it('keeps the connection of other calls when one is answered with an error', asy
 
 it('asks again over another connection when that of a first call was given up for another call', async () => {
   const { made, make } = administrators()
-  const admin = createAdminCalls({ make, isAnswer })
+  const admin = createAdminCalls({ make, isAnswer, limits })
   const first = admin.call((to) => to.describeCluster())
   let calls = 0
   const lost = admin.call((to) =>
@@ -53,14 +57,14 @@ it('asks again over another connection when that of a first call was given up fo
 
 it('does not repeat a call that fails over a connection of its own', async () => {
   const { made, make } = administrators()
-  const admin = createAdminCalls({ make, isAnswer })
+  const admin = createAdminCalls({ make, isAnswer, limits })
   await expect(admin.call(() => Promise.reject(new Error('Connection timeout')))).rejects.toThrow('timeout')
   expect(made).toEqual([{ connected: false }])
 })
 
 it('opens no other connection for a call that a close has ended', async () => {
   const { made, make } = administrators()
-  const admin = createAdminCalls({ make, isAnswer })
+  const admin = createAdminCalls({ make, isAnswer, limits })
   const asked = admin.call((to) => to.describeCluster())
   await admin.close()
   await expect(asked).rejects.toThrow('Closed connection')
@@ -72,7 +76,23 @@ it('connects again after the broker has answered a connect with an error', async
   const admin = createAdminCalls({
     make: () => (made.length === 0 ? { ...make(), connect: () => Promise.reject(missing) } : make()),
     isAnswer,
+    limits,
   })
   await expect(admin.call((to) => to.describeCluster())).rejects.toBe(missing)
   await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
 })
+
+it.each(['connect', 'describeCluster'])(
+  'gives up an administrator whose %s is never answered',
+  async (call) => {
+    const { made, make } = administrators()
+    const silent = { ...make(), [call]: () => Promise.withResolvers<never>().promise }
+    const next = [silent]
+    const admin = createAdminCalls({ make: () => next.pop() ?? make(), isAnswer, limits })
+    const first = admin.call((to) => to.describeCluster()).catch(String)
+    await clock.advance(1000)
+    expect(await first).toMatch('no answer within 1000 ms')
+    await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
+    expect(made).toEqual([{ connected: false }, { connected: true }])
+  },
+)

@@ -1,7 +1,11 @@
 import { describe, expect, it } from '@jest/globals'
 import { isLiteBusError, TopologyMismatchError } from '@litebus/core'
+import { manualClock } from '@litebus/conformance'
+import { sleep } from '@litebus/core/adapter'
+import { startKafkaSubscription } from '../src/consuming/subscription.ts'
+import { resolveKafkaOptions } from '../src/options.ts'
 import { arrangeSubscription as arrange } from './support/arrange-subscription.ts'
-import { plainMetadata } from './support/fake-kafka.ts'
+import { fakeKafka, plainMetadata } from './support/fake-kafka.ts'
 
 const minute = 60_000
 
@@ -162,6 +166,22 @@ describe('a Kafka subscription', () => {
     expect(subscription.state).toBe('recovering')
     await clock.advance(5 * minute)
     expect(subscription.state).toBe('consuming')
+  })
+
+  it('leaves its client the time to try another broker before it gives up a start', async () => {
+    const [kafka, clock] = [fakeKafka(), manualClock()]
+    const options = resolveKafkaOptions({ brokers: 'fake:9092', clock })
+    const describeTopic = (topic: string) =>
+      sleep(clock, 2 * options.connectTimeoutMs).then(() => kafka.describeTopic(topic))
+    const starting = startKafkaSubscription({
+      options,
+      driver: { ...kafka, describeTopic },
+      group: 'group',
+      request: { source: 'topic', maxInFlight: 1 },
+      onDelivery: () => undefined,
+    })
+    await clock.advance(2 * options.connectTimeoutMs)
+    expect((await starting).state).toBe('consuming')
   })
 
   it('commits again where a commit was never answered', async () => {

@@ -75,7 +75,7 @@ export function createMemoryPublisher(
   const confirm = async (lost: AbortSignal, signal: AbortSignal): Promise<PublishOutcome> => {
     const held = internals.heldConfirms()
     if (held === undefined) return confirmed
-    await untilAborted(untilAborted(held, lost), signal).catch(() => undefined)
+    await untilAborted(held, AbortSignal.any([lost, signal])).catch(() => undefined)
     if (internals.heldConfirms() !== held) return confirmed
     const failure = lost.aborted
       ? publishFailures.connectionLost

@@ -142,8 +142,8 @@ function defaultFailure(error: unknown): AttachFailure {
 
 /**
  * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
- * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Each wait
- * for the driver ends with its connection or a timeout, see {@link answerTo}.
+ * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
+ * `attach`, `detach`, `close` and `isAlive` end with their connection or a timeout, see {@link answerTo}.
  */
 export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { request, driver, clock = systemClock, logger = consoleLogger, random = Math.random } = setup

@@ -12,7 +12,12 @@ import { joinGroup } from './membership.ts'
 export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: ConfluentKafka): KafkaDriver {
   const timeout = options.connectTimeoutMs
   const logger = clientLogger(options.logger)
-  const admin = createAdminCalls({ make: () => kafka.admin(adminSettings(options, logger)), isAnswer })
+  const limits = { clock: options.clock, limitMs: options.joinTimeoutMs }
+  const admin = createAdminCalls({
+    make: () => kafka.admin(adminSettings(options, logger)),
+    isAnswer,
+    limits,
+  })
   return {
     async openProducer() {
       const producer = kafka.producer(producerSettings(options, logger))
@@ -23,7 +28,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
       joinGroup({
         request,
         events,
-        clock: options.clock,
+        joining: limits,
         patienceMs: options.closeTimeoutMs,
         makeConsumer: ({ onRebalance, onStatistics, onError }) =>
           kafka.consumer({

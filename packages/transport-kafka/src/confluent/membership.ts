@@ -1,5 +1,4 @@
-import type { Clock } from '@litebus/core'
-import { answerIfAny, answerTo } from '@litebus/core/adapter'
+import { answerIfAny, answerTo, type AnswerLimits } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
@@ -40,8 +39,8 @@ export interface MembershipSetup {
   readonly makeConsumer: (listeners: ConsumerListeners) => ConfluentConsumer
   /** Longest time for which a rebalance waits for commits. */
   readonly patienceMs: number
-  /** Time. */
-  readonly clock: Clock
+  /** Of connecting and subscribing. */
+  readonly joining: AnswerLimits
 }
 
 /**
@@ -53,11 +52,11 @@ export async function joinGroup({
   events,
   makeConsumer,
   patienceMs,
-  clock,
+  joining,
 }: MembershipSetup): Promise<KafkaMembership> {
   const assigned = new Set<number>()
   const paused = new Set<number>()
-  const limits = { clock, limitMs: patienceMs }
+  const limits = { ...joining, limitMs: patienceMs }
   let left = false
 
   const places = (partitions: Iterable<number>): { topic: string; partition: number }[] =>
@@ -139,12 +138,19 @@ export async function joinGroup({
       connections.see(statistics)
     },
   })
-  await consumer.connect()
-  await consumer.subscribe({ topics: [topic] })
-  await consumer.run({
-    eachBatchAutoResolve: false,
-    partitionsConsumedConcurrently: concurrentPartitions,
-    eachBatch,
+  const start = async (): Promise<void> => {
+    await consumer.connect()
+    await consumer.subscribe({ topics: [topic] })
+    await consumer.run({
+      eachBatchAutoResolve: false,
+      partitionsConsumedConcurrently: concurrentPartitions,
+      eachBatch,
+    })
+  }
+  await answerTo(start(), joining, () => consumer.disconnect()).catch((error: unknown) => {
+    left = true
+    void consumer.disconnect().catch(() => undefined)
+    throw error
   })
 
   return {

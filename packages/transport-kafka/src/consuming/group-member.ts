@@ -159,17 +159,17 @@ export function createGroupMember({
   /** The client looks for a topic that is gone without end and without a word, and goes on where one is made again. */
   const watchTopic = async (): Promise<void> => {
     const grace = options.missingSourceGraceMs
+    const limits = { clock, limitMs: options.connectTimeoutMs }
     let missingSince: number | undefined
     while (!isOver()) {
       await sleep(clock, Math.max(100, grace / 3), over.signal)
       if (isOver()) return
-      const found = await driver.describeTopic(request.topic).catch(() => 'unknown')
+      const found = await answerTo(driver.describeTopic(request.topic), limits).catch(() => 'unknown')
       if (found !== undefined) missingSince = undefined
       else missingSince ??= clock.monotonic()
       if (missingSince !== undefined && clock.monotonic() - missingSince >= grace)
         fail(missingTopic(request.topic))
-      if (session !== undefined)
-        await answerIfAny(session.lookAtLog(), { clock, limitMs: options.connectTimeoutMs })
+      if (session !== undefined) await answerIfAny(session.lookAtLog(), limits)
     }
   }
 

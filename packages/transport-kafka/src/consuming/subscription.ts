@@ -37,8 +37,9 @@ export async function startKafkaSubscription(
   setup: SubscriptionSetup,
 ): Promise<ManagedSubscription<RecordRef>> {
   const { options, request, group } = setup
-  const driver = boundDriver(setup.driver, options)
   const { clock, logger } = options
+  // Longer than one attempt to connect, so that the client can try the next broker.
+  const driver = boundDriver(setup.driver, { clock, limitMs: options.joinTimeoutMs })
   const { source, maxInFlight, scans = false } = request
   /** The assignment to deliver from; undefined during a rebalance or while disconnected. */
   let ready: Assignment | undefined

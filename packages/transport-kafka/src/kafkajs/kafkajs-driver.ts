@@ -1,4 +1,4 @@
-import { answerIfAny } from '@litebus/core/adapter'
+import { answerIfAny, answerTo } from '@litebus/core/adapter'
 import kafkajs from 'kafkajs'
 import { createAdminCalls } from '../admin-calls.ts'
 import {
@@ -31,11 +31,9 @@ export function createKafkaJsDriver(
   // The broker answers in time that it has waited long enough for its replicas.
   const producing = clients.open({ requestTimeoutMs: options.publishTimeoutMs + answerMs })
   const asking = clients.open({ requestTimeoutMs: options.connectTimeoutMs })
-  const admin = createAdminCalls({
-    make: () => asking.client.admin(adminSettings()),
-    isAnswer,
-  })
-  const logs = createAdminCalls({ make: () => topicIdAdmin(asking.raw), isAnswer })
+  const limits = { clock, limitMs: options.joinTimeoutMs }
+  const admin = createAdminCalls({ make: () => asking.client.admin(adminSettings()), isAnswer, limits })
+  const logs = createAdminCalls({ make: () => topicIdAdmin(asking.raw), isAnswer, limits })
   const offsetBounds: KafkaDriver['offsetBounds'] = async (topic) => {
     const found = await admin.call((to) => to.fetchTopicOffsets(topic))
     return new Map(
@@ -73,13 +71,14 @@ export function createKafkaJsDriver(
       })
       const consumer = consuming.client.consumer(consumerSettings(options, request.group))
       try {
-        const member = await joinGroup(consumer, request, {
+        const joining = joinGroup(consumer, request, {
           events,
           recorded,
           connections: consuming,
           otherTopics: () => otherTopicsOf(request),
           firstOffset: async (partition) => (await offsetBounds(request.topic)).get(partition)?.first ?? 0n,
         })
+        const member = await answerTo(joining, limits, (late) => late.leave())
         return {
           ...member,
           async leave() {

@@ -56,7 +56,7 @@ async function arrange(
   const arranged = { committing: Promise.resolve() }
   const membership = await joinGroup({
     request: { group: 'g', topic: 't' },
-    clock,
+    joining: { clock, limitMs: 60_000 },
     patienceMs: 5000,
     makeConsumer(given) {
       listeners = given
@@ -199,4 +199,17 @@ describe("a member of a group over Confluent's client", () => {
     await bring(['1'])
     expect(log).toHaveLength(2)
   })
+})
+
+it('disconnects a consumer that could not join', async () => {
+  let disconnects = 0
+  const joining = arrange('EAGER', {
+    subscribe: () => Promise.reject(new Error('not now')),
+    disconnect() {
+      disconnects += 1
+      return Promise.resolve()
+    },
+  })
+  await expect(joining).rejects.toThrow('not now')
+  expect(disconnects).toBe(1)
 })
