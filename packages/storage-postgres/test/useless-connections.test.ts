@@ -69,7 +69,14 @@ it.each(['54000', '25P03', '25P04', '57P01', '57P05', '08006', '53300', '55P03',
   },
 )
 
-describe('a connection that the application released within a transaction', () => {
+/** A client as those of `pg` 8.20 and older are. */
+class OlderClient extends pg.Client {}
+Object.assign(OlderClient.prototype, { getTransactionStatus: undefined })
+
+describe.each([
+  ['tells its status', pg.Client],
+  ['does not tell its status', OlderClient],
+])('a connection that the application released within a transaction, and that %s,', (_, Client) => {
   const forget: readonly (readonly [string, (client: pg.PoolClient) => Promise<unknown>])[] = [
     ['an open one', (client) => client.query('begin; insert into orders values (1)')],
     ['a failed one', (client) => client.query('begin; select 1 / 0').catch(() => undefined)],
@@ -82,7 +89,7 @@ describe('a connection that the application released within a transaction', () =
     ],
   ]
   it.each(forget)('is closed with %s, and swallows nothing', async (_, leave) => {
-    const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
+    const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1, Client })
     const warnings: string[] = []
     const logger = { ...silentLogger, warn: (text: string) => warnings.push(text) }
     await using storage = postgresStorage({ pool, schema, listen: false, logger })
@@ -103,5 +110,18 @@ describe('a connection that the application released within a transaction', () =
     await others.end()
     expect(rows).toEqual([{ messages: 1, orders: 0 }])
     expect(warnings).toEqual([expect.stringContaining('released to the pool within a transaction')])
+  })
+
+  it('is closed where the store has never used it before', async () => {
+    const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1, Client })
+    await using storage = postgresStorage({ pool, schema, listen: false, logger: silentLogger })
+    const client = await pool.connect()
+    await client.query('begin')
+    client.release()
+    const written = message()
+    await storage.outbox.append([written])
+    await pool.query('rollback')
+    expect(await storage.outbox.get(written.id)).toBeDefined()
+    await pool.end()
   })
 })

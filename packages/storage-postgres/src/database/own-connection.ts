@@ -3,7 +3,7 @@ import { asStoreNotReached, inTime } from '@litebus/core/adapter'
 import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
 import { statement, type StatementResult } from './statement.ts'
-import { isBusy, statusOf } from './transaction-status.ts'
+import { beginToFollow, followedStatusOf, isBusy } from './transaction-status.ts'
 import { endsConnection, sqlStateOf, translateError } from './translate-error.ts'
 
 /** Where connections come from, and how long anything on them may take. */
@@ -42,8 +42,8 @@ async function checkOutIdle(
     const client = await checkOut(pool, { doing, clock, logger, onError, limitMs: connectTimeoutMs })
     let fault: unknown
     try {
-      // A statement that nobody awaited may begin or end a transaction: what it answers is known behind it.
-      if (isBusy(client) === true) {
+      // The status comes with an answer: with the first one that is followed, or behind a statement that nobody awaited.
+      if (beginToFollow(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(
             `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
@@ -53,7 +53,7 @@ async function checkOutIdle(
     } catch (error) {
       fault = error
     }
-    const status = statusOf(client)
+    const status = followedStatusOf(client)
     if (fault === undefined && (status == null || status === 'I')) return client
     client.off('error', onError)
     giveBack(client, asError(fault ?? new Error('released within a transaction')))
