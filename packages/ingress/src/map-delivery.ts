@@ -2,7 +2,6 @@ import { admit, tellOmittedHeaders } from '@litebus/delivery'
 import {
   InboxIngressError,
   InvocationError,
-  PayloadError,
   isLiteBusError,
   wireHeaders,
   type InboundMessage,
@@ -20,7 +19,6 @@ import {
   readLenientText,
   type BoundedLines,
   type ContractRegistry,
-  type DecodedMessage,
   type Delivery,
   type WireMetadata,
   type Mutable,
@@ -34,7 +32,7 @@ import { nameRows, type RowNames } from './row-names.ts'
  * headers, contract, body and schema, metadata. The received bytes are stored as they are.
  *
  * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; and what the
- * authorization callback throws, wrapped.
+ * authorization callback throws, wrapped; and the error of a service that the contract asks and that is away.
  */
 export type MapDelivery = (delivery: Delivery) => WriteItem | Promise<WriteItem>
 
@@ -54,7 +52,7 @@ export function createDeliveryMapping(
       const metadata = readHeaders(message, { trustApplicationHeaders, nowMs: clock.now() })
       checkTenant(metadata)
       tellOmitted(metadata, sourceId)
-      const decoded = decode(contracts, metadata, message.body)
+      const decoded = contracts.decodeNow(metadata.contractName, metadata.contractVersion, message.body)
       const { identity, formerIdentity, deliveryId } = delivery
       const storedAs = sourceId === identity ? formerIdentity : undefined
       const calledBySource = options.identity === 'message' ? sourceId : storableId(deliveryId ?? sourceId)
@@ -169,23 +167,5 @@ async function authorize(
       'expected a delivery that authorizeDelivery allows, found one that it refuses',
       { deliveryFault: { part: 'authorization' } },
     )
-  }
-}
-
-/** Whatever the body makes a serializer, a schema or an upcaster throw is the fault of the payload. */
-function decode(
-  contracts: ContractRegistry,
-  { contractName, contractVersion }: WireMetadata,
-  body: Uint8Array,
-): DecodedMessage | Promise<DecodedMessage> {
-  const refuse = (cause: unknown): never => {
-    if (isLiteBusError(cause)) throw cause
-    throw new PayloadError('the body could not be read', { cause, deliveryFault: { part: 'body' } })
-  }
-  try {
-    const decoded = contracts.decodeNow(contractName, contractVersion, body)
-    return decoded instanceof Promise ? decoded.catch(refuse) : decoded
-  } catch (cause) {
-    return refuse(cause)
   }
 }
