@@ -4,14 +4,14 @@ import { missingUpcaster } from '../errors/delivery-fault.ts'
 import { jsonRefusals } from './json-losses.ts'
 import { jsonSerializer } from './json-serializer.ts'
 import { contractFaults } from './contract-faults.ts'
-import type { MessageContract } from './message-contract.ts'
+import type { MessageContract, PayloadSerializer } from './message-contract.ts'
 import { pathPart } from './path-part.ts'
 import { classifyFailure } from '../policies/classify-failure.ts'
 import type { FailureCategory } from '../policies/failure.ts'
 
 const encoder = new TextEncoder()
 
-/** Faults of something that a schema has asked, which may pass. */
+/** Faults of something that a schema, a serializer or an upcaster has asked, which may pass. */
 const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'DEPENDENCY',
   'TIMEOUT',
@@ -19,6 +19,11 @@ const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'CONFLICT',
   'CANCELLED',
 ])
+
+/** Whether code of a contract failed because a service that it asks is away: that says nothing about the message. */
+function isPassing(cause: unknown): boolean {
+  return passingFaults.has(classifyFailure(cause).category)
+}
 
 /** A message with the registered contract whose version it now has. */
 export interface DecodedMessage {
@@ -34,7 +39,7 @@ export interface ContractRegistry {
   resolve(name: string, version: number): MessageContract<unknown>
   /** Parses, lifts and validates a body, given as bytes or as the text of UTF-8 bytes. */
   decode(name: string, version: number, body: Uint8Array | string): Promise<DecodedMessage>
-  /** The same without a promise where no schema has to be waited for; it throws then where `decode` rejects. */
+  /** The same without a promise where nothing has to be waited for; it throws then where `decode` rejects. */
   decodeNow(
     name: string,
     version: number,
@@ -90,6 +95,10 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
   const decodeNow: ContractRegistry['decodeNow'] = (name, version, body) => {
     const contract = resolve(name, version)
     const message = lift(contract, version, parse(contract, body))
+    if (isPromise(message)) {
+      const valid = Promise.resolve(message).then((lifted) => validateNow(contract, lifted))
+      return valid.then((value) => ({ contract, message: value }))
+    }
     if (contract.schema === undefined) return { contract, message }
     return validate(contract, message).then((valid) => ({ contract, message: valid }))
   }
@@ -144,8 +153,7 @@ export async function validate<T>(contract: MessageContract<T>, message: unknown
 function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
   if (contract.schema === undefined) return message
   const failed = (cause: unknown): unknown => {
-    // A schema may ask a service: that one is away says nothing about the message.
-    if (passingFaults.has(classifyFailure(cause).category)) return cause
+    if (isPassing(cause)) return cause
     return new PayloadError(`the schema of ${label(contract)} failed while validating`, {
       cause,
       deliveryFault: { part: 'schema' },
@@ -189,41 +197,67 @@ function isResult(result: unknown): boolean {
   return typeof result === 'object' && result !== null && ('issues' in result || 'value' in result)
 }
 
+/** A promise only where the serializer answers one. */
 function parse(contract: MessageContract<unknown>, body: Uint8Array | string): unknown {
-  const serializer = contract.serializer ?? jsonSerializer
+  let parsed: unknown
   try {
-    if (typeof body !== 'string') return serializer.deserialize(body)
-    return serializer.deserializeText === undefined
-      ? serializer.deserialize(encoder.encode(body))
-      : serializer.deserializeText(body)
+    parsed = deserialize(contract.serializer ?? jsonSerializer, body)
   } catch (cause) {
-    throw new PayloadError(`expected a body of ${label(contract)} that can be parsed`, {
-      cause,
-      deliveryFault: { part: 'body', expected: 'a body that can be parsed', found: body.length },
-    })
+    throw parseFailure(contract, body, cause)
   }
+  if (!isPromise(parsed)) return parsed
+  return Promise.resolve(parsed).catch((cause: unknown) => {
+    throw parseFailure(contract, body, cause)
+  })
 }
 
-function lift(contract: MessageContract<unknown>, version: number, payload: unknown): unknown {
-  let lifted = payload
-  for (let from = version; from < contract.version; from++) {
-    const upcaster = contract.upcast?.[from]
-    if (upcaster === undefined) {
-      throw new PayloadError(
-        `expected an upcaster of contract ${contract.name} from version ${String(from)} to ${String(from + 1)}, found none; add it to the contract`,
-        { deliveryFault: { part: 'version', expected: missingUpcaster } },
-      )
-    }
-    try {
-      lifted = upcaster(lifted)
-    } catch (cause) {
-      throw new PayloadError(
-        `the upcaster of contract ${contract.name} from version ${String(from)} failed`,
-        { cause, deliveryFault: { part: 'version' } },
-      )
-    }
+function deserialize(serializer: PayloadSerializer, body: Uint8Array | string): unknown {
+  if (typeof body !== 'string') return serializer.deserialize(body)
+  return serializer.deserializeText === undefined
+    ? serializer.deserialize(encoder.encode(body))
+    : serializer.deserializeText(body)
+}
+
+function parseFailure(
+  contract: MessageContract<unknown>,
+  body: Uint8Array | string,
+  cause: unknown,
+): unknown {
+  if (isPassing(cause)) return cause
+  return new PayloadError(`expected a body of ${label(contract)} that can be parsed`, {
+    cause,
+    deliveryFault: { part: 'body', expected: 'a body that can be parsed', found: body.length },
+  })
+}
+
+/** A promise only where the payload is one, or an upcaster answers one. */
+function lift(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
+  if (from >= contract.version) return payload
+  if (isPromise(payload)) return Promise.resolve(payload).then((value) => lift(contract, from, value))
+  return lift(contract, from + 1, upcast(contract, from, payload))
+}
+
+function upcast(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
+  const upcaster = contract.upcast?.[from]
+  if (upcaster === undefined) {
+    throw new PayloadError(
+      `expected an upcaster of contract ${contract.name} from version ${String(from)} to ${String(from + 1)}, found none; add it to the contract`,
+      { deliveryFault: { part: 'version', expected: missingUpcaster } },
+    )
   }
-  return lifted
+  const fail = (cause: unknown): never => {
+    if (isPassing(cause)) throw cause
+    throw new PayloadError(`the upcaster of contract ${contract.name} from version ${String(from)} failed`, {
+      cause,
+      deliveryFault: { part: 'version' },
+    })
+  }
+  try {
+    const lifted = upcaster(payload)
+    return isPromise(lifted) ? Promise.resolve(lifted).catch(fail) : lifted
+  } catch (cause) {
+    return fail(cause)
+  }
 }
 
 function issuePath(issue: StandardSchemaV1.Issue): string {

@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 
-/** Lifts a payload of the version it is registered under to the next version. */
+/** Lifts a payload of the version it is registered under to the next version; a promise is waited for. */
 export type Upcaster = (payload: unknown) => unknown
 
 /** Turns messages into bytes and back. @defaultValue JSON in UTF-8 */
@@ -9,7 +9,7 @@ export interface PayloadSerializer {
   readonly contentType: string
   /** Bytes of a message. */
   serialize(message: unknown): Uint8Array
-  /** Message of bytes; throws when they cannot be read. */
+  /** Message of bytes, or a promise of it; throws when they cannot be read. */
   deserialize(body: Uint8Array): unknown
   /** The same for bytes that were read as UTF-8 already; absent: they are made bytes again. */
   deserializeText?(text: string): unknown

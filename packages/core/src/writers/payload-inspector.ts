@@ -2,6 +2,7 @@ import { jsonLosses, jsonLossesButDates, placesOfDates } from '../contracts/json
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { PayloadError } from '../errors/errors.ts'
 import type { Logger } from '../ports/logger.ts'
+import { ignoreRejection } from '../time/ignore-rejection.ts'
 
 /**
  * Looks at a message that JSON will carry.
@@ -68,6 +69,7 @@ function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, 
     const sent = JSON.stringify(message)
     const answer = schema['~standard'].validate(JSON.parse(sent))
     // A schema that has to be waited for is not asked: the write would wait for it twice.
+    ignoreRejection(answer)
     if (!('value' in answer)) return false
     return (
       JSON.stringify(answer.value) === sent &&
