@@ -168,8 +168,9 @@ export function createHost(given: HostOptions): Host {
       const probed = await Promise.all(
         parts
           .filter((part) => part.probe !== undefined)
-          .map(async ({ name, probe }) => {
-            const result = await within(clock, options.probeTimeoutMs, () => probe?.())
+          .map(async (part) => {
+            const { name } = part
+            const result = await within(clock, options.probeTimeoutMs, () => part.probe?.())
             if (result.status === 'done')
               return {
                 name,

@@ -110,7 +110,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     onHookFailure: 'completeDespiteHookFailure',
     ...tuning,
     dispatcher: createTransportDispatcher({
-      ...routing,
+      ...readOptions('outbox processor', routing ?? {}, { shape: routingShape }),
       transport,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
       contentType: contentType ?? 'application/json',

@@ -1,4 +1,4 @@
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import { optionFaults, optionsOf, type OptionShape } from '../options/read-options.ts'
 import type { MessageContract } from './message-contract.ts'
 
 const shape: OptionShape<MessageContract<unknown>> = {
@@ -9,6 +9,11 @@ const shape: OptionShape<MessageContract<unknown>> = {
   serializer: { members: ['contentType', 'serialize', 'deserialize'], optional: true },
 }
 const namePattern = /^[\x21-\x7e]{1,200}$/
+
+/** Copies a contract, also one that has members from its class. */
+export function copyContract<T>(contract: MessageContract<T>): MessageContract<T> {
+  return optionsOf(contract, shape)
+}
 
 /**
  * Names what is wrong with a contract, whoever made it: a misspelt schema is no schema, and what is no schema refuses or

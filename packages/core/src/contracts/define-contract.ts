@@ -1,5 +1,5 @@
 import { ArgumentError } from '../errors/errors.ts'
-import { contractFaults } from './contract-faults.ts'
+import { contractFaults, copyContract } from './contract-faults.ts'
 import type { MessageContract } from './message-contract.ts'
 
 /**
@@ -11,5 +11,5 @@ import type { MessageContract } from './message-contract.ts'
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T> {
   const faults = contractFaults(contract)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-  return Object.freeze({ ...contract })
+  return Object.freeze(copyContract(contract))
 }

@@ -1,6 +1,6 @@
 import { ArgumentError } from '../errors/errors.ts'
 import type { HandlerContext } from './handler-context.ts'
-import { handlerFaults } from './handler-faults.ts'
+import { copyHandler, handlerFaults } from './handler-faults.ts'
 import type {
   HandlerReturn,
   HandlingContext,
@@ -19,7 +19,7 @@ export function defineHandler<T, TTransaction = unknown>(
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
-  return Object.freeze({ ...handler } as MessageHandler<T, TTransaction>)
+  return Object.freeze(copyHandler(handler) as MessageHandler<T, TTransaction>)
 }
 
 function requireHandler(given: unknown): void {
@@ -40,9 +40,9 @@ export function defineTransactionalHandler<T, TTransaction>(
   requireHandler(handler)
   if (handler.transactional === false)
     throw new ArgumentError('expected a transactional handler, found transactional: false')
-  const { handle } = handler
+  const { handle, ...rest } = copyHandler(handler)
   return Object.freeze({
-    ...handler,
+    ...rest,
     transactional: true,
     handle: (message: T, context: HandlerContext<TTransaction>) =>
       handle(message, context as TransactionalContext<TTransaction>),

@@ -1,4 +1,4 @@
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import { optionFaults, optionsOf, type OptionShape } from '../options/read-options.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 const shape: OptionShape<MessageHandler<unknown>> = {
@@ -6,6 +6,11 @@ const shape: OptionShape<MessageHandler<unknown>> = {
   name: 'text?',
   transactional: 'any?',
   handle: 'function',
+}
+
+/** Copies a handler, also one whose `handle` is a method of its class. */
+export function copyHandler<T extends object>(handler: T): T {
+  return optionsOf<object>(handler, shape) as T
 }
 
 /** Names what is wrong with a handler, whoever made it: one that is misspelt would run, and not as it was meant. */

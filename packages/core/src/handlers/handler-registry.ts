@@ -1,4 +1,4 @@
-import { handlerFaults } from './handler-faults.ts'
+import { copyHandler, handlerFaults } from './handler-faults.ts'
 import { createContractRegistry, type ContractRegistry } from '../contracts/contract-registry.ts'
 import { InboxDispatchError, OptionsError } from '../errors/errors.ts'
 import type { HandlerContext } from './handler-context.ts'
@@ -46,7 +46,7 @@ export function createHandlerRegistry<TTransaction>(
   )
   if (strangers.length > 0) throw new OptionsError('handlers', strangers)
   const named = (handlers as unknown as readonly UnnamedHandler<TTransaction>[]).map((handler) => ({
-    ...handler,
+    ...copyHandler(handler),
     name: handler.name ?? handler.contract.name,
   }))
   const faults: string[] = []

@@ -75,7 +75,23 @@ export function readOptions<T extends object>(
 ): T {
   const faults = optionFaults('', given, { shape, open })
   if (faults.length > 0) throw new OptionsError(subject, faults)
-  return definedOptions(given)
+  return optionsOf(given, shape)
+}
+
+/**
+ * Copies the options that were given, with those that an instance has from its class: they pass the validation, and a
+ * spread would leave them out.
+ */
+export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): T {
+  const options = definedOptions<object>(given) as Record<string, unknown>
+  for (const [name, rule] of Object.entries<OptionRule>(shape)) {
+    if (Object.hasOwn(given, name)) continue
+    const value: unknown = Reflect.get(given, name)
+    if (value === undefined) continue
+    const kind = isDefaulted(rule) ? rule.kind : rule
+    options[name] = typeof value === 'function' && typeof kind === 'string' ? value.bind(given) : value
+  }
+  return options as T
 }
 
 /** Returns the faults of a group of options. `prefix` is the group's path, for example `batch.`. */
@@ -167,7 +183,7 @@ export function resolveGroup<T extends object>(
   given: T,
   shape: OptionShape<NoInfer<T>>,
 ): { readonly options: Required<T>; readonly faults: readonly string[] } {
-  const options = { ...defaultsOf(shape), ...definedOptions<object>(given) } as Required<T>
+  const options = { ...defaultsOf(shape), ...optionsOf(given, shape) } as Required<T>
   return {
     options,
     faults: [...optionFaults(prefix, given, { shape }), ...checkRanges(prefix, options, shape).faults],
