@@ -1,6 +1,7 @@
 import type { ErrorContext, Failure, InboundMessage } from '@litebus/core'
 import {
   backoffDelayMs,
+  clampTimerMs,
   classifyFailure,
   decideRetry,
   readHeaders,
@@ -140,8 +141,9 @@ async function handleUntilSettled(
       return settleDelivery(delivery, { act: 'return', options: { delayMs } }, context.budget)
     }
     attempt = { ...attempt, firstFailureAt: attempt.firstFailureAt ?? new Date(options.clock.now()) }
-    const delayMs =
-      outcome.retryAfterMs ?? backoffDelayMs(attempt.attempt, context.retry.backoff, options.random)
+    const delayMs = clampTimerMs(
+      outcome.retryAfterMs ?? backoffDelayMs(attempt.attempt, context.retry.backoff, options.random),
+    )
     const failed: Failed = { ...attempt, messageId, failure: outcome.failure, delayMs }
     const { error, failure } = outcome
     const contract = { name: metadata.contractName, version: metadata.contractVersion }

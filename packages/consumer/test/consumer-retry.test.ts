@@ -24,12 +24,13 @@ describe('inline retry', () => {
 
   it.each([
     [250, 250],
-    [Number.NaN, 0],
+    // The backoff.
+    [Number.NaN, 1000],
     [-5, 0],
   ])('waits for the delay that the handler asks for: %p ms is %p ms', async (afterMs, delayMs) => {
     const { clock, consumer, order, seen } = bench()
     const subject = consumer(() => (seen.length === 1 ? retry({ code: 'LATER', afterMs }) : undefined), {
-      retry: { ...park, mode: 'inline' },
+      retry: { ...park, mode: 'inline', backoff: { jitter: 'none' } },
     })
     order('a')
     await subject.start()

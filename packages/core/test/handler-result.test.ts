@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, retry, type HandlerResult } from '../src/index.ts'
-import { failureOfResult, maxTimerMs } from '../src/adapter.ts'
+import { failureOfResult, storeLimits } from '../src/adapter.ts'
 
 describe('failureOfResult', () => {
   it('takes nothing for success', () => {
@@ -25,10 +25,10 @@ describe('failureOfResult', () => {
   })
 
   it.each([
-    [Number.NaN, 0],
+    [Number.NaN, undefined],
     [-1, 0],
-    [Number.POSITIVE_INFINITY, maxTimerMs],
-  ])('makes a delay of %p ms one that timers and stores keep', (afterMs, expected) => {
+    [Number.POSITIVE_INFINITY, storeLimits.delayMs],
+  ])('makes a delay of %p ms one that stores keep, or none', (afterMs, expected) => {
     expect(failureOfResult(retry({ code: 'X', afterMs }))?.retryAfterMs).toBe(expected)
   })
 

@@ -39,18 +39,15 @@ describe('a handler that', () => {
     expect((await subject.processPending()).succeeded).toBe(1)
   })
 
-  it.each([Number.NaN, -1])(
-    'asks for a retry after %p ms gets one at once, and not never',
-    async (afterMs) => {
-      const { inbox, processor } = bench()
-      await inbox.accept(orderPlaced, { id: '1' })
-      const subject = processor([
-        handler((_order, { attempt }) => (attempt === 1 ? retry({ code: 'X', afterMs }) : undefined)),
-      ])
-      await subject.processPending()
-      expect((await subject.processPending()).succeeded).toBe(1)
-    },
-  )
+  it.each([0, -1])('asks for a retry after %p ms gets one at once, and not never', async (afterMs) => {
+    const { inbox, processor } = bench()
+    await inbox.accept(orderPlaced, { id: '1' })
+    const subject = processor([
+      handler((_order, { attempt }) => (attempt === 1 ? retry({ code: 'X', afterMs }) : undefined)),
+    ])
+    await subject.processPending()
+    expect((await subject.processPending()).succeeded).toBe(1)
+  })
 
   it('rejects parks its message at once', async () => {
     const { inbox, processor, row } = bench()

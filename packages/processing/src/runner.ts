@@ -150,6 +150,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const conclude = (work: HeldWork, outcome: DispatchOutcome): void => {
     if (outcome.kind === 'settled') {
+      timeouts?.succeeded()
       queue.goOn(work)
       done(work, 'succeeded')
       return

@@ -1,5 +1,5 @@
 import { failureCode, type Failure } from '../policies/failure.ts'
-import { clampTimerMs } from '../time/timer-limits.ts'
+import { boundedDelayMs } from '../stores/bounded-delay.ts'
 
 /** What a handler may return. Nothing means success; a throw is a failure that the classifier names. */
 export type HandlerResult = undefined | RetryResult | RejectResult
@@ -10,7 +10,7 @@ export interface RetryResult {
   readonly kind: 'retry'
   /** Short stable code. */
   readonly code: string
-  /** Delay that the handler asks for; absent: the backoff decides. */
+  /** Delay that the handler asks for; absent or `NaN`: the backoff decides. */
   readonly afterMs?: number
 }
 
@@ -46,7 +46,9 @@ export function failureOfResult(
   const { kind, code, afterMs } = ((result as unknown) ?? {}) as Partial<RetryResult>
   if (kind === 'retry') {
     const failure: Failure = { category: 'UNKNOWN', code: failureCode(String(code)) }
-    return afterMs === undefined ? { failure } : { failure, retryAfterMs: clampTimerMs(afterMs) }
+    // Untyped code passes the text of a header, and `null` where there is none.
+    const delayMs = Number((afterMs as unknown) ?? Number.NaN)
+    return Number.isNaN(delayMs) ? { failure } : { failure, retryAfterMs: boundedDelayMs(delayMs) }
   }
   return (kind as string | undefined) === 'reject'
     ? { failure: { category: 'REJECTED', code: failureCode(String(code)) } }
