@@ -98,7 +98,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     const { message, breaker } = sent
     if (!(await breaker.reachable())) return unavailable(sent)
     return inTurn(message.destination, async () => {
-      if (!sent.context.begin()) return leaseLost
+      if (!sent.context.begin()) return notBegun
       const silentForMs = places.waitMs(message)
       if (silentForMs > 0) return { kind: 'unavailable', delayMs: silentForMs }
       const admitted = breaker.admitting
@@ -150,7 +150,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     const admitted = breaker.admitting
     if (delayMs > 0 || admitted === undefined) return { kind: 'unavailable', delayMs }
     // Whoever has the message now publishes it; a copy of ours would come behind later ones of its key.
-    return context.begin() ? send({ ...waiting, admitted }) : leaseLost
+    return context.begin() ? send({ ...waiting, admitted }) : notBegun
   }
   /** A callback that throws is a fault of this version of the service: its messages wait for the next one. */
   const withoutRoute = ({ message }: LeasedEnvelope, error: unknown): DispatchOutcome => {
@@ -236,7 +236,8 @@ const delaysOfOurs: Readonly<Record<string, number>> = {
   [publishFailures.closed.code]: 1000,
 }
 
-const leaseLost: DispatchOutcome = { kind: 'leaseLost' }
+/** The dispatch was aborted while it waited. The processor knows whether its lease is lost, or has to be released. */
+const notBegun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 const succeeded: DispatchOutcome = { kind: 'succeeded' }
 
 function failed(failure: Failure): DispatchOutcome {
