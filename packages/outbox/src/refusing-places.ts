@@ -58,7 +58,6 @@ interface Place {
   trial: string | undefined
   /** All trials since the last refusal: the confirm of one may come after the next one has begun. */
   readonly trials: Set<string>
-  loggedAt: number
   /** Whether this refusal was logged: only then is its end. */
   wasLogged: boolean
 }
@@ -72,15 +71,29 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
    * the others each time that it comes.
    */
   const refusalsOf = new Map<string, number>()
+  /** By destination, since each message may have a routing key of its own. */
+  const loggedAt = new Map<string, number>()
   let refusing = 0
+  let forgetAtSize = maxPlaces
 
+  /** Where a trial is long overdue, no message waits any more: another instance may have sent them all. */
+  const isAwaited = ({ isRefusing, trialAt }: Place, now: number): boolean =>
+    isRefusing && trialAt > now - (waits.maxDelayMs ?? 0) - overdueMs
+  const forgetUnused = (): void => {
+    const now = clock.monotonic()
+    for (const [name, place] of places) {
+      if (isAwaited(place, now)) continue
+      if (place.isRefusing) refusing -= 1
+      places.delete(name)
+    }
+    for (const [destination, at] of loggedAt) if (now - at >= repeatLogMs) loggedAt.delete(destination)
+    forgetAtSize = Math.max(maxPlaces, 2 * places.size)
+  }
   const placeOf = (message: OutboundMessage): Place => {
     const name = nameOf(message)
     const known = places.get(name)
     if (known !== undefined) return known
-    if (places.size >= maxPlaces) {
-      for (const [other, { isRefusing }] of places) if (!isRefusing) places.delete(other)
-    }
+    if (places.size >= forgetAtSize) forgetUnused()
     const place: Place = {
       destination: message.destination,
       isRefusing: false,
@@ -88,7 +101,6 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       trialAt: 0,
       trial: undefined,
       trials: new Set(),
-      loggedAt: Number.NEGATIVE_INFINITY,
       wasLogged: false,
     }
     places.set(name, place)
@@ -103,17 +115,16 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
     place.trials.clear()
     place.refusals += 1
     place.trialAt = now + backoffDelayMs(place.refusals, waits, random)
-    if (now - place.loggedAt < repeatLogMs) return
-    place.loggedAt = now
+    if (now - (loggedAt.get(destination) ?? Number.NEGATIVE_INFINITY) < repeatLogMs) return
+    loggedAt.set(destination, now)
     place.wasLogged = true
     logger.warn('destination refuses messages: they wait, and no attempt is spent', { destination, code })
   }
   return {
     destinations() {
-      // Where a trial is long overdue, no message waits any more: another instance may have sent them all.
-      const since = clock.monotonic() - (waits.maxDelayMs ?? 0) - overdueMs
+      const now = clock.monotonic()
       return [...places.values()]
-        .filter(({ isRefusing, trialAt }) => isRefusing && trialAt > since)
+        .filter((place) => isAwaited(place, now))
         .map(({ destination }) => destination)
     },
     silent(message, { code }) {

@@ -196,3 +196,23 @@ it('says that messages wait for a transport that its owner has closed', async ()
     { message: 'message skipped', fields: { messageId: id(1), code: 'TRANSPORT_CLOSED' } },
   ])
 })
+
+describe('a destination that refuses messages with a routing key each', () => {
+  it('is logged once a minute', async () => {
+    const { clock, logged, outbox, relay, transport } = bench()
+    await outbox.enqueueBatch(
+      Array.from({ length: 50 }, () => ({ contract: orderPlaced, message: { id: '1' } })),
+    )
+    const subject = relay({
+      transport: answering(transport, () => ({
+        status: 'rejected',
+        failure: { category: 'DEPENDENCY', code: 'NOT_FOUND' },
+      })),
+      routing: { resolve: (message) => ({ destination: 'events', routingKey: `order.${message.id}` }) },
+    })
+    subject.start()
+    await clock.advance(90_000)
+    await subject.stop()
+    expect(logged.filter(({ message }) => message.startsWith('destination refuses'))).toHaveLength(2)
+  })
+})
