@@ -102,6 +102,12 @@ export function createRunner(options: RunnerOptions): Runner {
   const giveBackRestOfKey = (work: HeldWork, delayMs: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
+  /** Lets go of a row whose lease was lost. A newer lease that this processor has of it is released. */
+  const leave = (work: HeldWork): void => {
+    giveBackRestOfKey(work, 0)
+    if (work.leasedAgain && !work.lostInStore) giveBack(work, 0)
+    else done(work, 'leaseLost')
+  }
   /** Handles a settle refused as `leaseLost`: repeats it if this processor has leased the message again. */
   const lostTo = (work: HeldWork, settled: SettleOutcome): void => {
     if (work.stage !== 'settling') return
@@ -158,9 +164,7 @@ export function createRunner(options: RunnerOptions): Runner {
     // If the lease expired only by our clock, a success is still sent: the store refuses it if another owner has the message.
     const isOver = work.lostInStore || (work.expiredHere && outcome.kind !== 'succeeded')
     if (isOver || outcome.kind === 'leaseLost') {
-      giveBackRestOfKey(work, 0)
-      if (work.leasedAgain && !work.lostInStore) giveBack(work, 0)
-      else done(work, 'leaseLost')
+      leave(work)
       return
     }
     const settlement = settlementOf(work.envelope, outcome, options)
@@ -207,10 +211,8 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
-    if (work.expiredHere) {
-      giveBackRestOfKey(work, 0)
-      done(work, 'leaseLost')
-    } else if (!overdueShare.enter(work.envelope.message.id)) {
+    if (work.expiredHere) leave(work)
+    else if (!overdueShare.enter(work.envelope.message.id)) {
       giveBackRestOfKey(work, overdueRestMs)
       giveBack(work, overdueRestMs)
     } else if (work.begin(now)) {
