@@ -106,8 +106,12 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
   const ensureBeating = (): void => {
     if (timer !== undefined || stopped || held.size === 0) return
-    dueAt = clock.monotonic() + heartbeatMs
-    timer = clock.schedule(heartbeatMs, beat)
+    const now = clock.monotonic()
+    // Sooner where a lease expires before: from then on others can take its message, and those behind it.
+    let delayMs = heartbeatMs
+    for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
+    dueAt = now + delayMs
+    timer = clock.schedule(delayMs, beat)
   }
   const renewOwnExpired = async (): Promise<void> => {
     const now = clock.monotonic()
