@@ -9,6 +9,8 @@ export interface Demand {
   limit(nowMs: number): number
   /** Records how many rows were leased, and whether the store has more. */
   leased(rows: number, more: boolean): void
+  /** Records that a lease call has failed. */
+  failed(): void
   /** Row limit per ordering key for the next batch. `behind`: rows already queued behind another of their key. */
   mostPerKey(behind: number): number
   /** Records the duration of one pass. */
@@ -30,7 +32,7 @@ const batches = 3
  * a relay would stall on every settle.
  *
  * The lease limit starts at `concurrency`, doubles after a full batch is consumed quickly, and shrinks after a slow
- * one.
+ * one. A failed call halves it, down to one row, since large messages may not arrive in time together.
  *
  * Rows queued behind another of their key do not block leasing, or one slow key would stall all others. Once
  * `batchSize` such rows are held, only one row per key is leased.
@@ -51,6 +53,7 @@ export function createDemand({
   let limit = least
   let lastMs = Number.NEGATIVE_INFINITY
   let wasFull = false
+  let ceiling = batchSize
   return {
     hasRoom(startable, running, settling) {
       const lowWater = Math.max(least, Math.min(batchSize, Math.floor(rowsPerMs * aheadMs)))
@@ -67,11 +70,15 @@ export function createDemand({
       }
       lastMs = nowMs
       wasFull = false
-      return limit
+      return Math.min(limit, ceiling)
     },
     leased(rows, more) {
       // Half counts as full: a store may split the limit between due and new messages.
       wasFull = more && rows >= limit / 2
+      ceiling = Math.min(batchSize, 2 * ceiling)
+    },
+    failed() {
+      ceiling = Math.ceil(Math.min(limit, ceiling) / 2)
     },
     mostPerKey: (behind) => (behind < batchSize ? maxPerKey : 1),
     observe(rows, durationMs) {

@@ -239,7 +239,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         pollMs: options.pollMs,
         stopping: stopping.signal,
         random: options.random,
-        onError: metrics.loopError,
+        onError: () => {
+          metrics.loopError()
+          demand.failed()
+        },
         isPaused: () => state === 'paused',
         drains,
         onDrained: () => {

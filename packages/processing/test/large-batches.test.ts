@@ -1,0 +1,27 @@
+import { describe, expect, it } from '@jest/globals'
+import { StoreUnavailableError } from '@litebus/core'
+import { bench, succeed } from './arrange.ts'
+
+describe('messages of which a whole batch does not arrive in time', () => {
+  it('are leased in smaller ones, and those after them in whole ones again', async () => {
+    const { add, clock, processor, seen, storage } = bench()
+    const limits: number[] = []
+    let mostInTime = 10
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      lease(request) {
+        limits.push(request.limit)
+        if (request.limit <= mostInTime) return storage.inbox.lease(request)
+        return Promise.reject(new StoreUnavailableError('no answer in time'))
+      },
+    }
+    await add(...Array.from({ length: 100 }, () => undefined))
+    await using subject = processor(succeed, { store, concurrency: 200 })
+    subject.start()
+    await clock.advance(10_000)
+    expect(seen).toHaveLength(100)
+    mostInTime = Number.POSITIVE_INFINITY
+    await clock.advance(10_000)
+    expect(limits.at(-1)).toBe(100)
+  })
+})
