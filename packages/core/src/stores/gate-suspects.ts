@@ -72,7 +72,12 @@ export function gateSuspects<TTransaction>(
       request.signal?.throwIfAborted()
       let found = await leaseOnce(request)
       for (let calls = 1; found.askAgain && calls < mostCalls; calls += 1) {
-        const next = await leaseOnce(request)
+        const { parked } = found.batch
+        const next = await leaseOnce(request).catch((error: unknown) => {
+          if (parked === 0) throw error
+        })
+        // The caller has to hear of the dead letters; a fault that lasts fails its next call.
+        if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }
       return found.suspectsWaiting ? { ...found.batch, withheld: true } : found.batch

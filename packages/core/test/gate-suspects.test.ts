@@ -1,0 +1,33 @@
+import { describe, expect, it } from '@jest/globals'
+import { gateSuspects, leaseExpired, SuspectGate, type SeparateLeaser } from '../src/adapter.ts'
+import { StoreUnavailableError, systemClock } from '../src/index.ts'
+
+describe('a lease whose second call of the store fails', () => {
+  const request = { owner: 'w', limit: 1, leaseMs: 1000, maxAttempts: 1 }
+  const leaserThatParks = (parked: number) => {
+    const parkedMessages = Array.from({ length: parked }, () => ({
+      id: 'a',
+      contractName: 'b',
+      ...leaseExpired,
+    }))
+    const store: Pick<SeparateLeaser<never>, 'leaseOrdinary' | 'leaseSuspect'> = {
+      leaseOrdinary: () =>
+        Promise.resolve({
+          batch: { envelopes: [], parked, parkedMessages, more: false },
+          suspectsWaiting: true,
+        }),
+      leaseSuspect: () => Promise.reject(new StoreUnavailableError('down')),
+    }
+    const gating = { axis: 'inbox', gate: new SuspectGate(), clock: systemClock } as const
+    return gateSuspects(store as SeparateLeaser<never>, gating)
+  }
+
+  it('still tells what the first one has parked', async () => {
+    const batch = await leaserThatParks(1).lease(request)
+    expect(batch).toMatchObject({ parked: 1, parkedMessages: [{ id: 'a' }], withheld: true })
+  })
+
+  it('fails where there is nothing to tell', async () => {
+    await expect(leaserThatParks(0).lease(request)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+  })
+})
