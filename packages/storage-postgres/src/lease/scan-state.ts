@@ -42,6 +42,8 @@ export class ScanState {
   /** Where the walk over ordering keys is. */
   readonly walk: LaneWalk = new LaneWalk()
   nextSweepMs = 0
+  /** How long the last sweep took. */
+  sweptInMs = 0
   /** Every second scan gives due rows only half of the limit, so that retries cannot starve what is new. */
   turn = 0
 

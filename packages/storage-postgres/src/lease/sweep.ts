@@ -44,7 +44,10 @@ export async function sweepWhenDue(
   passed.low.advance({ value: header.low, xid }, Number(header.xmin))
   passed.dueLow.advance({ value: header.dueLow, xid }, Number(header.xmin))
   const tookMs = context.monotonic() - startedMs
+  // One slow sweep may have waited for a connection or a lock, and must not put off the next one by minutes.
+  const costMs = Math.min(tookMs, state.sweptInMs)
+  state.sweptInMs = tookMs
   // A full portion is work that was found, and more of it waits.
   if (header.full) state.nextSweepMs = startedMs
-  else state.nextSweepMs = Math.max(state.nextSweepMs, startedMs + tookMs / maxShare)
+  else state.nextSweepMs = Math.max(state.nextSweepMs, startedMs + costMs / maxShare)
 }

@@ -7,8 +7,8 @@ const portion = 1000
 
 /**
  * Finds messages that lease scans no longer reach, and makes them due now, so that they stand after every scan position: their lease expired, their
- * process died, or their transaction committed late. Among the due rows it looks as far as the first one that waits and has lost no lease:
- * behind an outage there may be a million of them.
+ * process died, or their transaction committed late. Among the due rows it looks as far as the first one that waits for this processor
+ * and has lost no lease: behind an outage there may be a million of them.
  */
 export function sweepFunction({ owner }: Names, names: AxisNames): string {
   const searched = 'q.lane is null and q.due_at is not null and q.due_at >= v_due_from'
@@ -35,6 +35,8 @@ begin
   -- Shared with others who look: only the owner itself is in the way.
   with s as materialized (
     select o.owner, o.session, pg_try_advisory_xact_lock_shared(o.session) as missed from ${owner} o
+    -- Each lock takes a place in the lock table of the server, and those who are long gone may be thousands.
+    where o.missed_at is null or o.missed_at > v_now - interval '1 minute'
   ), c as materialized (
     select o.owner, o.session, s.missed from s join ${owner} o on o.owner = s.owner and o.session = s.session
     where s.missed = (o.missed_at is null) for update of o skip locked
@@ -51,7 +53,7 @@ begin
   get diagnostics v_ready = row_count;
   select q.due_at into v_reach from ${names.queue} q
   where q.lane is null and q.due_at is not null and q.due_at >= v_due_to and q.due_at <= v_now
-    and q.lease_expires_at is null and q.losses = 0
+    and q.lease_expires_at is null and q.losses = 0 and ${filterOf(names)}
   order by q.due_at limit 1;
   update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
   where q.seq = any (array(
