@@ -52,6 +52,9 @@ export interface Processor extends AsyncDisposable {
   stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
 }
 
+/** Limit on the lease calls of one `processPending`. */
+const mostSearchCalls = 1000
+
 /**
  * Creates a processor for an inbox or an outbox.
  *
@@ -263,8 +266,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         )
       }
       if (state === 'paused') return startPass(0, 0).finished
-      const { pass } = await lease(options.batchSize)
-      return pass.finished
+      for (let calls = 1; ; calls += 1) {
+        const { pass, batch } = await lease(options.batchSize)
+        // A store may need several calls to find what is due, and the caller takes an empty pass for an empty store.
+        const isSearching = batch.more && batch.envelopes.length === 0 && batch.parked === 0
+        if (!isSearching || calls === mostSearchCalls || stopping.signal.aborted) return pass.finished
+      }
     },
     async pause() {
       refuseAfterStop()

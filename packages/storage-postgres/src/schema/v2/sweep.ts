@@ -25,6 +25,7 @@ declare
   v_due_to timestamptz := ${fromMicros('p_due_to')};
   v_unfiltered boolean := p_tenants is null and p_contracts is null;
   v_gone text[];
+  v_to bigint := p_to;
   v_reach timestamptz;
   v_low bigint;
   v_due_low timestamptz;
@@ -44,10 +45,17 @@ begin
   update ${owner} o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
   v_gone := ${goneOwners({ owner })};
+  -- Before the first scan, over what that one will pass: a process that has just started may end before it sweeps again.
+  if p_to = 0 then
+    select q.seq - 1 into v_to from ${names.queue} q
+    where q.seq > 0 and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
+    order by q.seq limit 1;
+    if v_to is null then select last_value into v_to from ${names.sequence}; end if;
+  end if;
   update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
   where q.seq = any (array(
     select q.seq from ${names.queue} q
-    where q.seq > p_from and q.seq <= p_to and q.lane is null and q.due_at is null
+    where q.seq > p_from and q.seq <= v_to and q.lane is null and q.due_at is null
       and ((q.lease_expires_at is null and q.seq <= p_start) or ${isOver()}) and ${filterOf(names)}
     order by q.seq limit ${String(portion)} for update skip locked));
   get diagnostics v_ready = row_count;
