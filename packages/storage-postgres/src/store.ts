@@ -86,6 +86,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     monotonic,
     unheard: new UnheardLeases(),
     parked: new ParkedMessages(),
+    distrust: parts.distrust,
   }
   const administration = { database: maintenance, axis }
   const { maxPendingRows } = options

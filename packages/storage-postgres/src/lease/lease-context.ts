@@ -1,6 +1,7 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import type { Database, Row } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
+import { micros } from '../schema/v1/function-parts.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
 import type { ParkedMessages } from './parked-messages.ts'
@@ -16,6 +17,8 @@ export interface LeaseContext {
   readonly unheard: UnheardLeases
   /** Names what lease calls park. */
   readonly parked: ParkedMessages
+  /** Has schema and sequences checked again before the next call. */
+  readonly distrust: () => void
 }
 
 /** The tenants and contracts of a request as arguments. */
@@ -35,6 +38,9 @@ export interface LeaseCall {
   readonly suspect: boolean
 }
 
+/** As a number, which does not depend on the time zone of the session. */
+const serverStart = `${micros('pg_postmaster_start_time()')}::text`
+
 /** Runs a leasing function. Rows that it leased and that cannot be read are given back, or nobody would have them. */
 export async function callLease(
   context: LeaseContext,
@@ -43,7 +49,7 @@ export async function callLease(
   const { database, axis, unheard } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
   // The last row has no sequence: asked there, after all that the function has waited for.
-  const text = `select l.*, case when l.o_seq is null then pg_postmaster_start_time()::text end from ${axis.fn(name)}(${places}) l where l.o_seq is not null or ${database.isAwaited}`
+  const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${axis.fn(name)}(${places}) l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await unheard.watch(owner, () => database.run('lease messages', text, values), generationOf)
   try {
     const bodies = axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'

@@ -38,7 +38,7 @@ export async function leaseReady(
   ]
   const { owner } = request
   const leased = await callLease(context, { name: 'lease_ready', values, owner, suspect: false })
-  state.learn(tickets, leased)
+  if (!state.learn(tickets, leased)) context.distrust()
   const { header, envelopes } = leased
   // Due rows have a limit of their own. Where they were looked for in vain, somebody else has what is left.
   const leavesDue = header.dueTo != null && (envelopes.length > 0 || tickets.dueLimit === 0)

@@ -61,8 +61,8 @@ export class ScanState {
     }
   }
 
-  /** Learns from a lease of ready rows. */
-  learn(tickets: ScanTickets, leased: DecodedLease): void {
+  /** Learns from a lease of ready rows. False where it came from another server than those before, or one that went back. */
+  learn(tickets: ScanTickets, leased: DecodedLease): boolean {
     const { header, envelopes, dueCount, dueMax, readyMax, server } = leased
     const { passed, heard } = tickets
     const { now = 0, sequence = 0 } = header
@@ -71,7 +71,7 @@ export class ScanState {
       // A standby took over that may not have received everything, or the clock was set back: rows that had ended stand in
       // the queue again, and new ones come, below all that was passed.
       if (this.passed === passed) this.passed = new PassedRows()
-      return
+      return false
     }
     passed.heard = {
       server,
@@ -87,6 +87,7 @@ export class ScanState {
     const dueEnd = dueCount < tickets.dueLimit ? now : dueMax
     const dueValue = Math.min(dueEnd, header.suspect ?? Infinity, header.dueTo ?? Infinity)
     passed.due.end(tickets.due, { ...ends, value: dueValue, leased: dueCount })
+    return true
   }
 }
 

@@ -20,13 +20,17 @@ interface Counter {
   readonly highest: string
   /** The table that is written by it. */
   readonly table: string
+  /** SQL that mends what was written while it was behind. */
+  readonly repair?: string
 }
 
 /** What is asked before the first write: by an index, or of a small table. */
 function positions({ sequence, message, lane }: AxisNames): Counter {
   const highest = `greatest((select max(seq) from ${message}),
     (select max(greatest(run_to, safe_from - 1, pending_from - 1)) from ${lane}))`
-  return { sequence, highest, table: message }
+  // Where retention had freed positions, messages were written below those from which their lanes are read.
+  const repair = `update ${lane} set safe_from = 0, pending_from = 0, pending_xid = 0`
+  return { sequence, highest, table: message, repair }
 }
 
 /** Leases are told apart by these. */
@@ -78,8 +82,9 @@ export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[])
 export async function repairSequences(run: Run, names: Names): Promise<void> {
   for (const counter of await allCounters(run, names)) {
     if ((await faultsOf(run, [counter])).length === 0) continue
-    const { table, sequence, highest } = counter
+    const { table, sequence, highest, repair } = counter
     await run(`lock table ${table} in share row exclusive mode`, [])
+    if (repair !== undefined) await run(repair, [])
     await run(
       `select setval(${literal(sequence)}::regclass, greatest(${highest}, (select last_value from ${sequence})))::text`,
       [],
