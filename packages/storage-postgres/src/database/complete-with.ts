@@ -79,9 +79,12 @@ function causeOf(error: unknown): unknown {
   return error instanceof Error ? error.cause : undefined
 }
 
-/** Constraints and conflicts that show at the commit are the handler's failure; anything else leaves it unknown. */
+/**
+ * Constraints and conflicts that show at the commit are the handler's failure, and so is a role that it has left set and that may
+ * not complete; anything else leaves it unknown.
+ */
 function commitFailure(error: unknown): unknown {
   const cause = causeOf(error)
   const code: unknown = (cause as { readonly code?: unknown } | undefined)?.code
-  return typeof code === 'string' && /^(23|40)...$/.test(code) ? cause : error
+  return typeof code === 'string' && /^(?:23...|40...|42501)$/.test(code) ? cause : error
 }
