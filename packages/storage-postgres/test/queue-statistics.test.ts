@@ -74,6 +74,14 @@ describe('the statistics of a queue', () => {
     expect((await storage.inbox.queueStatistics?.())?.oldestDueAgeMs).toBeGreaterThanOrEqual(3_600_000)
   })
 
+  it('count a blocked key behind more than 10 000 other dead letters', async () => {
+    await pool.query(
+      `insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
+      select n, now(), 1, true, case when n = 10100 then '0|k' end, 'UNKNOWN', 'A', '[]' from generate_series(1, 10100) n`,
+    )
+    expect(await storage.inbox.queueStatistics?.()).toMatchObject({ keysBlocked: 1 })
+  })
+
   it('are estimated beyond 10 000 messages, from what is counted at the head and the size of the table', async () => {
     await storage.inbox.append([message()])
     await pool.query(

@@ -67,7 +67,8 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
     parked as (select coalesce(sum(k.n::integer), 0) as n, count(k.lane) as keys from lanes k)
     select (case when c.n > ${String(exact)} then greatest(c.n, ${sizeOf(queue)}) else c.n end)::bigint::text,
       c.leased::text, c.retried::text,
-      (case when p.n > ${String(exact)} then greatest(p.n, ${sizeOf(dead)}) else p.n end)::bigint::text, p.keys::text,
+      (case when p.n > ${String(exact)} then greatest(p.n, ${sizeOf(dead)}) else p.n end)::bigint::text,
+      (case when p.n > ${String(exact)} then greatest(p.keys, ${someBlockedKeys(dead)}) else p.keys end)::text,
       (date_part('epoch', clock_timestamp() - least(c.expired, ${firstDue('q.lane is null')}, ${firstDue(hasLane.replace('lane', 'q.lane'))},
         (select m.created_at from ${message} m where m.seq = coalesce(c.first, case when c.n > ${String(exact)} then ${sampledFirst(queue)} end)))) * 1000)::text
     from counted c, parked p`,
@@ -85,6 +86,12 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
     keysBlocked: keysBlocked ?? 0,
     ...(isDue ? { oldestDueAgeMs: age ?? 0 } : undefined),
   }
+}
+
+/** Counts keys by the index of the letters that block one, so that none hides behind the letters that were counted. */
+function someBlockedKeys(dead: string): string {
+  return `(select count(distinct b.lane) from (
+    select x.lane from ${dead} x where x.lane is not null and x.blocks order by x.lane limit 1000) b)`
 }
 
 /**
