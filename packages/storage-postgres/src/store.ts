@@ -162,7 +162,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       }
       return batch
     },
-    get: async (id) => get(maintenance, axis, normalizeUuid(id)),
+    // Processors ask for it after a settle without an answer, when other connections of the pool may be dead too.
+    get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions))

@@ -89,6 +89,16 @@ describe('a network that drops packets in silence', () => {
     line.proxy.cut()
   })
 
+  it('fails the look at one message as soon as the settle that it follows', async () => {
+    await using line = await openLine()
+    line.proxy.stall()
+    await expect(line.storage.inbox.get(uuidV7())).rejects.toThrow(
+      `within ${String(limits.statementTimeoutMs)} ms`,
+    )
+    line.proxy.resume()
+    line.proxy.cut()
+  })
+
   it('is got over on a new connection while the dead one stays dead', async () => {
     await using line = await openLine(1)
     const { inbox } = line.storage
