@@ -1,0 +1,43 @@
+import { describe, expect, it } from '@jest/globals'
+import type { DispatchOutcome } from '../src/index.ts'
+import { bench, succeed } from './arrange.ts'
+
+const timedOut: DispatchOutcome = { kind: 'failed', failure: { category: 'TIMEOUT', code: 'TIMEOUT' } }
+
+describe('the messages behind one of their key wait for it', () => {
+  it.each<[string, DispatchOutcome]>([
+    ['is given back', { kind: 'unavailable', delayMs: 1000 }],
+    ['has an outcome that is unknown', { kind: 'persistFailed' }],
+    ['has lost its lease', { kind: 'leaseLost' }],
+    ['is spared by the timeout budget', timedOut],
+  ])('where it %s', async (_, outcome) => {
+    const { add, processor, seen, stateOf } = bench()
+    // The first one uses up the timeout budget.
+    const [parked, head, behind = ''] = await add('other', 'key', 'key')
+    const options = { concurrency: 1, maxAttempts: 1, timeoutBudget: { max: 1 } }
+    await using subject = processor(({ message }) => (message.id === parked ? timedOut : outcome), options)
+    await subject.processPending()
+    expect(seen.map(({ message }) => message.id)).toEqual([parked, head])
+    expect(await stateOf(behind)).toBe('awaiting')
+  })
+
+  it('where it has timed out before, and such messages have their share of the slots', async () => {
+    const { add, clock, processor, seen } = bench()
+    const [first, head, behind] = await add('other', 'key', 'key')
+    const subject = processor(
+      ({ message }) => (message.id === behind ? succeed() : new Promise(() => undefined)),
+      {
+        concurrency: 2,
+        executionBudgetMs: 100,
+        abortWaitMs: 0,
+        backoff: { initialDelayMs: 0 },
+      },
+    )
+    void subject.processPending()
+    await clock.advance(200)
+    void subject.processPending()
+    await clock.advance(200)
+    expect(seen.map(({ message }) => message.id)).toEqual([first, head, first])
+    await subject.stop()
+  })
+})
