@@ -1,4 +1,4 @@
-import type { Clock } from '@litebus/core'
+import { StoreUnavailableError, type Clock } from '@litebus/core'
 import {
   leaseExpired,
   type GivenUpMessage,
@@ -11,6 +11,7 @@ import type { Heartbeat } from './heartbeat.ts'
 import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
+import type { TroubleLog } from './trouble-log.ts'
 
 /** A started pass and its batch. */
 export interface LeasedPass {
@@ -38,6 +39,8 @@ export interface LeasePassOptions<TTransaction> {
   readonly watch: ExecutionWatch
   /** Supplies the per-key limit and records the size of each batch. */
   readonly demand: Demand
+  /** Where a batch that comes too late is logged. */
+  readonly trouble: TroubleLog
   /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
 }
@@ -56,6 +59,7 @@ export async function leasePass<TTransaction>(
     heartbeat,
     watch,
     demand,
+    trouble,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
   limit: number,
@@ -82,7 +86,14 @@ export async function leasePass<TTransaction>(
   }
   heartbeat.ensureBeating()
   watch.ensureWatching()
-  demand.leased(batch.envelopes.length, batch.more)
+  if (envelopes.length === 0 || clock.monotonic() < deadline)
+    demand.leased(batch.envelopes.length, batch.more)
+  else {
+    // Its rows are released unstarted, and the same batch would be late again.
+    demand.failed()
+    const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases over when they came`
+    trouble.report('starting a batch', new StoreUnavailableError(fault))
+  }
   // With `park`, the cause may also be an earlier dead letter of the same key.
   const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
   const { parkedMessages = [] } = batch

@@ -155,7 +155,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
 
   const lease = async (limit: number): Promise<LeasedPass> => {
     try {
-      const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, onDeadLetters }
+      const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, trouble, onDeadLetters }
       const leased = await leaseCalls.run(() => leasePass(parts, limit))
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {

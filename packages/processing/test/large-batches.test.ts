@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 import { bench, succeed } from './arrange.ts'
 
 describe('messages of which a whole batch does not arrive in time', () => {
@@ -23,5 +24,24 @@ describe('messages of which a whole batch does not arrive in time', () => {
     mostInTime = Number.POSITIVE_INFINITY
     await clock.advance(10_000)
     expect(limits.at(-1)).toBe(100)
+  })
+
+  it('are leased in smaller ones where their leases have run out on the way, which is logged', async () => {
+    const { add, clock, logged, processor, seen, storage } = bench()
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      async lease(request) {
+        const batch = await storage.inbox.lease(request)
+        await sleep(clock, 100 * batch.envelopes.length)
+        return batch
+      },
+    }
+    await add(...Array.from({ length: 100 }, () => undefined))
+    const subject = processor(succeed, { store, concurrency: 200, leaseMs: 2000 })
+    subject.start()
+    await clock.advance(120_000)
+    expect(seen).toHaveLength(100)
+    expect(logged).toContain('starting a batch failed')
+    await subject.stop()
   })
 })
