@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { backoffDelayMs } from '@litebus/core/adapter'
+import { backoffDelayMs, withinOr } from '@litebus/core/adapter'
 import {
   circuitBreaker,
   CircuitState,
@@ -48,6 +48,9 @@ export interface DestinationBreakerOptions extends ResolvedBreakerOptions {
 
 type Backoff = IBackoff<IHalfOpenAfterBackoffContext>
 
+/** How long messages wait for a probe. After that they are released, since other destinations need their slots. */
+const probePatienceMs = 1000
+
 /** Starts closed. */
 export function createDestinationBreaker(options: DestinationBreakerOptions): DestinationBreaker {
   const { clock, random, waits } = options
@@ -56,6 +59,8 @@ export function createDestinationBreaker(options: DestinationBreakerOptions): De
   let isOpen = false
   let probeAt = 0
   let asking: Promise<boolean> | undefined
+  /** Whether the probe that is under way was answered in time. */
+  let probing: Promise<boolean> | undefined
 
   // The library counts its breaks by the time of day, which jumps. It is told that each break is over at once, and
   // executes nothing before the monotonic clock says so.
@@ -92,8 +97,15 @@ export function createDestinationBreaker(options: DestinationBreakerOptions): De
   const waitMs = async (): Promise<number> => {
     if (!isOpen) return 0
     if (leftMs() > 0) return leftMs()
-    await ask(() => execute(options.probe))
+    if (!(await (probing ??= probe()))) return probePatienceMs
     return isBroken() ? Math.max(1, leftMs()) : 0
+  }
+  const probe = (): Promise<boolean> => {
+    const answered = ask(() => execute(options.probe)).then(() => {
+      probing = undefined
+      return true
+    })
+    return withinOr(answered, { clock, limitMs: probePatienceMs, otherwise: false })
   }
 
   return {

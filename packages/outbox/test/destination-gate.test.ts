@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { bench, orderPlaced } from './arrange.ts'
+import { sleep } from '@litebus/core/adapter'
+import { answering, bench, orderPlaced } from './arrange.ts'
 
 describe('a destination that cannot be reached', () => {
   it('for 15 minutes dead-letters nothing, loses nothing, spends no attempt and stops no other destination', async () => {
@@ -43,6 +44,28 @@ describe('a destination that cannot be reached', () => {
       'destination is unavailable: its messages wait',
       'destination is available again',
     ])
+    await subject.stop()
+  })
+
+  it('stops no other destination while its probes take long', async () => {
+    const { clock, outbox, relay, stands, transport } = bench()
+    const failure = { category: 'DEPENDENCY', code: 'CONNECTION_LOST' } as const
+    const half = answering(transport, ({ destination }) =>
+      destination === 'orders' ? { status: 'unavailable', failure } : { status: 'confirmed' },
+    )
+    const probe = async (): Promise<void> => {
+      await sleep(clock, 30_000)
+      throw new Error('no answer')
+    }
+    await outbox.enqueueBatch(
+      Array.from({ length: 20 }, () => ({ contract: orderPlaced, message: { id: '1' } })),
+    )
+    const subject = relay({ transport: { ...half, probe }, batchSize: 5 })
+    subject.start()
+    await clock.advance(5000)
+    const { id } = await outbox.enqueue(orderPlaced, { id: '2' }, { topic: 'other' })
+    await clock.advance(2000)
+    expect(await stands(id)).toBe('succeeded 1')
     await subject.stop()
   })
 

@@ -16,7 +16,7 @@ describe('a stop that cancels a message while its destination is probed', () => 
     const slow: Transport = { ...answering(transport, () => outcome), probe: () => answer.promise }
     const subject = relay({ transport: slow, circuitBreaker: { failureThreshold: 1 } })
     subject.start()
-    await clock.advance(2000)
+    await clock.advance(1000)
     expect(await stands(id(1))).toBe('leased 1')
     const stopped = subject.stop({ graceMs: 0 })
     await clock.advance(1)
