@@ -89,7 +89,8 @@ export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer
     const value: unknown = Reflect.get(given, name)
     if (value === undefined) continue
     const kind = isDefaulted(rule) ? rule.kind : rule
-    options[name] = typeof value === 'function' && typeof kind === 'string' ? value.bind(given) : value
+    const isMethod = typeof value === 'function' && (kind === 'function' || kind === 'function?')
+    options[name] = isMethod ? value.bind(given) : value
   }
   return options as T
 }
