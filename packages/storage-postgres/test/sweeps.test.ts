@@ -27,6 +27,20 @@ afterEach(async () => {
 })
 
 describe('a lease that is over', () => {
+  it('is found by the first call after a pause in which it was taken', async () => {
+    const clock = manualClock()
+    await using paused = postgresStorage({ pool, schema, listen: false, clock })
+    await paused.inbox.append(messagesOf(undefined, 1))
+    const { envelopes } = await paused.inbox.lease(request)
+    await paused.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+    await using killed = postgresStorage({ pool, schema, listen: false })
+    await killed.inbox.append(messagesOf(undefined, 1))
+    const left = idsOf((await killed.inbox.lease({ ...request, owner: 'killed' })).envelopes)
+    await expireLeases()
+    await clock.advance(60_000)
+    expect(idsOf((await paused.inbox.lease(request)).envelopes)).toEqual(left)
+  })
+
   it('is found behind a due message that is for another processor', async () => {
     await using first = postgresStorage({ pool, schema, listen: false })
     const [own] = messagesOf(undefined, 1)

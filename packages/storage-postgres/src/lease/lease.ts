@@ -5,7 +5,7 @@ import { leaseReady, type LaneLook } from './lease-ready.ts'
 import { takeSuspect } from './lease-suspect.ts'
 import { orNothing } from './or-nothing.ts'
 import type { ScanState, ScanStates } from './scan-state.ts'
-import { sweepWhenDue } from './sweep.ts'
+import { sweepIntervalMs, sweepWhenDue } from './sweep.ts'
 
 /** Lanes are not looked for again within this time while other rows fill the limit and there were none. */
 const emptyLanesRestMs = 20
@@ -55,7 +55,20 @@ async function withParked(
 async function takeOrdinary(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   const { context } = leasing
   const state = leasing.states.of(request)
+  const { reached } = state.passed.ready
+  const wasPaused = context.monotonic() - (state.leasedAtMs ?? Infinity) >= sweepIntervalMs(request)
   await sweepWhenDue(context, state, request)
+  const leased = await takeDue(leasing, state, request)
+  state.leasedAtMs = context.monotonic()
+  if (!wasPaused || state.passed.ready.reached === reached) return leased
+  // The sweep did not reach what others have leased during the pause, and an empty batch would end a drain.
+  state.nextSweepMs = 0
+  const { envelopes, parked } = leased.batch
+  return envelopes.length === 0 && parked === 0 ? takeOrdinary(leasing, request) : leased
+}
+
+async function takeDue(leasing: Leasing, state: ScanState, request: LeaseRequest): Promise<SeparateLease> {
+  const { context } = leasing
   leasing.turn += 1
   const lanesFirst =
     leasing.lanesExist && leasing.turn % 2 === 0 && context.monotonic() >= state.walk.restUntilMs

@@ -44,6 +44,8 @@ export class ScanState {
   nextSweepMs = 0
   /** How long the last sweep took. */
   sweptInMs = 0
+  /** When the last lease ended. */
+  leasedAtMs: number | undefined
   /** Every second scan gives due rows only half of the limit, so that retries cannot starve what is new. */
   turn = 0
 

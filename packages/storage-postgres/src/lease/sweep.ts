@@ -13,6 +13,11 @@ interface SweepHeader {
   readonly xid: string
 }
 
+/** Time between two sweeps that are quick. */
+export function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
+  return Math.min(Math.max(leaseMs / 10, 50), 2000)
+}
+
 /**
  * Recovers messages that lease scans have already passed: expired leases, dead owners and late commits. Due every tenth
  * of `leaseMs` (50 ms to 2 s); less often if sweeps are slow, and again at once after a full batch.
@@ -24,8 +29,7 @@ export async function sweepWhenDue(
 ): Promise<void> {
   const startedMs = context.monotonic()
   if (startedMs < state.nextSweepMs) return
-  const intervalMs = Math.min(Math.max(request.leaseMs / 10, 50), 2000)
-  state.nextSweepMs = startedMs + intervalMs
+  state.nextSweepMs = startedMs + sweepIntervalMs(request)
   const { passed } = state
   const [row] = await context.database.run(
     'recover expired leases',
