@@ -105,8 +105,13 @@ export function createRunner(options: RunnerOptions): Runner {
   /** Lets go of a row whose lease was lost. A newer lease that this processor has of it is released. */
   const leave = (work: HeldWork): void => {
     giveBackRestOfKey(work, 0)
-    if (work.leasedAgain && !work.lostInStore) giveBack(work, 0)
-    else done(work, 'leaseLost')
+    if (work.leasedAgain && !work.lostInStore) {
+      giveBack(work, 0)
+      return
+    }
+    // Expired only by our clock: nobody is known to have taken it over, and nothing was stored.
+    if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
+    done(work, 'leaseLost')
   }
   /** Handles a settle refused as `leaseLost`: repeats it if this processor has leased the message again. */
   const lostTo = (work: HeldWork, settled: SettleOutcome): void => {

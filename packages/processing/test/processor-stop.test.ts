@@ -104,6 +104,29 @@ describe('stop', () => {
     expect(await stateOf(id)).toBe('leased')
   })
 
+  it('reports a message whose lease runs out meanwhile, since the store cannot be reached', async () => {
+    const { add, clock, processor, storage } = bench()
+    const [id] = await add(undefined)
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      renew: () => Promise.reject(new Error('cut off')),
+    }
+    const subject = processor(
+      (_envelope, { signal }) =>
+        new Promise((_resolve, reject) => {
+          signal.addEventListener('abort', () => {
+            reject(new Error('gave up'))
+          })
+        }),
+      { store, leaseMs: 1000 },
+    )
+    subject.start()
+    await clock.advance(1)
+    const stopped = subject.stop()
+    await clock.advance(1000)
+    expect(await stopped).toMatchObject({ graceful: false, unresolved: [{ messageId: id }] })
+  })
+
   it('reports handlers that never end', async () => {
     const { add, clock, processor } = bench()
     const [id] = await add(undefined)
