@@ -155,20 +155,23 @@ function perform(state: OpenState, { delivery, decision, budget }: Settlement): 
   }
 }
 
-function handOver(
+async function handOver(
   hop: 'retry' | 'deadLetter',
   decision: SettlementDecision,
   delivery: Delivery,
 ): Promise<HandoffResult> {
-  if (!('copy' in decision)) return Promise.resolve('failed')
+  if (!('copy' in decision)) return 'failed'
   const { handoff, heldUntil, mayDiscard = false } = decision
   const copy = hop === decision.act ? decision.copy : decision.parked?.()
-  if (copy === undefined) return Promise.resolve(mayDiscard ? 'unpublishable' : 'failed')
-  return handoff.deliver(copy, heldUntil, {
+  if (copy === undefined) return mayDiscard ? 'unpublishable' : 'failed'
+  const result = await handoff.deliver(copy, heldUntil, {
     whenRefused: hop === 'retry' || mayDiscard ? 'answer' : 'hold',
     mayStrip: hop !== 'retry',
     ...(delivery.isLost === undefined ? {} : { isLost: delivery.isLost.bind(delivery) }),
   })
+  // A delivery that is lost alone keeps its slot until it is settled. Its return no longer reaches the broker.
+  if (result === 'cancelled' && delivery.isLost?.() === true) delivery.returnToQueue().catch(() => undefined)
+  return result
 }
 
 /** The discard reason; for an unpublishable copy, the failure code in its headers. */
