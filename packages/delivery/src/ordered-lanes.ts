@@ -35,6 +35,8 @@ interface Awaited {
   turn: number
   /** Its requeue has no result yet: it may not have been sent, and be repeated. */
   isReturning: boolean
+  /** Whether the lock under which it was delivered has ended, where the source has locks. */
+  readonly isLost: (() => boolean) | undefined
 }
 
 interface Lane {
@@ -86,8 +88,18 @@ export function createOrderedLanes({
     const { delivery, rank } = taken
     // Past the delivery limit there is no redelivery to wait for.
     if ((delivery.deliveryCount ?? 0) > deliveryLimit) return
-    taken.awaited = { id: idOf(delivery), count: delivery.deliveryCount, rank, turn, isReturning: false }
+    const { deliveryCount: count } = delivery
+    const isLost = delivery.isLost?.bind(delivery)
+    taken.awaited = { id: idOf(delivery), count, rank, turn, isReturning: false, isLost }
     lane.awaited = [...lane.awaited, taken.awaited]
+    if (isLost !== undefined) forgetLostLanes(lane)
+  }
+  /** What idle lanes await keeps its message in memory, and may never come here again. */
+  const forgetLostLanes = (inUse: Lane): void => {
+    for (const [key, lane] of lanes) {
+      if (lane === inUse || lane.running !== undefined || lane.waiting.length > 0) continue
+      if (lane.awaited.length > 0 && lane.awaited.every(isOver)) lanes.delete(key)
+    }
   }
   const wentBackNow = (lane: Lane, taken: Taken): void => {
     lastTurn += 1
@@ -148,7 +160,15 @@ export function createOrderedLanes({
       goOn(key, lane)
     }
   }
+  const giveBackLost = (lane: Lane): void => {
+    for (let first = lane.waiting[0]; first?.delivery.isLost?.() === true; first = lane.waiting[0]) {
+      lane.waiting.shift()
+      first.end(first.work.giveBack(() => undefined))
+    }
+  }
   const goOn = (key: string, lane: Lane): void => {
+    forgetLost(lane)
+    giveBackLost(lane)
     const [first] = lane.waiting
     if (lane.running !== undefined) return
     if (first !== undefined && isBlocked(lane, first)) {
@@ -158,7 +178,7 @@ export function createOrderedLanes({
     lane.patience?.abort()
     lane.patience = undefined
     if (first === undefined) {
-      if (lane.awaited.length === 0) lanes.delete(key)
+      if (lane.awaited.length === 0 && lanes.get(key) === lane) lanes.delete(key)
       return
     }
     lane.waiting.shift()
@@ -169,6 +189,7 @@ export function createOrderedLanes({
    * before the redelivered one are presumed gone, and no longer awaited.
    */
   const rankOf = (lane: Lane, delivery: Delivery): number => {
+    forgetLost(lane)
     const own = ownOf(lane.awaited, delivery)
     if (own === undefined) {
       const { running } = lane
@@ -228,6 +249,18 @@ function isRedeliveryOf(earlier: Delivery, delivery: Delivery): boolean {
   const isLater =
     deliveryCount === undefined ? idOf(delivery) !== undefined : deliveryCount > (earlier.deliveryCount ?? 0)
   return isLater && Buffer.compare(earlier.message.body, delivery.message.body) === 0
+}
+
+/**
+ * Once the lock of a session or group has ended, its source delivers from its first message on, so nothing has to be
+ * awaited. Nor could it be: Service Bus does not count such a redelivery, which then looks like a new message.
+ */
+function forgetLost(lane: Lane): void {
+  if (lane.awaited.length > 0) lane.awaited = lane.awaited.filter((one) => !isOver(one))
+}
+
+function isOver({ isLost }: Awaited): boolean {
+  return isLost?.() === true
 }
 
 /** Matches a redelivery to its awaited entry, by id and delivery count. */

@@ -60,7 +60,8 @@ export interface Delivery {
   extend?(holdMs: number): Promise<void>
   /**
    * Whether its own lock or visibility timeout is known to be lost, so that another consumer may have the message. Absent
-   * where deliveries are only lost together, which `onRevoked` of the subscription reports.
+   * where deliveries are only lost together, which `onRevoked` of the subscription reports. On an ordered
+   * source the deliveries behind it of its key are lost with it, or not handed out.
    */
   isLost?(): boolean
 }
