@@ -12,6 +12,7 @@ import {
   type LinkedList,
   type ListEntry,
   type SettlementResult,
+  type Timer,
 } from '@litebus/core/adapter'
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
@@ -32,6 +33,8 @@ export class HeldMessage implements HeldLock {
   answer: ((result: SettlementResult) => void) | undefined
   /** Whether it keeps its place until it is back. */
   goesBack = false
+  /** When its settlement was asked for, in a session. */
+  askedAtMs = 0
   /** Its position among the messages that its link holds. */
   holding: ListEntry | undefined
   /** Its position among the settlements without an answer. */
@@ -69,6 +72,8 @@ export interface ReceivingLinkOptions {
   readonly receiver: ServiceBusReceiver | ServiceBusSessionReceiver
   /** Most messages that may be held. */
   readonly credit: number
+  /** Of a session, how long the answer to a settlement may take: there the SDK would wait for a minute. */
+  readonly answerTimeoutMs?: number
   /** Time. */
   readonly clock: Clock
   /** A message came. */
@@ -120,7 +125,7 @@ const drainLimitMs = 2000
 
 /** Subscribes with the receiver. */
 export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink {
-  const { receiver, credit, clock } = options
+  const { receiver, credit, answerTimeoutMs, clock } = options
   const isSession = 'sessionId' in receiver
   const held = createLinkedList<HeldMessage>()
   /** The SDK asks for a message more whenever one of these is called; any one will do. */
@@ -137,6 +142,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   let attached = false
   let retiring: Promise<void> | undefined
   let isDrained = false
+  let answerDue: Timer | undefined
 
   const balancePlaces = (): void => {
     // A place that is given back asks for another message.
@@ -150,6 +156,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   const close = (): void => {
     if (over.signal.aborted) return
     over.abort()
+    answerDue?.cancel()
     const left = places.splice(0)
     const leave = (): void => {
       for (const give of left) give()
@@ -172,7 +179,20 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     if (result === 'unknown') firstLost = Math.min(firstLost, entry.index)
     entry.answer?.(result)
     if (entry.goesBack) goingBack -= 1
+    // The message may stay locked with its session, and would be overtaken. The end of the link puts it back in its place.
+    if (isSession && result !== 'settled') end()
     balancePlaces()
+    if (isSession && entry.goesBack) handOver()
+  }
+  /** One timer for all settlements, which looks at the oldest. */
+  const awaitAnswers = (): void => {
+    const oldest = unanswered.first
+    if (answerTimeoutMs === undefined || answerDue !== undefined || oldest === undefined) return
+    answerDue = clock.schedule(oldest.askedAtMs + answerTimeoutMs - clock.monotonic(), () => {
+      answerDue = undefined
+      if (unanswered.first === oldest) end()
+      else awaitAnswers()
+    })
   }
   const turns = createSettlementTurns<HeldMessage, Settle>((entry, how) => {
     // The end of the link has answered those that waited for their turn.
@@ -193,6 +213,8 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   /** Messages of one read from the socket. */
   const arrived: HeldMessage[] = []
   const handOver = (): void => {
+    // Until the answer nobody knows whether the one that goes back will come before these.
+    if (isSession && goingBack > 0) return
     try {
       for (const entry of arrived.splice(0)) if (!over.signal.aborted) options.onMessage(entry)
     } catch (error) {
@@ -254,6 +276,10 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
         entry.answer = resolve
         entry.goesBack = goesBack
         entry.settling = unanswered.add(entry)
+        if (isSession) {
+          entry.askedAtMs = clock.monotonic()
+          awaitAnswers()
+        }
         turns.add(entry, how)
       })
     },

@@ -18,6 +18,8 @@ export interface SessionIntakeOptions {
   readonly sessions: number
   /** How long one without messages is kept. */
   readonly idleMs: number
+  /** How long the answer to a settlement may take. */
+  readonly answerTimeoutMs: number
   /** Duration of their locks. */
   readonly lockDurationMs: number
   /** Renews them. */
@@ -56,6 +58,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
     const link = openReceivingLink({
       receiver,
       credit: options.credit,
+      answerTimeoutMs: options.answerTimeoutMs,
       clock,
       onMessage: events.onMessage,
       onLockLost: events.onLockLost,

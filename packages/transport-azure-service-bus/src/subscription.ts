@@ -134,6 +134,7 @@ export async function createServiceBusSubscription(
             credit,
             sessions: Math.min(options.maxConcurrentSessions, Math.max(request.maxInFlight, credit)),
             idleMs: options.sessionIdleMs,
+            answerTimeoutMs: options.answerTimeoutMs,
             lockDurationMs,
             locks,
             clock,
