@@ -112,7 +112,10 @@ const harmlessTokens: ReadonlySet<string> = new Set(
  */
 export function isSecretHeader(name: string): boolean {
   const parts = wordsOf(name)
-  return anywhere.test(parts.join('-')) || parts.some((_, index) => isSecretWord(parts, index))
+  const joined = parts.join('-')
+  // On Service Bus it is part of the address of an answer.
+  if (joined === 'reply-to-session-id') return false
+  return anywhere.test(joined) || parts.some((_, index) => isSecretWord(parts, index))
 }
 
 function isSecretWord(parts: readonly string[], index: number): boolean {

@@ -32,7 +32,7 @@ export interface ServiceBusEntity {
    * @defaultValue true
    */
   readonly nativeDeadLetter?: boolean
-  /** It drops a second message of one id. @defaultValue unknown: retry and redrive copies get new ids */
+  /** It drops a second message of one id. @defaultValue unknown: retry, dead-letter and redrive copies get new ids */
   readonly deduplicates?: boolean
   /** It is partitioned: one batch carries one session. @defaultValue false */
   readonly partitioned?: boolean

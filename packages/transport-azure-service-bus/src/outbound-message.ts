@@ -36,15 +36,15 @@ export function writeMessage(
 }
 
 /**
- * The id by which the service detects duplicates. A copy that goes back to where its original was gets a new one, unless the
- * entity is declared without duplicate detection: where that is on and not declared, it would be confirmed and dropped.
+ * The id by which the service detects duplicates. A copy gets a new one unless the entity says whether it detects them: the
+ * original or another copy may have been there, and where detection is on, this one would be confirmed and dropped.
  */
 function idAtService(
-  { messageId, deduplicationId, destination, headers }: OutboundMessage,
+  { messageId, deduplicationId, headers }: OutboundMessage,
   entity: ServiceBusEntity,
 ): string {
   if (deduplicationId === undefined) return messageId
   if (entity.deduplicates !== undefined) return entity.deduplicates ? deduplicationId : messageId
-  const goesBack = headers[hopHeaders.originDestination] === destination || hopHeaders.redriveId in headers
-  return goesBack ? randomUUID() : messageId
+  const isCopy = hopHeaders.originDestination in headers || hopHeaders.redriveId in headers
+  return isCopy ? randomUUID() : messageId
 }
