@@ -22,7 +22,7 @@ export type AmqpConnectionRole = 'publish' | 'consume'
 export interface AmqpPublishProperties {
   /** Priority, 0 to 255, for queues with `maxPriority`. */
   readonly priority?: number
-  /** Age in milliseconds at which the broker discards this message. */
+  /** Age in milliseconds at which the broker discards this message; dead letters and delayed messages get none. */
   readonly expirationMs?: number
   /** `type` property. */
   readonly type?: string

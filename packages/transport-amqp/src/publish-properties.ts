@@ -1,4 +1,4 @@
-import { errorFields, type OutboundMessage } from '@litebus/core/adapter'
+import { errorFields, hopHeaders, type OutboundMessage } from '@litebus/core/adapter'
 import { writeCarriedProperties } from './carried-properties.ts'
 import { headerTableBytes, maxHeaderTableBytes } from './headers.ts'
 import type { AmqpPublishProperties, ResolvedAmqpOptions } from './options.ts'
@@ -36,7 +36,7 @@ export function publishProperties(
   if (expirationMs !== undefined && !isExpiration(expirationMs)) return undefined
   const all = {
     ...properties,
-    ...(expirationMs === undefined ? {} : { expiration: String(expirationMs) }),
+    ...(expirationMs === undefined || !mayExpire(message) ? {} : { expiration: String(expirationMs) }),
     mandatory: true,
     persistent,
     messageId: message.messageId,
@@ -67,6 +67,11 @@ function ownProperties(
     })
     return undefined
   }
+}
+
+/** A dead letter waits for an operator, and in the queue of its delay a message that expires would come early. */
+function mayExpire({ headers, delayMs = 0 }: OutboundMessage): boolean {
+  return delayMs <= 0 && headers[hopHeaders.deadLetter] !== 'true'
 }
 
 function isExpiration(ms: unknown): boolean {
