@@ -5,6 +5,8 @@ import {
   PayloadError,
   isLiteBusError,
   wireHeaders,
+  type ContractOf,
+  type ForeignMessage,
   type InboundMessage,
   type WriteItem,
   type WriteOptions,
@@ -47,8 +49,10 @@ export function createDeliveryMapping(
   const tellOmitted = tellOmittedHeaders(options)
   return (delivery) => {
     admit(delivery.message, options.maxMessageBytes)
-    const message = recognized(delivery.message, options)
-    const sourceId = sourceIdOf(delivery, message, options)
+    const { contractOf } = options
+    const foreign = contractOf === undefined ? undefined : recognized(delivery.message, contractOf)
+    const message = foreign?.message ?? delivery.message
+    const sourceId = sourceIdOf(delivery, foreign?.namedId, options)
     const read = (): WriteItem | Promise<WriteItem> => {
       const { trustApplicationHeaders, clock } = options
       const metadata = readHeaders(message, { trustApplicationHeaders, nowMs: clock.now() })
@@ -106,9 +110,15 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (visibility !== undefined) options.visibility = visibility
 }
 
-function recognized(message: InboundMessage, { contractOf }: ResolvedIngressOptions): InboundMessage {
+/** The message as it is read, and its id if `contractOf` names one, which may be the one that it carries anyway. */
+function recognized(
+  delivered: InboundMessage,
+  contractOf: ContractOf,
+): { readonly message: InboundMessage; readonly namedId: string | undefined } {
   try {
-    return recognize(message, contractOf)
+    let foreign: ForeignMessage | undefined
+    const message = recognize(delivered, () => (foreign = contractOf(delivered)))
+    return { message, namedId: foreign?.messageId === undefined ? undefined : message.messageId }
   } catch (cause) {
     throw new CallbackFault('contractOf', cause)
   }
@@ -128,10 +138,10 @@ function checkTenant({ tenantId }: WireMetadata): void {
 /** An id that `contractOf` names outlives a second publish, which that of the delivery may not. */
 function sourceIdOf(
   delivery: Delivery,
-  message: InboundMessage,
+  named: string | undefined,
   options: ResolvedIngressOptions,
 ): string | undefined {
-  const named = message.messageId === delivery.message.messageId ? undefined : message.messageId
+  const { message } = delivery
   const own =
     options.identity === 'message' ? readLenientText(message.headers, wireHeaders.messageId) : undefined
   const id = storableId(named ?? own ?? delivery.identity ?? delivery.deliveryId ?? message.messageId)

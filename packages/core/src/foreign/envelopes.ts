@@ -22,7 +22,7 @@ export function fromNestJs(options: ForeignContracts = {}): ContractOf {
     const packet = jsonBodyOf(message)
     if (packet === undefined || !Object.hasOwn(packet.json, 'data')) return undefined
     const { pattern } = packet.json
-    if (typeof pattern !== 'string' && typeof pattern !== 'object') return undefined
+    if (!['string', 'number', 'object'].includes(typeof pattern)) return undefined
     const type = typeof pattern === 'string' ? pattern : JSON.stringify(pattern)
     return {
       contract: contractOfType(type, options),
@@ -33,9 +33,9 @@ export function fromNestJs(options: ForeignContracts = {}): ContractOf {
 }
 
 /**
- * Reads notifications of SNS that arrive with their envelope. The message in it is read like any other: its headers are the
- * message attributes, and what is left open there `inner` names, for example `fromCloudEvents()`. Without both the subject
- * names the contract.
+ * Reads notifications of SNS that arrive with their envelope. Message attributes with the names of our headers give contract,
+ * id, ordering key, correlation and trace. Where they name no contract, `inner` reads the message with the attributes as its
+ * headers, for example `fromCloudEvents()`. Without both the subject names the contract.
  */
 export function fromSns(options: ForeignContracts & { readonly inner?: ContractOf } = {}): ContractOf {
   return (message) => {
@@ -45,8 +45,8 @@ export function fromSns(options: ForeignContracts & { readonly inner?: ContractO
     const body = textMember(json, 'Message') ?? ''
     const headers = attributesOf(json)
     const notification: InboundMessage = { ...message, body: new TextEncoder().encode(body), headers }
-    const inner = options.inner?.(notification)
     const name = readLenientText(headers, 'litebus-contract-name')
+    const inner = name === undefined ? options.inner?.(notification) : undefined
     const version = Number(readLenientText(headers, 'litebus-contract-version') ?? 1)
     const subject = textMember(json, 'Subject')
     if (inner === undefined && name === undefined && subject === undefined) return undefined
@@ -131,7 +131,9 @@ export function fromDebezium(options: ForeignContracts = {}): ContractOf {
     return {
       contract: contractOfType(readLenientText(message.headers, 'eventType') ?? message.destination, options),
       messageId: id,
-      body: wrapped ? jsonMember(change.text, ['payload']) : textInside(message),
+      body: wrapped
+        ? (textMember(change.json, 'payload') ?? jsonMember(change.text, ['payload']))
+        : textInside(message),
     }
   }
 }

@@ -35,13 +35,19 @@ export type ContractOf = (message: InboundMessage) => ForeignMessage | undefined
 
 const encoder = new TextEncoder()
 
-/** The message with the headers that LiteBus reads. One that has them is left as it is. */
+/**
+ * The message with the headers that LiteBus reads. One that has them is left as it is.
+ *
+ * @throws what `contractOf` throws, and a TypeError where it answers something else than it should.
+ */
 export function recognize(message: InboundMessage, contractOf: ContractOf | undefined): InboundMessage {
   if (contractOf === undefined || findHeader(message.headers, wireHeaders.contractName) !== undefined)
     return message
-  const foreign = contractOf(message)
+  const foreign = contractOf(message) ?? undefined
   if (foreign === undefined) return message
-  const { contract, messageId, orderingKey, correlationId, traceparent, body } = foreign
+  const { contract, correlationId, traceparent, body } = checked(foreign)
+  const messageId = idOf(foreign, 'messageId')
+  const orderingKey = idOf(foreign, 'orderingKey')
   const recognized: Mutable<InboundMessage> = {
     ...message,
     headers: {
@@ -56,6 +62,32 @@ export function recognize(message: InboundMessage, contractOf: ContractOf | unde
   if (orderingKey !== undefined) recognized.orderingKey = orderingKey
   if (body !== undefined) recognized.body = typeof body === 'string' ? encoder.encode(body) : body
   return recognized
+}
+
+/** Passed on, a wrong answer would look like a fault of the message, which is then discarded. */
+function checked(foreign: ForeignMessage): ForeignMessage {
+  const { contract, body } = foreign as {
+    contract?: { name?: unknown; version?: unknown } | null
+    body?: unknown
+  }
+  if (typeof contract?.name !== 'string' || contract.version === undefined)
+    throw wrongAnswer('contract', 'a name and a version', contract)
+  if (body !== undefined && typeof body !== 'string' && !ArrayBuffer.isView(body))
+    throw wrongAnswer('body', 'text or bytes', body)
+  return foreign
+}
+
+/** Ids and keys are mostly taken out of parsed JSON, where they may be numbers or null. */
+function idOf(foreign: ForeignMessage, part: 'messageId' | 'orderingKey'): string | undefined {
+  const id: unknown = foreign[part]
+  if (id === undefined || id === null || id === '') return undefined
+  if (typeof id === 'string') return id
+  if (typeof id === 'number' || typeof id === 'bigint') return String(id)
+  throw wrongAnswer(part, 'text', id)
+}
+
+function wrongAnswer(part: string, expected: string, found: unknown): TypeError {
+  return new TypeError(`expected ${part} of contractOf to be ${expected}, found ${typeof found}`)
 }
 
 /** Contracts by the type that a sender names; one that is not listed has the type as its name. */

@@ -1,0 +1,40 @@
+import { expect, it } from '@jest/globals'
+import type { ForeignMessage, Transport } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
+import { bench, orderPlaced } from './arrange.ts'
+
+it('goes by the id that contractOf names, also where the message carries the same one', async () => {
+  const { broker, clock, ingress, put, rows } = bench()
+  const memory = memoryTransport({ broker })
+  let offset = 0
+  /** Knows each record by its place, as Kafka does. */
+  const log: Transport = {
+    ...memory,
+    consumer: {
+      subscribe: (request, onDelivery) =>
+        memory.consumer.subscribe(request, (delivery) => {
+          onDelivery({ ...delivery, deliveryId: `billing-0-${String(offset++)}` })
+        }),
+    },
+  }
+  const subject = ingress({
+    transport: log,
+    contractOf: ({ messageId }) => ({ contract: orderPlaced, messageId }),
+  })
+  put({ messageId: 'a', headers: {} }, { messageId: 'a', headers: {} })
+  await subject.start()
+  await clock.advance(1)
+  expect([subject.counts().acked, (await rows()).length]).toEqual([2, 1])
+  await subject.stop()
+})
+
+it('discards nothing for a contractOf that answers with a parsed body', async () => {
+  const { clock, ingress, put } = bench()
+  const answer: unknown = { contract: orderPlaced, body: { id: '1' } }
+  const subject = ingress({ contractOf: () => answer as ForeignMessage })
+  put({ messageId: 'a', headers: {} })
+  await subject.start()
+  await clock.advance(1)
+  expect(subject.counts()).toMatchObject({ discarded: 0, returned: 1 })
+  await subject.stop()
+})
