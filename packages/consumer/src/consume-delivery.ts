@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { ErrorContext, Failure, InboundMessage } from '@litebus/core'
 import {
   backoffDelayMs,
@@ -56,7 +57,7 @@ export async function consumeDelivery(
       return settleDelivery(delivery, { act: 'return', options: { delayMs: faultDelayMs } }, context.budget)
     return park(delivery, { ...unhandled, messageId: messageIdOf(delivery), failure: overLimit }, context)
   }
-  const messageId = messageIdOf({ ...delivery, message })
+  const messageId = idOf(delivery, message)
   const admitted = readDelivery(delivery, message, options)
   if ('refused' in admitted) {
     const sanitized = !oversize || !headerBoundsHold(message.headers)
@@ -77,6 +78,18 @@ export async function consumeDelivery(
     endTurn?.()
     context.outage?.release(delivery)
   }
+}
+
+/** Longest id that every broker takes, in bytes. */
+const maxIdBytes = 255
+
+/** Copies carry the id that `contractOf` names, so one that a broker might refuse is replaced by its hash. */
+function idOf(delivery: Delivery, message: InboundMessage): string {
+  const { messageId: named = '' } = message
+  const isTooLong = message.messageId !== delivery.message.messageId && Buffer.byteLength(named) > maxIdBytes
+  return isTooLong
+    ? `sha256:${createHash('sha256').update(named).digest('hex')}`
+    : messageIdOf({ ...delivery, message })
 }
 
 /** What the headers say, or why they are refused; any refusal is the fault of the delivery. */

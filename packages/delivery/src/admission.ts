@@ -2,6 +2,7 @@ import { InboxIngressError, uuidV7, wireHeaders, type InboundMessage, type Logge
 import {
   isStorableText,
   readLenientText,
+  storableId,
   type BoundedLines,
   type WireMetadata,
   type Delivery,
@@ -53,13 +54,19 @@ export function tellOmittedHeaders(options: {
 const maxIdLength = 512
 
 /**
- * The first valid id among the broker's message id, the id header and the delivery's own ids. Otherwise a new id: with
- * a shared placeholder, a deduplicating dead-letter destination would keep only one such message.
+ * The first valid id among the broker's message id, the id header and the delivery's own ids, else the hash of one that is
+ * too long. Otherwise a new id: with a shared placeholder, a deduplicating dead-letter destination would keep only one
+ * such message.
  */
 export function messageIdOf({ message, identity, deliveryId }: Delivery): string {
   const own = [message.messageId, readLenientText(message.headers, wireHeaders.messageId)]
   const candidates = [...own, identity, deliveryId]
-  return candidates.find((id) => id !== undefined && isValid(id)) ?? uuidV7()
+  return (
+    candidates.find((id) => id !== undefined && isValid(id)) ??
+    storableId(own[0]) ??
+    storableId(own[1]) ??
+    uuidV7()
+  )
 }
 
 function isValid(id: string): boolean {

@@ -1,6 +1,6 @@
 import type { Message } from '@aws-sdk/client-sqs'
 import { wireHeaders, type Clock } from '@litebus/core'
-import { isStorableText, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
+import { storableId, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import { readMessage } from './headers.ts'
 import { isFifo } from './queues.ts'
 import { singleGroupPrefix } from './text.ts'
@@ -44,9 +44,6 @@ export function forgetContent(held: HeldMessage): void {
   held.facts = { ...held.facts, message }
 }
 
-/** Longest id that an inbox takes. */
-const maxIdLength = 400
-
 /** Reads a message; total, whatever its publisher wrote. */
 export function holdMessage(
   message: Message,
@@ -65,10 +62,9 @@ export function holdMessage(
   if (sentAt > 0) inbound.timestamp = new Date(sentAt)
   const facts: Mutable<DeliveryFacts> = { message: inbound, redelivered: count > 1, deliveryCount: count }
   if (deliveryId !== undefined) facts.deliveryId = deliveryId
-  const ownId = readLenientText(inbound.headers, wireHeaders.messageId)
+  const ownId = storableId(readLenientText(inbound.headers, wireHeaders.messageId))
   // A publish that is repeated, and one that is moved back from a dead-letter queue, has another id of SQS.
-  if (ownId !== undefined && ownId !== '' && ownId.length <= maxIdLength && isStorableText(ownId))
-    facts.identity = ownId
+  if (ownId !== undefined) facts.identity = ownId
   return {
     receiptHandle,
     group: ordered,

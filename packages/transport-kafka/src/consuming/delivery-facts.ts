@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { wireHeaders, type InboundMessage } from '@litebus/core'
-import { isStorableText, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
+import { storableId, readLenientText, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import type { FetchedRecord } from '../driver.ts'
 import { readKey, readRecordHeaders } from '../headers.ts'
 import type { RecordRetry } from './partition-progress.ts'
@@ -44,13 +44,9 @@ export function readDelivery(
   return facts
 }
 
-/** Longest id that an inbox takes. */
-const maxIdLength = 400
-
 /** Messages of an outbox have an id that each publish of them repeats. */
 function ownIdOf({ headers }: InboundMessage): string | undefined {
-  const id = readLenientText(headers, wireHeaders.messageId)
-  return id !== undefined && id !== '' && id.length <= maxIdLength && isStorableText(id) ? id : undefined
+  return storableId(readLenientText(headers, wireHeaders.messageId))
 }
 
 /**
