@@ -43,6 +43,8 @@ const neverConnected: ReadonlySet<string> = new Set([
   'ENETUNREACH',
   'ENOTFOUND',
 ])
+/** What the SDK calls an answer that is no JSON, or names no error: the page of a gateway. */
+const unreadable: ReadonlySet<string> = new Set(['SyntaxError', 'Unknown'])
 const missingQueues: ReadonlySet<string> = new Set(['NonExistentQueue', 'QueueDoesNotExist'])
 
 /** Reads an error of the SDK. */
@@ -92,6 +94,7 @@ export function isAccess(code: string): boolean {
 
 /** Whether a message may be the reason for a refusal. Other statuses are about the caller, or come from a gateway. */
 export function mayBeAboutMessage(fault: RequestFault): boolean {
+  if (fault.status === 400 && unreadable.has(fault.code)) return false
   return (fault.status === 400 || fault.status === 413) && !isMissingQueue(fault) && !isAccess(fault.code)
 }
 

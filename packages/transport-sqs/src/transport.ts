@@ -66,5 +66,5 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
 }
 
 function isAnswer(error: unknown): boolean {
-  return isLiteBusError(error, 'TOPOLOGY_MISMATCH') || readFault(error).code === 'AccessDenied'
+  return isLiteBusError(error, 'TOPOLOGY_MISMATCH') || readFault(error).code.startsWith('AccessDenied')
 }
