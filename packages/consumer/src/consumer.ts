@@ -23,6 +23,7 @@ import { createDeduplication, type Deduplication } from './deduplication.ts'
 import { createDependencyOutage } from './dependency-outage.ts'
 import { forgetOldKeys } from './dedup-retention.ts'
 import { createMissingPlace } from './missing-place.ts'
+import { tellOvertakenRetries } from './overtaken-retries.ts'
 import { createSuspects } from './suspects.ts'
 import { createUnderWay } from './under-way.ts'
 
@@ -127,6 +128,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
         'retry.deadLetterDestination': options.retry.deadLetterDestination,
         'retry.retryDestination': options.retry.retryDestination,
       })
+      tellOvertakenRetries(options)
       await assertSeenPlaces(
         { ...options, parks: options.retry.deadLetterDestination === undefined },
         pipeline,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { readTrace, readVisibility } from '../src/adapter.ts'
+import { readHeaders, readTrace, readVisibility } from '../src/adapter.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 const now = Date.UTC(2026, 0, 1)
@@ -18,6 +18,15 @@ describe('optional headers that no store could keep', () => {
     const visibility = readVisibility({ 'litebus-visible-after': at }, Date.UTC(2026, 0, 1))
     expect(visibility).toEqual({ at: new Date('2026-01-02T03:04:05Z') })
   })
+
+  it.each(['litebus-visible-after', 'Litebus-Visible-After'])(
+    '%s that is no time counts as omitted',
+    (name) => {
+      const headers = { 'litebus-contract-name': 'a', 'litebus-contract-version': '1', [name]: 'tomorrow' }
+      const message = { destination: 'orders', body: new Uint8Array(), headers }
+      expect(readHeaders(message, { trustApplicationHeaders: false, nowMs: now }).omittedHeaders).toBe(1)
+    },
+  )
 
   it.each(['a\0b', '\ud800'])('a trace goes on without state and baggage of %j', (value) => {
     expect(readTrace({ traceparent, tracestate: value, baggage: value })).toEqual({ traceparent })

@@ -54,7 +54,7 @@ export function reportLastReturn(
   { transport, source, givenUp }: ReportedSource,
 ): void {
   const { deliveryCount = 0 } = delivery
-  if (deliveryCount <= 1 || (terminal !== 'returned' && terminal !== 'pending_redelivery')) return
+  if (deliveryCount === 0 || (terminal !== 'returned' && terminal !== 'pending_redelivery')) return
   const {
     undeclaredDeliveryLimit,
     deliveryLimit = undeclaredDeliveryLimit,

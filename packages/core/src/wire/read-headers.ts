@@ -16,7 +16,7 @@ import {
 import { headerText } from './header-text.ts'
 import { readLenientText, readPositiveInteger, readText } from './header-readers.ts'
 import { readTrace } from './trace-header.ts'
-import { namesVisibility, readVisibility } from './visibility-header.ts'
+import { visibilityOf } from './visibility-header.ts'
 
 /** What the headers of a delivery say. */
 export interface WireMetadata {
@@ -96,19 +96,19 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   const correlationId = id(wireHeaders.correlationId) ?? id(legacyHeaders.correlationId)
   const causationId = id(wireHeaders.causationId)
   const orderingKey = id(wireHeaders.orderingKey) ?? storableId(message.orderingKey)
-  const visibility = readVisibility(headers, options.nowMs)
+  const visibility = visibilityOf(headers, options.nowMs)
   const trace = readTrace(headers)
   const application = applicationHeaders(message.headers)
   const metadata: Mutable<WireMetadata> = { contractName, contractVersion, headers: application.headers }
   // Due at once is better than due never, and somebody should know.
-  const isUnread = visibility === undefined && namesVisibility(headers)
+  const isUnread = visibility === 'unreadable'
   const omitted = application.omitted + (isUnread ? 1 : 0)
   if (omitted > 0) metadata.omittedHeaders = omitted
   if (messageId !== undefined) metadata.messageId = messageId
   if (correlationId !== undefined) metadata.correlationId = correlationId
   if (causationId !== undefined) metadata.causationId = causationId
   if (orderingKey !== undefined) metadata.orderingKey = orderingKey
-  if (visibility !== undefined) metadata.visibility = visibility
+  if (visibility !== undefined && !isUnread) metadata.visibility = visibility
   if (trace !== undefined) metadata.trace = trace
   if (!options.trustApplicationHeaders) return metadata
   // A tenant that cannot be read must not become that of everybody.

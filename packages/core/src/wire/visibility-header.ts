@@ -1,7 +1,7 @@
 import type { Visibility } from '../messages/new-message.ts'
 import type { Headers } from '../ports/transport-message.ts'
 import { wireHeaders } from './header-names.ts'
-import { readLenientText } from './header-readers.ts'
+import { findHeader, textOf } from './header-readers.ts'
 
 const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
 
@@ -10,18 +10,20 @@ const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
  * or lies more than ten years ahead is ignored: a message that is due early is better than one that is due never.
  */
 export function readVisibility(headers: Headers, nowMs: number): Visibility | undefined {
-  const afterMs = parseDelay(readLenientText(headers, wireHeaders.visibleAfterDelay))
-  if (afterMs !== undefined) return { afterMs }
-  const at = parseTime(readLenientText(headers, wireHeaders.visibleAfter))
-  // Years before 1970 are defaults of other platforms (0001-01-01), which no store could keep.
-  return at !== undefined && at >= 0 && at - nowMs <= maxDelayMs ? { at: new Date(at) } : undefined
+  const visibility = visibilityOf(headers, nowMs)
+  return visibility === 'unreadable' ? undefined : visibility
 }
 
-/** Whether the headers say when the message becomes due, readable or not. */
-export function namesVisibility(headers: Headers): boolean {
-  return (
-    headers[wireHeaders.visibleAfterDelay] !== undefined || headers[wireHeaders.visibleAfter] !== undefined
-  )
+/** The same, telling a value that is ignored from none. */
+export function visibilityOf(headers: Headers, nowMs: number): Visibility | 'unreadable' | undefined {
+  const delay = findHeader(headers, wireHeaders.visibleAfterDelay)
+  const time = findHeader(headers, wireHeaders.visibleAfter)
+  if (delay === undefined && time === undefined) return undefined
+  const afterMs = parseDelay(textOf(delay ?? null)?.trim())
+  if (afterMs !== undefined) return { afterMs }
+  const at = parseTime(textOf(time ?? null)?.trim())
+  // Years before 1970 are defaults of other platforms (0001-01-01), which no store could keep.
+  return at !== undefined && at >= 0 && at - nowMs <= maxDelayMs ? { at: new Date(at) } : 'unreadable'
 }
 
 /** Writes when a message becomes due. */

@@ -1,0 +1,38 @@
+import { expect, it } from '@jest/globals'
+import { bench, done } from './arrange.ts'
+
+it('logs the return of a first delivery where the source allows no second one', async () => {
+  const { clock, consumer, logged, put, waiting } = bench([
+    { name: 'orders', deliveryLimit: 0, deadLetter: 'orders.dead' },
+  ])
+  const subject = consumer(done, {
+    contractOf() {
+      throw new Error('not now')
+    },
+  })
+  put({ messageId: 'a', headers: {} })
+  await subject.start()
+  await clock.advance(1)
+  expect(waiting('orders.dead')).toHaveLength(1)
+  expect(logged.at(-1)).toMatchObject({
+    message: 'messages became dead letters',
+    fields: { messageId: 'a', code: 'DELIVERY_LIMIT_EXCEEDED' },
+  })
+  await subject.stop()
+})
+
+it.each([
+  [1, {}, true],
+  [0, { ordering: 'allowReorder' }, true],
+  [0, {}, false],
+] as const)(
+  'warns %i times that delayed retries are overtaken, with %j and a source whose order is %s',
+  async (times, profile, ordered) => {
+    const { consumer, logged } = bench([{ name: 'orders', ordered }])
+    const retry = { mode: 'brokerDelayed', deadLetterDestination: 'orders.dead', ...profile } as const
+    const subject = consumer(done, { retry })
+    await subject.start()
+    expect(logged.filter(({ message }) => message.includes('overtake'))).toHaveLength(times)
+    await subject.stop()
+  },
+)
