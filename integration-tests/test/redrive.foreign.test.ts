@@ -53,6 +53,29 @@ function nextOf(channel: Channel, queue: string): Promise<GetMessage> {
 }
 
 await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ rabbitmq }) => {
+  it('that began in a queue for delays go back to where they failed, and not to wait there for ever', async () => {
+    await using vhost = await rabbitmq.createVhost()
+    const connection = await connectAmqp(vhost.url)
+    const channel = await connection.createConfirmChannel()
+    for (const [queue, next] of Object.entries({ later: 'orders', orders: 'orders.dead' })) {
+      await channel.assertQueue(queue, { deadLetterExchange: '', deadLetterRoutingKey: next })
+    }
+    await channel.assertQueue('orders.dead')
+    channel.sendToQueue('later', body, { messageId: 'a', expiration: 1 })
+    channel.reject(await nextOf(channel, 'orders'), false)
+    await eventually(
+      async () => {
+        expect((await channel.checkQueue('orders.dead')).messageCount).toBe(1)
+      },
+      { expectation: 'a dead letter' },
+    )
+    expect(await redriveAll({ system: 'rabbitmq', url: vhost.url }, 'orders.dead')).toEqual([
+      ['orders', 'REJECTED', 1],
+    ])
+    expect((await nextOf(channel, 'orders')).properties).toMatchObject({ messageId: 'a' })
+    await connection.close()
+  })
+
   it('that RabbitMQ parked for a plain client go back as they were', async () => {
     await using vhost = await rabbitmq.createVhost()
     const connection = await connectAmqp(vhost.url)

@@ -12,13 +12,14 @@ import {
 import {
   portRules,
   readOptions,
+  withinOr,
   type Delivery,
   type OptionShape,
   type PublishOutcome,
   type SettlementResult,
   type TransportBrowser,
 } from '@litebus/core/adapter'
-import { redriveCopy } from '@litebus/delivery'
+import { answerMs, redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
 import { countFitting, HeldLetters } from './held-letters.ts'
@@ -117,6 +118,8 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
     async open(limit, { onlyLooks = false } = {}) {
       if (onlyLooks && transport.browser !== undefined)
         return browse(transport.browser, options, { name, limit })
+      // SQS knows the limit of a queue only once it was asked for. What is wrong besides, subscribing tells.
+      if (transport.scanner === undefined) await transport.probe(source).catch(() => undefined)
       const { deliveryLimit } = transport.capabilitiesOf(source)
       if (deliveryLimit !== undefined && !isCounted(transport, source)) {
         throw new InvalidOperationError(
@@ -307,8 +310,12 @@ async function openBroker(
   const reclaim = async (chosen: readonly DeadLetter[]): Promise<void> => {
     if (chosen.some(({ letterId }) => held.isAwaited(letterId))) await moveWindow([])
   }
+  // Kafka repeats a commit for as long as the partitions are assigned.
+  const inTime = { clock, limitMs: answerMs, otherwise: 'unknown' } as const
   const settle: OpenPlace['settle'] = (chosen) =>
-    Promise.all(chosen.map(async ({ letterId }) => settledResult(await held.accept(letterId))))
+    Promise.all(
+      chosen.map(async ({ letterId }) => settledResult(await withinOr(held.accept(letterId), inTime))),
+    )
   return {
     letters,
     hasMore,

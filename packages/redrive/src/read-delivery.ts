@@ -15,7 +15,6 @@ import { fingerprintOf } from './fingerprint.ts'
 
 /** Headers under which other programs say where a dead letter is from, the best first. */
 const origins = [
-  hopHeaders.originDestination,
   'x-first-death-queue',
   'x-last-death-queue',
   'x-original-topic',
@@ -71,11 +70,8 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const tenantId = readLenientText(headers, wireHeaders.tenantId)
   const redriveId = readLenientText(headers, hopHeaders.redriveId)
   const reference = message.body.byteLength === 0 ? readLenientText(headers, referenceHeader) : undefined
-  const origin =
-    firstOf(origins, (name) => readLenientText(headers, name)) ??
-    deathOf(headers)?.queue ??
-    republishedFrom(headers) ??
-    parentOf(message.destination)
+  // Our own header has the name that the transport takes, which on SQS may be the URL of a queue of another account.
+  const origin = readLenientText(headers, hopHeaders.originDestination) ?? foreignOrigin(message)
   // A log gives every record a place of its own, and a log that is made again gives the old ones again.
   const { deliveryId = '', staysReadable = false } = delivery
   return {
@@ -84,7 +80,7 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     place,
     messageId,
     // It is written to the audit as the target.
-    origin: origin !== undefined && isStorableText(origin) ? lastSegment(origin) : '',
+    origin: origin !== undefined && isStorableText(origin) ? origin : '',
     contract:
       firstOf(types, (name) => readLenientText(headers, name)) ??
       typeProperty(message.brokerProperties) ??
@@ -100,6 +96,29 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     ...(tenantId === undefined ? {} : { tenantId }),
     ...(redriveId === undefined ? {} : { redriveId }),
     ...(reference === undefined ? {} : { reference }),
+  }
+}
+
+function foreignOrigin({ headers, destination }: InboundMessage): string | undefined {
+  const addressIn = (told: Headers): string | undefined =>
+    firstOf(origins, (name) => readLenientText(told, name)) ?? deathOf(told)?.queue ?? republishedFrom(told)
+  const address = addressIn(withoutDelays(headers)) ?? addressIn(headers) ?? parentOf(destination)
+  return address === undefined ? undefined : lastSegment(address)
+}
+
+/**
+ * RabbitMQ delays a message by letting it expire in another queue, which is then its first death. That counts only where
+ * nothing else is told: sent back there without its expiration, it would wait for ever.
+ */
+function withoutDelays(headers: Headers): Headers {
+  if (readLenientText(headers, 'x-first-death-reason') !== 'expired') return headers
+  const deaths: unknown = findHeader(headers, 'x-death')
+  const hasFailed = (death: HeaderValue): boolean => (death as Death | null)?.reason !== 'expired'
+  return {
+    ...Object.fromEntries(
+      Object.entries(headers).filter(([name]) => !/^x-(?:first|last)-death-/u.test(name)),
+    ),
+    'x-death': Array.isArray(deaths) ? (deaths as readonly HeaderValue[]).filter(hasFailed) : [],
   }
 }
 
@@ -140,7 +159,9 @@ function republishedFrom(headers: Headers): string | undefined {
 }
 
 function failureOf(headers: Headers): DeadLetter['failure'] {
-  const said = firstOf(reasons, (name) => readLenientText(headers, name)) ?? deathOf(headers)?.reason
+  const reasonIn = (told: Headers): string | undefined =>
+    firstOf(reasons, (name) => readLenientText(told, name)) ?? deathOf(told)?.reason
+  const said = reasonIn(withoutDelays(headers)) ?? reasonIn(headers)
   const category = readLenientText(headers, hopHeaders.failureCategory)
   const code = said === undefined ? 'UNKNOWN' : codeOf(said)
   const named = { category, code }

@@ -22,7 +22,11 @@ export interface Reading {
   readonly wasRevoked: boolean
 }
 
-/** Reads a place from its beginning, and resolves when there are enough letters or no more come. */
+/**
+ * Reads a place from its beginning, and resolves when there are enough letters or no more come.
+ *
+ * @throws the error with which the subscription fails meanwhile.
+ */
 export async function readPlace(
   held: HeldLetters,
   { consumer, source, maxInFlight, quietMs, clock }: ReadingOptions,
@@ -34,7 +38,11 @@ export async function readPlace(
     wasRevoked = true
     held.revoked()
   }
-  const request = { source, maxInFlight, holdsMany: true, onRevoked }
+  const failures: unknown[] = []
+  const onFailure = (error: unknown): void => {
+    failures.push(error)
+  }
+  const request = { source, maxInFlight, holdsMany: true, onRevoked, onFailure }
   const subscription = await consumer.subscribe(request, (delivery) => {
     const isKnown = held.add(delivery)
     patience.came()
@@ -42,10 +50,15 @@ export async function readPlace(
     if (isKnown) patience.begin()
   })
   patience.begin()
-  while (!patience.isOver() && !isEnough(patience)) {
+  while (failures.length === 0 && !patience.isOver() && !isEnough(patience)) {
     await patience.wait()
     // Between two connections, or two links of Service Bus.
     if (subscription.state === 'recovering') patience.excuse()
+  }
+  // Its silence would be taken for the end of the place.
+  if (failures.length > 0) {
+    await subscription.stop({ budgetMs: 0 })
+    throw failures[0]
   }
   return { subscription, maxInFlight, isComplete: patience.isOver(), wasRevoked }
 }

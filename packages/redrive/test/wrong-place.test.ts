@@ -1,0 +1,56 @@
+import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { systemClock } from '@litebus/core'
+import { hopHeaders } from '@litebus/core/adapter'
+import { memoryTransport } from '@litebus/transport-memory'
+import { brokerPlace } from '../src/index.ts'
+import { approval, bench, source } from './arrange.ts'
+
+it('redrives to the queue of another account that a letter came from, and not to its namesake here', async () => {
+  const { broker, park, ready, redrive } = bench()
+  const url = 'https://sqs.example/111122223333/orders'
+  broker.declareQueue({ name: url })
+  await park(1, { [hopHeaders.originDestination]: url })
+  const tool = redrive()
+  await tool.execute(await tool.plan(), { approval: approval(), watchMs: 0 })
+  expect([ready(url), ready('orders')]).toEqual([1, 0])
+})
+
+it('does not take a place for empty whose subscription failed while it was read', async () => {
+  const { broker, park, redrive } = bench()
+  await park(1)
+  const memory = memoryTransport({ broker })
+  const consumer: typeof memory.consumer = {
+    // As a record batch of Kafka does that the client has no codec for.
+    subscribe(request) {
+      systemClock.schedule(0, () => request.onFailure?.(new Error('expected a codec')))
+      return memory.consumer.subscribe({ ...request, source: 'elsewhere' }, () => undefined)
+    },
+  }
+  const tool = redrive({ places: [brokerPlace({ transport: { ...memory, consumer }, source, quietMs: 20 })] })
+  expect(await tool.groups()).toMatchObject({ unread: [source], notes: [`${source}: expected a codec`] })
+  await expect(tool.plan()).rejects.toThrow('expected a codec')
+})
+
+it('ends where the broker never answers that a letter is taken off, as while Kafka takes no commit', async () => {
+  const clock = manualClock()
+  const { park, redrive, transport } = bench(clock)
+  await park(1)
+  const consumer: typeof transport.consumer = {
+    subscribe: (request, onDelivery) =>
+      transport.consumer.subscribe(request, (delivery) => {
+        onDelivery({ ...delivery, accept: () => new Promise(() => undefined) })
+      }),
+  }
+  const place = brokerPlace({ transport: { ...transport, consumer }, source, principal: 'operator', clock })
+  const tool = redrive({ places: [place], clock })
+  let kept: unknown
+  void tool
+    .plan()
+    .then((plan) =>
+      tool.execute(plan, { approval: approval({ expiresAt: new Date(clock.now() + 600_000) }) }),
+    )
+    .then(({ groups }) => (kept = groups[0]?.kept))
+  await clock.advance(120_000)
+  expect(kept).toEqual({ SETTLEMENT_UNKNOWN: 1 })
+})
