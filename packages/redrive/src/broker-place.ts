@@ -12,7 +12,7 @@ import {
 import {
   portRules,
   readOptions,
-  withinOr,
+  sleep,
   type Delivery,
   type OptionShape,
   type PublishOutcome,
@@ -310,12 +310,17 @@ async function openBroker(
   const reclaim = async (chosen: readonly DeadLetter[]): Promise<void> => {
     if (chosen.some(({ letterId }) => held.isAwaited(letterId))) await moveWindow([])
   }
-  // Kafka repeats a commit for as long as the partitions are assigned.
-  const inTime = { clock, limitMs: answerMs, otherwise: 'unknown' } as const
-  const settle: OpenPlace['settle'] = (chosen) =>
-    Promise.all(
-      chosen.map(async ({ letterId }) => settledResult(await withinOr(held.accept(letterId), inTime))),
-    )
+  const settle: OpenPlace['settle'] = async (chosen) => {
+    const answered = new AbortController()
+    // Kafka repeats a commit for as long as the partitions are assigned.
+    const late = sleep(clock, answerMs, answered.signal).then(() => 'unknown' as const)
+    try {
+      const answers = chosen.map(({ letterId }) => Promise.race([held.accept(letterId), late]))
+      return (await Promise.all(answers)).map(settledResult)
+    } finally {
+      answered.abort()
+    }
+  }
   return {
     letters,
     hasMore,
