@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { reject } from '@litebus/core'
 import { bench, done } from './arrange.ts'
 
 it('logs the return of a first delivery where the source allows no second one', async () => {
@@ -18,6 +19,20 @@ it('logs the return of a first delivery where the source allows no second one', 
     message: 'messages became dead letters',
     fields: { messageId: 'a', code: 'DELIVERY_LIMIT_EXCEEDED' },
   })
+  await subject.stop()
+})
+
+it('logs a dead letter whose original goes back because its accept could not be sent', async () => {
+  const { broker, clock, consumer, logged, order, seen, waiting } = bench()
+  const subject = consumer(() => (seen.length === 1 ? reject({ code: 'NO_STOCK' }) : undefined), {
+    settlementBudgetMs: 10,
+  })
+  broker.faults.failNextSettlement({ result: 'notSent' })
+  order('a')
+  await subject.start()
+  await clock.advance(100)
+  expect([waiting('orders.dead').length, subject.counts().returned]).toEqual([1, 1])
+  expect(logged).toMatchObject([{ fields: { messageId: 'a', code: 'NO_STOCK', destination: 'orders.dead' } }])
   await subject.stop()
 })
 

@@ -2,7 +2,7 @@ import type { Failure, LogFields, Transport } from '@litebus/core'
 import type { Delivery, GivenUpLog } from '@litebus/core/adapter'
 import type { Handoff } from './handoff.ts'
 import { hopCopy, type Hop } from './hop-copy.ts'
-import type { SettlementTerminal } from './ledger.ts'
+import { wentBack, type SettlementTerminal } from './ledger.ts'
 import { reportGivenUp } from './report-given-up.ts'
 import { settleDelivery, type SettlementBudget, type SettlementDecision } from './settle-delivery.ts'
 
@@ -55,19 +55,29 @@ export async function parkDelivery(
     onMissingPlace?.()
     return settleDelivery(delivery, { act: 'return' }, budget)
   }
+  const copy = { isConfirmed: false }
+  const watched: Handoff = {
+    async deliver(...given) {
+      const result = await handoff.deliver(...given)
+      copy.isConfirmed = result === 'confirmed'
+      return result
+    },
+  }
   const decision: SettlementDecision =
     copied === undefined
       ? { act: 'discard', reason: failure.code }
       : {
           act: 'deadLetter',
           copy: hopCopy(delivery.message, messageId, copied),
-          handoff,
+          handoff: watched,
           heldUntil,
           mayDiscard,
         }
   const terminal = await settleDelivery(delivery, decision, budget)
+  // Its accept could not be sent: it comes again beside its dead letter.
+  const told = copy.isConfirmed && wentBack.has(terminal) ? 'unresolved' : terminal
   reportGivenUp(
-    { ...parking, terminal, place: source, destination: copied?.destination, parksNatively },
+    { ...parking, terminal: told, place: source, destination: copied?.destination, parksNatively },
     givenUp,
   )
   return terminal
