@@ -82,6 +82,8 @@ describe('readHeaders', () => {
   it('takes the ordering key from the broker when no header has it', () => {
     const message = inbound(required, { orderingKey: 'group' })
     expect(readHeaders(message, { trustApplicationHeaders: false, nowMs: 0 }).orderingKey).toBe('group')
+    const marked = inbound(required, { orderingKey: '\ufeffgroup' })
+    expect(readHeaders(marked, { trustApplicationHeaders: false, nowMs: 0 }).orderingKey).toBe('group')
     expect(read({ 'litebus-ordering-key': 'own' }).orderingKey).toBe('own')
   })
   it.each<[string, Headers, unknown]>([

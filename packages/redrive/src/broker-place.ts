@@ -59,7 +59,7 @@ export interface BrokerPlaceOptions {
   readonly maxSpilledBytes?: number
   /**
    * How long nothing may come until a place counts as read to its end, in milliseconds: longer where letters come slowly,
-   * and five times as long before the first one. @defaultValue 1000
+   * and five times as long before the first one. The broker then has to answer a probe. @defaultValue 1000
    */
   readonly quietMs?: number
   /** `retention.ms` of a Kafka topic: plans warn of letters in its last tenth. @defaultValue 7 days, as in Kafka */
@@ -233,7 +233,7 @@ async function openBroker(
   // One more than the limit tells that there are more.
   let reading = await readPlace(
     held,
-    how,
+    { ...how, probe: () => transport.probe() },
     (patience) => held.size > limit || patience.isSpent() || file?.refusal !== undefined,
   ).catch((error: unknown) => {
     file?.close()

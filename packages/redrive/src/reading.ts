@@ -1,4 +1,4 @@
-import type { Clock } from '@litebus/core'
+import { isLiteBusError, type Clock } from '@litebus/core'
 import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
 import type { HeldLetters } from './held-letters.ts'
 import { Patience } from './patience.ts'
@@ -10,6 +10,8 @@ interface ReadingOptions {
   readonly maxInFlight: number
   readonly quietMs: number
   readonly clock: Clock
+  /** Asks the broker for an answer, since its silence looks like the end of the place. */
+  readonly probe?: () => Promise<void>
 }
 
 /** One subscription to a place, which goes on bringing letters until it is stopped. */
@@ -25,11 +27,11 @@ export interface Reading {
 /**
  * Reads a place from its beginning, and resolves when there are enough letters or no more come.
  *
- * @throws the error with which the subscription fails meanwhile.
+ * @throws the error with which the subscription fails meanwhile, or with which the broker is found unavailable.
  */
 export async function readPlace(
   held: HeldLetters,
-  { consumer, source, maxInFlight, quietMs, clock }: ReadingOptions,
+  { consumer, source, maxInFlight, quietMs, clock, probe }: ReadingOptions,
   isEnough: (patience: Patience) => boolean,
 ): Promise<Reading> {
   const patience = new Patience(quietMs, clock)
@@ -54,6 +56,10 @@ export async function readPlace(
     await patience.wait()
     // Between two connections, or two links of Service Bus.
     if (subscription.state === 'recovering') patience.excuse()
+    if (!patience.isOver()) continue
+    await probe?.().catch((error: unknown) => {
+      if (isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) onFailure(error)
+    })
   }
   // Its silence would be taken for the end of the place.
   if (failures.length > 0) {

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { systemClock } from '@litebus/core'
+import { systemClock, TransportUnavailableError } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
 import { brokerPlace } from '../src/index.ts'
@@ -30,6 +30,19 @@ it('does not take a place for empty whose subscription failed while it was read'
   const tool = redrive({ places: [brokerPlace({ transport: { ...memory, consumer }, source, quietMs: 20 })] })
   expect(await tool.groups()).toMatchObject({ unread: [source], notes: [`${source}: expected a codec`] })
   await expect(tool.plan()).rejects.toThrow('expected a codec')
+})
+
+it('does not take a place for empty whose broker fell silent while it was read', async () => {
+  const { park, redrive, transport } = bench()
+  await park(1)
+  const silent: typeof transport = {
+    ...transport,
+    consumer: { subscribe: (request) => transport.consumer.subscribe(request, () => undefined) },
+    probe: () => Promise.reject(new TransportUnavailableError('the broker does not answer')),
+  }
+  const tool = redrive({ places: [brokerPlace({ transport: silent, source, quietMs: 20 })] })
+  expect(await tool.groups()).toMatchObject({ unread: [source] })
+  await expect(tool.plan()).rejects.toThrow('the broker does not answer')
 })
 
 it('ends where the broker never answers that a letter is taken off, as while Kafka takes no commit', async () => {

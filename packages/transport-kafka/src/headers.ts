@@ -165,5 +165,7 @@ export function writeKey(orderingKey: string | undefined): Uint8Array | null {
 export function readKey(key: Uint8Array | null): string | undefined {
   if (key === null || key.byteLength === 0) return undefined
   const text = textOf(key)
-  return text?.includes('\0') === false ? text : `${binaryKey}${Buffer.from(key).toString('base64')}`
+  if (text?.includes('\0') !== false) return `${binaryKey}${Buffer.from(key).toString('base64')}`
+  // Decoding drops a byte order mark, without which a copy would go to another partition.
+  return key[0] === 0xef && key[1] === 0xbb && key[2] === 0xbf ? `\ufeff${text}` : text
 }

@@ -128,6 +128,7 @@ describe('keys of Kafka', () => {
       }),
     )
     expect(readKey(Buffer.from('order-7'))).toBe('order-7')
+    expect(writeKey(readKey(Buffer.from('\ufefforder-7')))).toEqual(Buffer.from('\ufefforder-7'))
     expect([readKey(null), readKey(new Uint8Array()), writeKey(undefined)]).toEqual([
       undefined,
       undefined,

@@ -95,7 +95,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   const messageId = id(wireHeaders.messageId)
   const correlationId = id(wireHeaders.correlationId) ?? id(legacyHeaders.correlationId)
   const causationId = id(wireHeaders.causationId)
-  const orderingKey = id(wireHeaders.orderingKey) ?? storableId(message.orderingKey)
+  const orderingKey = id(wireHeaders.orderingKey) ?? storableId(withoutMark(message.orderingKey))
   const visibility = visibilityOf(headers, options.nowMs)
   const trace = readTrace(headers)
   const application = applicationHeaders(message.headers)
@@ -128,6 +128,11 @@ export function storableId(text: string | undefined): string | undefined {
   if (text.length <= longestId && isStorableText(text)) return text
   // In UTF-16: half of a surrogate pair has no bytes of its own in UTF-8.
   return `sha256:${createHash('sha256').update(Buffer.from(text, 'utf16le')).digest('hex')}`
+}
+
+/** Stored keys have no byte order mark. */
+function withoutMark(key: string | undefined): string | undefined {
+  return key?.startsWith('\ufeff') === true ? key.slice(1) : key
 }
 
 /** Shorter than a key of a store, which may have a prefix. */
