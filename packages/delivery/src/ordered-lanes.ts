@@ -65,6 +65,8 @@ export function createOrderedLanes({
   const lanes = new Map<string, Lane>()
   let lastRank = 0
   let lastTurn = 0
+  /** Lanes are looked through when their number has doubled, so that a return costs constant time. */
+  let forgetAtSize = 0
 
   const laneOf = (key: string): Lane => {
     const known = lanes.get(key)
@@ -92,7 +94,7 @@ export function createOrderedLanes({
     const isLost = delivery.isLost?.bind(delivery)
     taken.awaited = { id: idOf(delivery), count, rank, turn, isReturning: false, isLost }
     lane.awaited = [...lane.awaited, taken.awaited]
-    if (isLost !== undefined) forgetLostLanes(lane)
+    if (isLost !== undefined && lanes.size >= forgetAtSize) forgetLostLanes(lane)
   }
   /** What idle lanes await keeps its message in memory, and may never come here again. */
   const forgetLostLanes = (inUse: Lane): void => {
@@ -100,6 +102,7 @@ export function createOrderedLanes({
       if (lane === inUse || lane.running !== undefined || lane.waiting.length > 0) continue
       if (lane.awaited.length > 0 && lane.awaited.every(isOver)) lanes.delete(key)
     }
+    forgetAtSize = 2 * lanes.size
   }
   const wentBackNow = (lane: Lane, taken: Taken): void => {
     lastTurn += 1
