@@ -213,6 +213,13 @@ export interface PassSummary {
   readonly unfinished: number
 }
 
+/** The counts of two passes together. */
+export function sumOfPasses(first: PassSummary, second: PassSummary): PassSummary {
+  const sum = { ...first }
+  for (const name of Object.keys(sum) as (keyof PassSummary)[]) sum[name] += second[name]
+  return sum
+}
+
 /** Counts the outcomes of one leased batch and signals when its last row is done. */
 export interface Pass {
   /** Counts so far. */

@@ -5,7 +5,13 @@ import { createDemand } from './demand.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
 import { createExecutionWatch } from './execution-watch.ts'
 import { createHeartbeat } from './heartbeat.ts'
-import { createHeldLeases, type HeldWork, type WorkTerms, type PassSummary } from './held-work.ts'
+import {
+  createHeldLeases,
+  sumOfPasses,
+  type HeldWork,
+  type WorkTerms,
+  type PassSummary,
+} from './held-work.ts'
 import { createLeaseCalls } from './lease-calls.ts'
 import { leasePass, startPass, type DeadLetters, type LeasedPass } from './lease-pass.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
@@ -33,7 +39,8 @@ export interface Processor extends AsyncDisposable {
   /** Starts the loop; it runs until stopped. */
   readonly start: () => void
   /**
-   * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done.
+   * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done. The first pass
+   * of a processor may run one suspect after its batch.
    *
    * @throws InvalidOperationError while the loop runs, and after a stop.
    */
@@ -172,6 +179,16 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (isIdle()) idle.release()
     }
   }
+  /** A store may need several calls to find what is due, and a caller takes an empty pass for an empty store. */
+  const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
+    for (let calls = 1; ; calls += 1) {
+      const leased = await lease(limit)
+      const { more, envelopes, parked } = leased.batch
+      const isSearching = more && envelopes.length === 0 && parked === 0
+      if (!isSearching || calls === mostSearchCalls || stopping.signal.aborted) return leased
+    }
+  }
+  let hasPassed = false
   /** Changes state, ending any pending pause or drain that the new state supersedes. */
   const enter = (next: ProcessorState): void => {
     state = next
@@ -266,12 +283,14 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         )
       }
       if (state === 'paused') return startPass(0, 0).finished
-      for (let calls = 1; ; calls += 1) {
-        const { pass, batch } = await lease(options.batchSize)
-        // A store may need several calls to find what is due, and the caller takes an empty pass for an empty store.
-        const isSearching = batch.more && batch.envelopes.length === 0 && batch.parked === 0
-        if (!isSearching || calls === mostSearchCalls || stopping.signal.aborted) return pass.finished
-      }
+      const isFirst = !hasPassed
+      hasPassed = true
+      const { pass, batch } = await leaseWhatIsDue(options.batchSize)
+      const summary = await pass.finished
+      // A suspect runs in the pass after the one that saw it, which a process that works once would never make.
+      const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
+      if (!hasSeenSuspect || stopping.signal.aborted) return summary
+      return sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished)
     },
     async pause() {
       refuseAfterStop()

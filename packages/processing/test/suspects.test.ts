@@ -31,6 +31,16 @@ async function stop({ clock }: Bench, ...processors: readonly Processor[]): Prom
 }
 
 describe('a message of a dead worker', () => {
+  it('is run by a process that makes one pass and ends, while new messages keep coming', async () => {
+    const subject = bench()
+    const id = await ofDeadWorker(subject)
+    await subject.add(...none(3))
+    const passing = subject.processor(succeed).processPending()
+    await subject.clock.advance(100)
+    expect(await passing).toMatchObject({ leased: 4, succeeded: 4 })
+    expect(await subject.stateOf(id)).toBe('succeeded')
+  })
+
   it.each([
     { handlerMs: 7000, withinSeconds: 8 },
     // Longer than others wait at first.

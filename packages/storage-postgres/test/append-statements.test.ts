@@ -99,3 +99,13 @@ it('locks keys and ids that were given, and no new id', async () => {
     client.release()
   }
 })
+
+it('writes in the order of its slots where a duplicate by key leaves its id to a later slot', async () => {
+  await storage.outbox.append([message('known')])
+  const duplicate = message('known')
+  const [second, third] = [withoutKey(duplicate.id), withoutKey(uuidV7())]
+  const results = await storage.outbox.append([duplicate, second, third])
+  expect(results.map(({ status }) => status)).toEqual(['existing', 'inserted', 'inserted'])
+  const { envelopes } = await storage.outbox.lease({ owner: 'o', limit: 9, leaseMs: 60_000, maxAttempts: 9 })
+  expect(envelopes.slice(1).map(({ message }) => message.id)).toEqual([second.id, third.id])
+})

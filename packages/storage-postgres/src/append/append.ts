@@ -72,28 +72,54 @@ export async function append(
   assertStorable(messages)
   const results = new Array<AppendResult | undefined>(messages.length).fill(undefined)
   const progress = { context, messages, results }
-  let open = messages.map((_, slot) => slot)
   const written: string[] = []
   try {
-    for (let round = 1, inVain = 0; open.length > 0; round += 1) {
-      const before = open.length
-      for (const id of await insert(progress, firstOfEachIdentity(messages, open))) written.push(id)
-      open = open.filter((slot) => results[slot] === undefined)
-      if (open.length > 0) open = await resolveTaken(progress, open)
-      // What nothing stands against is left out again only if its position is taken.
-      if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
-      inVain = open.length < before ? 0 : inVain + 1
-      if (inVain === mostRoundsInVain) {
-        throw new HiddenConflictError(
-          `expected to read what ${String(open.length)} messages conflict with, found nothing; nothing was written. Look for triggers or row security on the store's tables`,
-        )
-      }
-    }
+    for (const slots of independentRuns(messages)) await writeSlots(progress, slots, written)
   } catch (error) {
     if (written.length > 0 && isRefusal(error)) await context.undo(written)
     throw error
   }
   return results.filter((result) => result !== undefined)
+}
+
+/** Writes or decides some slots, and adds the ids of what it writes to `written`. */
+async function writeSlots(progress: Progress, slots: readonly number[], written: string[]): Promise<void> {
+  const { context, messages, results } = progress
+  let open = slots
+  for (let round = 1, inVain = 0; open.length > 0; round += 1) {
+    const before = open.length
+    for (const id of await insert(progress, firstOfEachIdentity(messages, open))) written.push(id)
+    open = open.filter((slot) => results[slot] === undefined)
+    if (open.length > 0) open = await resolveTaken(progress, open)
+    // What nothing stands against is left out again only if its position is taken.
+    if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
+    inVain = open.length < before ? 0 : inVain + 1
+    if (inVain === mostRoundsInVain) {
+      throw new HiddenConflictError(
+        `expected to read what ${String(open.length)} messages conflict with, found nothing; nothing was written. Look for triggers or row security on the store's tables`,
+      )
+    }
+  }
+}
+
+/**
+ * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate by its
+ * key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
+ */
+function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
+  let run: number[] = []
+  const runs = [run]
+  const keyOfId = new Map<string, string>()
+  for (const [slot, { id, tenantId, idempotency }] of messages.entries()) {
+    const key = idempotency === undefined ? undefined : keyScopeOf(tenantId, idempotency.key)
+    if ((keyOfId.get(id) ?? key) !== key) {
+      runs.push((run = []))
+      keyOfId.clear()
+    }
+    if (key !== undefined) keyOfId.set(id, key)
+    run.push(slot)
+  }
+  return runs
 }
 
 /** Retention may delete what a slot has met before it is looked up, but not again and again. */
