@@ -74,6 +74,9 @@ export async function consumeDelivery(
     ? await suspects.turn(delivery, AbortSignal.any([stopping, revoked]))
     : undefined
   try {
+    // A stop ends the wait of all suspects at once.
+    if (endTurn !== undefined && stopping.aborted)
+      return await settleDelivery(delivery, { act: 'return' }, context.budget)
     return await handleUntilSettled(delivery, { ...admitted, messageId, revoked, endTurn }, context)
   } finally {
     endTurn?.()

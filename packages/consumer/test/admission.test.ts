@@ -113,6 +113,31 @@ describe('a message that is delivered again and again', () => {
     },
   )
 
+  it('does not start beside other suspects when a stop ends their wait', async () => {
+    const { broker, clock, consumer, order } = bench()
+    let runs = 0
+    const subject = consumer(
+      async (_, { signal }) => {
+        runs += 1
+        await sleep(clock, 1000, signal)
+        signal.throwIfAborted()
+      },
+      { concurrency: 3, maxDeliveries: 5 },
+    )
+    order('a', 'b', 'c')
+    await subject.start()
+    for (let deliveries = 1; deliveries < 4; deliveries += 1) {
+      await clock.advance(500)
+      runs = 0
+      broker.faults.redeliver('orders')
+    }
+    await clock.advance(500)
+    const stopping = subject.stop()
+    await clock.advance(5000)
+    await stopping
+    expect(runs).toBe(1)
+  })
+
   it('is parked beyond maxDeliveries also where contractOf throws for it', async () => {
     const { clock, consumer, put, waiting } = bench()
     const contractOf = (): never => {

@@ -116,7 +116,7 @@ function recognized(
   try {
     let foreign: ForeignMessage | undefined
     const message = recognize(delivered, () => (foreign = contractOf(delivered)))
-    return { message, namedId: foreign?.messageId === undefined ? undefined : message.messageId }
+    return { message, namedId: (foreign?.messageId ?? '') === '' ? undefined : message.messageId }
   } catch (cause) {
     throw new CallbackFault('contractOf', cause)
   }

@@ -3,7 +3,11 @@ import type { ForeignMessage, Transport } from '@litebus/core'
 import { memoryTransport } from '@litebus/transport-memory'
 import { bench, orderPlaced } from './arrange.ts'
 
-it('goes by the id that contractOf names, also where the message carries the same one', async () => {
+it.each([
+  ['the id that contractOf names, also where the message carries the same one', 'a', 1],
+  ['the place of a delivery where contractOf names null', null, 2],
+  ['the place of a delivery where contractOf names an empty id', '', 2],
+])('goes by %s', async (_, messageId, stored) => {
   const { broker, clock, ingress, put, rows } = bench()
   const memory = memoryTransport({ broker })
   let offset = 0
@@ -19,12 +23,12 @@ it('goes by the id that contractOf names, also where the message carries the sam
   }
   const subject = ingress({
     transport: log,
-    contractOf: ({ messageId }) => ({ contract: orderPlaced, messageId }),
+    contractOf: () => ({ contract: orderPlaced, messageId }) as ForeignMessage,
   })
   put({ messageId: 'a', headers: {} }, { messageId: 'a', headers: {} })
   await subject.start()
   await clock.advance(1)
-  expect([subject.counts().acked, (await rows()).length]).toEqual([2, 1])
+  expect([subject.counts().acked, (await rows()).length]).toEqual([2, stored])
   await subject.stop()
 })
 

@@ -179,13 +179,14 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (isIdle()) idle.release()
     }
   }
+  const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
   /** A store may need several calls to find what is due, and a caller takes an empty pass for an empty store. */
   const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
     for (let calls = 1; ; calls += 1) {
       const leased = await lease(limit)
       const { more, envelopes, parked } = leased.batch
       const isSearching = more && envelopes.length === 0 && parked === 0
-      if (!isSearching || calls === mostSearchCalls || stopping.signal.aborted) return leased
+      if (!isSearching || calls === mostSearchCalls || !mayLeaseAgain()) return leased
     }
   }
   let hasPassed = false
@@ -289,7 +290,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const summary = await pass.finished
       // A suspect runs in the pass after the one that saw it, which a process that works once would never make.
       const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
-      if (!hasSeenSuspect || stopping.signal.aborted) return summary
+      if (!hasSeenSuspect || !mayLeaseAgain()) return summary
       return sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished)
     },
     async pause() {

@@ -41,6 +41,19 @@ describe('a message of a dead worker', () => {
     expect(await subject.stateOf(id)).toBe('succeeded')
   })
 
+  it('is not run after a pause that was asked for during that pass', async () => {
+    const subject = bench()
+    await ofDeadWorker(subject)
+    await subject.add(undefined)
+    const processor: Processor = subject.processor(() => {
+      void processor.pause()
+      return succeed()
+    })
+    const passing = processor.processPending()
+    await subject.clock.advance(100)
+    expect(await passing).toMatchObject({ leased: 1 })
+  })
+
   it.each([
     { handlerMs: 7000, withinSeconds: 8 },
     // Longer than others wait at first.

@@ -233,7 +233,7 @@ async function openBroker(
   // One more than the limit tells that there are more.
   let reading = await readPlace(
     held,
-    { ...how, probe: () => transport.probe() },
+    { ...how, probe: () => transport.probe(undefined, { onlyConsumes: true }) },
     (patience) => held.size > limit || patience.isSpent() || file?.refusal !== undefined,
   ).catch((error: unknown) => {
     file?.close()

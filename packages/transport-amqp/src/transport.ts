@@ -80,9 +80,10 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     publisher,
     consumer,
     scanner: consumer.scanner,
-    async probe(destination, { delayMs } = {}) {
-      const { driver } = await publishing.ready()
-      if (publishing.blocked)
+    async probe(destination, { delayMs, onlyConsumes = false } = {}) {
+      const connection = onlyConsumes ? consuming : publishing
+      const { driver } = await connection.ready()
+      if (connection.blocked)
         throw brokerUnavailable('the broker takes no publishes', 'the connection is blocked')
       if (consuming.started) await consuming.ready()
       const names = destination === undefined ? [] : placesOf(options.topology, destination, delayMs)

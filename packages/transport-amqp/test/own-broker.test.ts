@@ -46,6 +46,7 @@ await describeWithServices(
         { status: 'unavailable', failure: { category: 'THROTTLED', code: 'CONNECTION_BLOCKED' } },
       ])
       await expect(transport.probe()).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
+      await expect(transport.probe(undefined, { onlyConsumes: true })).resolves.toBeUndefined()
       expect(await held[0]?.accept()).toBe('settled')
       const waiting = transport.publisher.publish([to('blocked', 'waits')])
       await node.ctl(['set_vm_memory_high_watermark', '0.4'])

@@ -188,9 +188,13 @@ export interface Transport extends AsyncDisposable {
   readonly scanner?: TransportConsumer
   /**
    * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs` the
-   * destination includes the place where a publish with that delay waits.
+   * destination includes the place where a publish with that delay waits. With `onlyConsumes` a broker that takes no
+   * publishes may pass.
    */
-  probe(destination?: string, options?: { readonly delayMs?: number }): Promise<void>
+  probe(
+    destination?: string,
+    options?: { readonly delayMs?: number; readonly onlyConsumes?: boolean },
+  ): Promise<void>
   /** Closes all connections; subscriptions are stopped without a budget. Idempotent. */
   close(): Promise<void>
 }
