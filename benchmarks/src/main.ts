@@ -4,18 +4,13 @@ import { parseArgs } from 'node:util'
 import { kafka, postgres, rabbitmq, sqs } from '@litebus/integration-tests/services/services'
 import { startKeeper } from '@litebus/integration-tests/services/start-keeper'
 import { benchmarkNames, loadBenchmark } from './benchmarks.ts'
-import type { BenchmarkResult } from './harness/benchmark.ts'
+import { benchmarkOptions, type BenchmarkResult } from './harness/benchmark.ts'
 import { describeEnvironment } from './harness/environment.ts'
 
 const { values, positionals } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== '--'),
   allowPositionals: true,
-  options: {
-    json: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '5' },
-    keys: { type: 'string' },
-    messages: { type: 'string' },
-  },
+  options: { ...benchmarkOptions, json: { type: 'boolean', default: false } },
 })
 const [name = ''] = positionals
 const benchmark = await loadBenchmark(name)

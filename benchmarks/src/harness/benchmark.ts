@@ -53,3 +53,10 @@ export interface BenchmarkContext {
   /** Tells about progress. */
   readonly say: (line: string) => void
 }
+
+/** Command line options of all benchmarks. */
+export const benchmarkOptions = {
+  rounds: { type: 'string', default: '5' },
+  keys: { type: 'string' },
+  messages: { type: 'string' },
+} as const

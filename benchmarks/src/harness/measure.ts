@@ -44,7 +44,7 @@ export async function measure(
 }
 
 /** Units a second of one run. */
-export async function rateOf(
+async function rateOf(
   side: Side,
   seconds: 'clock' | 'processor',
 ): Promise<{ readonly rate: number; readonly units: number }> {
@@ -58,7 +58,8 @@ export async function rateOf(
   }
 }
 
-function processorSeconds(): number {
+/** Seconds that this process has had on its processors. */
+export function processorSeconds(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1_000_000
 }
