@@ -61,6 +61,8 @@ export interface StoreParts {
   readonly ready: (run: Run) => Promise<void>
   /** Whether `ready` has nothing to ask any more. */
   readonly isReady: () => boolean
+  /** Start time of the server on which `ready` last found everything in order. */
+  readonly checkedServer: () => string
   /** Has `ready` ask again. */
   readonly distrust: () => void
   /** The same as `ready`, and always asks. */

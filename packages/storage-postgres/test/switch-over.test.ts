@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
+import { silentLogger } from '@litebus/core'
+import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { postgresStorage, type PostgresStorage } from '../src/index.ts'
 import { idsOf, messagesOf } from './gated-lease.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
@@ -45,5 +47,51 @@ describe('a process that runs through a switch-over, after retention has freed t
     await storage.inbox.append(written)
     await storage.schema.migrate()
     expect(idsOf((await storage.inbox.lease(request)).envelopes)).toEqual(written.map(({ id }) => id))
+  })
+})
+
+await describeWithServices('a process that only writes', ['startPostgresNode'], (services) => {
+  it('lets nothing overtake its key on a server whose sequence is behind, and goes on after a restart', async () => {
+    await using scope = new AsyncDisposableStack()
+    const node = scope.use(await services.startPostgresNode())
+    // No connection outlives its statement, so none is lost with the server.
+    const pool = scope.adopt(new pg.Pool({ connectionString: node.url, maxUses: 1 }), (one) => one.end())
+    const open = () => scope.use(postgresStorage({ pool, listen: false, logger: silentLogger }))
+    const [restarted, single, batch, within] = [open(), open(), open(), open()]
+    await restarted.schema.migrate()
+    // The first positions are free, as after retention.
+    await pool.query(`select setval('litebus.outbox_sequence', 1000)`)
+    const written = []
+    const write = async ({ outbox }, count, options = {}) => {
+      const messages = messagesOf('key', count)
+      const results = await outbox.append(messages, options)
+      written.push(...messages)
+      return results
+    }
+    for (const writer of [restarted, single, batch, within]) await write(writer, 1)
+
+    await node.restart()
+    const [{ receipt }] = await write(restarted, 1)
+    await write(restarted, 2)
+    const [stored] = (await restarted.outbox.query({ ids: [receipt.id], limit: 1 })).records
+    expect(receipt.createdAt).toEqual(stored.message.createdAt)
+
+    await pool.query(`select setval('litebus.outbox_sequence', 1, false)`)
+    const behind = { code: 'STORE_UNAVAILABLE', message: expect.stringContaining('schema.migrate()') }
+    await expect(write(single, 1)).rejects.toMatchObject(behind)
+    await expect(write(batch, 2)).rejects.toMatchObject(behind)
+    const transaction = await pool.connect()
+    try {
+      await transaction.query('begin')
+      await expect(write(within, 1, { transaction })).rejects.toMatchObject(behind)
+      await transaction.query('commit')
+    } finally {
+      transaction.release()
+    }
+
+    await restarted.schema.migrate()
+    await write(single, 1)
+    const { rows } = await pool.query('select id from litebus.outbox_message order by seq')
+    expect(rows.map(({ id }) => id)).toEqual(written.map(({ id }) => id))
   })
 })

@@ -12,18 +12,16 @@ import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { SequenceBehindError } from '../schema/sequences.ts'
 import { append, appendNew, inFlight, planOf, type AppendContext } from './append.ts'
+import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'
 
 /** Where messages are written. */
-export interface AppendTarget {
+export interface AppendTarget extends CheckedServer {
   readonly database: Database
-  readonly axis: AxisNames
   /** Refuses a schema that this package does not know, through the given connection. */
   readonly ready: (run: Run) => Promise<void>
   /** Whether `ready` has nothing to ask any more. */
   readonly isReady: () => boolean
-  /** Has `ready` ask again. */
-  readonly distrust: () => void
   /** Absent: any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
@@ -64,7 +62,11 @@ async function appendAlone(
   const contextOf = (run: Run): AppendContext => ({
     axis: target.axis,
     run,
-    write: async (expression, values) => (await run(`select ${expression}`, values))[0]?.[0] ?? '',
+    write: guardOrder(
+      target,
+      messages,
+      async (expression, values) => (await run(`select ${expression}`, values))[0]?.[0] ?? '',
+    ),
     inCommitOrder: ordering === 'commit',
     trustsNewIds: false,
     undo: async (ids) => {
@@ -96,7 +98,7 @@ async function appendWithin(
     if (!atOnce) await ready(held.run)
     const counting = pending?.admit(held.run, batch.length)
     if (counting !== undefined) await counting
-    return await append(contextWithin(target.axis, held, options), batch)
+    return await append(contextWithin(target, held, batch, options), batch)
   } catch (error) {
     const batch = await messages
     if (error instanceof HeldTransactionUnknown)
@@ -113,14 +115,18 @@ async function appendWithin(
 }
 
 function contextWithin(
-  axis: AxisNames,
+  target: AppendTarget,
   held: HeldTransaction,
+  messages: readonly NewMessage[],
   { ordering }: AppendOptions<PostgresTransaction>,
 ): AppendContext {
+  const { axis } = target
   return {
     axis,
     run: held.run,
-    write: (expression, values, how) => held.write(evaluate(expression), values, how),
+    write: guardOrder(target, messages, (expression, values, how) =>
+      held.write(evaluate(expression), values, how),
+    ),
     inCommitOrder: ordering === 'commit',
     trustsNewIds: true,
     undo: async (ids) => {

@@ -20,7 +20,7 @@ import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './
 import { keyScopeOf, meet, readKnown, type KnownMessages } from './known-messages.ts'
 
 /** Evaluates an expression that writes, and answers its text. */
-type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
+export type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
 
 /** What an append works with. */
 export interface AppendContext {

@@ -5,7 +5,7 @@ import {
   StoreUnavailableError,
 } from '@litebus/core'
 import { LibraryTransactionOver } from './library-client.ts'
-import { SequenceBehindError } from '../schema/sequences.ts'
+import { asAfterSwitchOver, SequenceBehindError } from '../schema/sequences.ts'
 
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
@@ -76,6 +76,10 @@ export function translateError(error: unknown, doing: string): unknown {
       { cause: error },
     )
   }
+  if (state === 'LB004') {
+    const fault = `expected the sequence of messages to be ahead of its table, found it behind, ${asAfterSwitchOver}`
+    return new SequenceBehindError(fault, { cause: error })
+  }
   if (state === '23505') return takenBy(error) ?? error
   const known = unavailable.find(([prefix]) => state.startsWith(prefix))
   if (known !== undefined) {
@@ -110,7 +114,7 @@ function takenBy(error: object): unknown {
   const { constraint } = error as { readonly constraint?: unknown }
   if (typeof constraint !== 'string') return undefined
   if (/(?:(?:inbox|outbox)_(?:message|queue)|redrive)_pkey$/.test(constraint)) {
-    const fault = `expected the next position in a table to be free, found it taken (${constraint}), as after a switch-over by logical replication, which copies no sequences`
+    const fault = `expected the next position in a table to be free, found it taken (${constraint}), ${asAfterSwitchOver}`
     return new SequenceBehindError(fault, { cause: error })
   }
   return /(?:inbox|outbox)_message_id$/.test(constraint)

@@ -1,7 +1,7 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import type { Database, Row } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { micros } from '../schema/v1/function-parts.ts'
+import { serverStart } from '../schema/v2/check-server.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
 import type { ParkedMessages } from './parked-messages.ts'
@@ -37,9 +37,6 @@ export interface LeaseCall {
   /** Whether it leases suspects. */
   readonly suspect: boolean
 }
-
-/** As a number, which does not depend on the time zone of the session. */
-const serverStart = `${micros('pg_postmaster_start_time()')}::text`
 
 /** Runs a leasing function. Rows that it leased and that cannot be read are given back, or nobody would have them. */
 export async function callLease(

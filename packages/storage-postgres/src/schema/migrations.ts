@@ -47,6 +47,7 @@ export const migrations: readonly Migration[] = [
     version: 2,
     name: 'lost leases, owners that are gone, texts of errors, and what redrives did',
     relations: 'owner|redrive',
+    functions: '(inbox|outbox)_check_server',
     statements: (names) => [
       ...v2.migrationColumns(names),
       ...v2.ownerTable(names),
@@ -60,6 +61,7 @@ export const migrations: readonly Migration[] = [
         v2.leaseSuspectFunction(axis),
         ...v2.replaceSettleFailed(axis),
         v2.renewFunction(names, axis),
+        ...v2.checkServerFunction(axis),
       ]),
     ],
   },

@@ -13,6 +13,9 @@ export class SequenceBehindError extends StoreUnavailableError {
   }
 }
 
+/** Ends the text of such a fault. */
+export const asAfterSwitchOver = 'as after a switch-over by logical replication, which copies no sequences'
+
 /** A sequence and the highest number that it must have passed. */
 interface Counter {
   readonly sequence: string
@@ -106,6 +109,6 @@ async function faultsOf(run: Run, counters: readonly Counter[]): Promise<readonl
   )
   return rows.map(
     ([sequence, highest, last]) =>
-      `expected sequence ${String(sequence)} to be ahead of its table, found it at ${String(last)} where ${String(highest)} is taken, as after a switch-over by logical replication, which copies no sequences`,
+      `expected sequence ${String(sequence)} to be ahead of its table, found it at ${String(last)} where ${String(highest)} is taken, ${asAfterSwitchOver}`,
   )
 }

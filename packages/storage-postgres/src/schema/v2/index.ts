@@ -1,3 +1,4 @@
+export { checkServerFunction } from './check-server.ts'
 export { leaseLanesFunction } from './lease-lanes.ts'
 export { leaseReadyFunction } from './lease-ready.ts'
 export { leaseSuspectFunction } from './lease-suspect.ts'
