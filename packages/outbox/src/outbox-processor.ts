@@ -39,7 +39,7 @@ export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly dispatcher?: Dispatcher
   /** How destinations are found. @defaultValue topic, else contract name */
   readonly routing?: RoutingOptions
-  /** MIME type of the bodies. @defaultValue 'application/json' */
+  /** MIME type of all bodies. @defaultValue that of the serializer of each message's contract, else 'application/json' */
   readonly contentType?: string
   /** How long a publish may take, in milliseconds; less than the lease. @defaultValue 30 000, at most half of the lease */
   readonly publishTimeoutMs?: number
@@ -113,7 +113,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
       ...readOptions('outbox processor', routing ?? {}, { shape: routingShape }),
       transport,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
-      contentType: contentType ?? 'application/json',
+      contentType,
       publishTimeoutMs: timeoutMs,
       maxBatch: 1000,
       breaker,

@@ -32,8 +32,8 @@ export interface TransportDispatcherOptions extends RoutingOptions {
   readonly transport: Transport
   /** Contracts against which payloads are validated before they are published; absent: no validation. */
   readonly validate: ContractRegistry | undefined
-  /** MIME type of the bodies. */
-  readonly contentType: string
+  /** MIME type of all bodies; absent: that of each message. */
+  readonly contentType: string | undefined
   /** How long a publish may take. */
   readonly publishTimeoutMs: number
   /** Most messages of one call of the transport. */
@@ -257,16 +257,15 @@ async function payloadFailure(
   }
 }
 
-/** That of the contract's own serializer, where its contract is known here. */
-function contentTypeOf(
+/** For messages that were stored without a content type: by an earlier version, or by a store that keeps none. */
+function knownContentType(
   { contractName, contractVersion }: StoredMessage,
-  { contentType, validate }: TransportDispatcherOptions,
-): string {
-  if (validate === undefined) return contentType
+  contracts: ContractRegistry | undefined,
+): string | undefined {
   try {
-    return validate.resolve(contractName, contractVersion).serializer?.contentType ?? contentType
+    return contracts?.resolve(contractName, contractVersion).serializer?.contentType
   } catch {
-    return contentType
+    return undefined
   }
 }
 
@@ -276,7 +275,11 @@ function outboundOf({ message }: LeasedEnvelope, options: TransportDispatcherOpt
     messageId: message.id,
     body: message.body,
     headers: writeHeaders(message),
-    contentType: contentTypeOf(message, options),
+    contentType:
+      options.contentType ??
+      message.contentType ??
+      knownContentType(message, options.validate) ??
+      'application/json',
     deduplicationId: message.id,
   })
   if (message.orderingKey !== undefined) outbound.orderingKey = message.orderingKey

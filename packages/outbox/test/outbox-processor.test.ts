@@ -49,20 +49,34 @@ it('publishes what a newer version of the service has enqueued, though it valida
   expect([waiting('orders').length, waiting('other').length]).toEqual([1, 1])
 })
 
-it('announces the content type of the serializer of a contract that it knows', async () => {
-  const { relay, storage, waiting } = bench()
-  const binary = defineContract<Order>({
-    name: 'orders',
-    version: 1,
-    serializer: {
-      contentType: 'application/x-protobuf',
-      serialize: () => new Uint8Array([1]),
-      deserialize: () => ({ id: '1' }),
-    },
+describe('the content type of a message whose contract has a serializer', () => {
+  const serializer = {
+    contentType: 'application/x-protobuf',
+    serialize: () => new Uint8Array([1]),
+    deserialize: () => ({ id: '1' }),
+  }
+  const binary = defineContract<Order>({ name: 'orders', version: 1, serializer })
+
+  it('is announced by a relay that knows no contracts', async () => {
+    const { relay, storage, waiting } = bench()
+    await createOutbox({ store: storage.outbox, contracts: [binary] }).enqueue(binary, { id: '1' })
+    await relay().processPending()
+    expect(waiting('orders')[0]?.contentType).toBe('application/x-protobuf')
   })
-  await createOutbox({ store: storage.outbox, contracts: [binary] }).enqueue(binary, { id: '1' })
-  await relay({ validate: [binary] }).processPending()
-  expect(waiting('orders')[0]?.contentType).toBe('application/x-protobuf')
+
+  it('is that of the contract in validate where an earlier version has stored none', async () => {
+    const { outbox, relay, waiting } = bench()
+    await outbox.enqueue(orderPlaced, { id: '1' })
+    await relay({ validate: [binary] }).processPending()
+    expect(waiting('orders')[0]?.contentType).toBe('application/x-protobuf')
+  })
+
+  it('gives way to the option of the relay', async () => {
+    const { relay, storage, waiting } = bench()
+    await createOutbox({ store: storage.outbox, contracts: [binary] }).enqueue(binary, { id: '1' })
+    await relay({ validate: [binary], contentType: 'application/vnd.orders' }).processPending()
+    expect(waiting('orders')[0]?.contentType).toBe('application/vnd.orders')
+  })
 })
 
 it('publishes nothing any more once its lease is over and another relay may have done it', async () => {

@@ -14,6 +14,7 @@ describe('metadata that is stored as text', () => {
     { topic: 'orders', correlationId: 'c' },
     { topic: 'orders', headers: { a: '"}' } },
     { correlationId: 'c', headers: {} },
+    { contentType: 'application/x-protobuf' },
   ])('is read as it was written: %j', (metadata) => {
     expect(decodeMetadata(encodeMetadata({ ...message, ...metadata }) ?? '{}')).toEqual(metadata)
   })

@@ -32,6 +32,8 @@ export interface MessageMetadata {
   readonly headers?: Readonly<Record<string, string>>
   /** At ingress: the id under which the source delivered it. */
   readonly sourceId?: string
+  /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
+  readonly contentType?: string
 }
 
 /** A message as a store takes it: everything is validated and serialized before. */

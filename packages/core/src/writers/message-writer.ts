@@ -97,6 +97,7 @@ export function createMessageWriter<TTransaction>(
   const settings: WriterSettings = {
     registry: createContractRegistry(contracts),
     maxMessageBytes,
+    storesContentType: axis === 'outbox',
     currentTrace: () => isolated.currentTrace?.(),
     inspect: createPayloadInspector({ strict: strictPayloads, logger: isolateLogger(logger) }),
   }

@@ -19,6 +19,8 @@ export interface WriterSettings {
   readonly registry: ContractRegistry
   /** Largest body in bytes; 0 means no limit. */
   readonly maxMessageBytes: number
+  /** Whether the content type of a contract's serializer is stored, for a relay to announce. @defaultValue false */
+  readonly storesContentType?: boolean
   /** Looks at messages before they are serialized. */
   readonly inspect?: PayloadInspector
   /** Trace context of the code that writes. */
@@ -101,6 +103,10 @@ function newMessage(
   const correlationId = options.correlationId ?? from?.correlationId
   const causationId = options.causationId ?? from?.messageId
   const trace = options.trace ?? settings.currentTrace?.() ?? from?.trace
+  const contentType =
+    settings.storesContentType === true
+      ? settings.registry.resolve(name, version).serializer?.contentType
+      : undefined
   const given = givenId(name, options, body)
   const message: Mutable<NewMessage> = shortLived({
     id: given ?? uuidV7(),
@@ -118,6 +124,7 @@ function newMessage(
   if (trace !== undefined) message.trace = trace
   if (headers !== undefined) message.headers = headers
   if (sourceId !== undefined) message.sourceId = sourceId
+  if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility
   return message

@@ -2,24 +2,28 @@ import type { TraceContext } from '@litebus/core'
 import type { MessageMetadata } from '@litebus/core/adapter'
 
 /** What is stored as one text because nothing selects by it. */
-type Metadata = Pick<MessageMetadata, 'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId'>
+type Metadata = Pick<
+  MessageMetadata,
+  'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
+>
 
 /**
  * Writes the metadata that no query selects by. JSON escapes what PostgreSQL text cannot hold, so header values come
  * back as they were, whatever they contain.
  */
 export function encodeMetadata(message: MessageMetadata): string | null {
-  const { topic, correlationId, causationId, headers, sourceId } = message
+  const { topic, correlationId, causationId, headers, sourceId, contentType } = message
   if (
     topic === undefined &&
     correlationId === undefined &&
     causationId === undefined &&
     headers === undefined &&
-    sourceId === undefined
+    sourceId === undefined &&
+    contentType === undefined
   ) {
     return null
   }
-  return JSON.stringify({ topic, correlationId, causationId, headers, sourceId })
+  return JSON.stringify({ topic, correlationId, causationId, headers, sourceId, contentType })
 }
 
 /**
