@@ -15,7 +15,7 @@ export function processTree(roots: readonly number[]): ProcessTree {
   const refresh = (): void => {
     const running = new Set(readdirSync('/proc').map(Number).filter(Number.isInteger))
     for (const pid of members) if (!running.has(pid)) members.delete(pid)
-    const parents = new Map([...running.difference(seen)].map((pid) => [pid, parentOf(pid)]))
+    const parents = new Map([...running].filter((pid) => !seen.has(pid)).map((pid) => [pid, parentOf(pid)]))
     // The iteration includes what is added during it.
     for (const member of members) for (const [pid, parent] of parents) if (parent === member) members.add(pid)
     seen = running
