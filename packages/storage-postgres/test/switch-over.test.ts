@@ -61,23 +61,27 @@ await describeWithServices('a process that only writes', ['startPostgresNode'], 
     await restarted.schema.migrate()
     // The first positions are free, as after retention.
     await pool.query(`select setval('litebus.outbox_sequence', 1000)`)
-    const written = []
-    const write = async ({ outbox }, count, options = {}) => {
+    const written: string[] = []
+    const write = async ({ outbox }: PostgresStorage, count: number, options = {}) => {
       const messages = messagesOf('key', count)
       const results = await outbox.append(messages, options)
-      written.push(...messages)
-      return results
+      written.push(...messages.map(({ id }) => id))
+      return results[0]?.receipt
     }
     for (const writer of [restarted, single, batch, within]) await write(writer, 1)
 
     await node.restart()
-    const [{ receipt }] = await write(restarted, 1)
+    const receipt = await write(restarted, 1)
     await write(restarted, 2)
-    const [stored] = (await restarted.outbox.query({ ids: [receipt.id], limit: 1 })).records
-    expect(receipt.createdAt).toEqual(stored.message.createdAt)
+    expect(await restarted.outbox.get(String(receipt?.id))).toMatchObject({
+      message: { createdAt: receipt?.createdAt },
+    })
 
     await pool.query(`select setval('litebus.outbox_sequence', 1, false)`)
-    const behind = { code: 'STORE_UNAVAILABLE', message: expect.stringContaining('schema.migrate()') }
+    const behind = {
+      code: 'STORE_UNAVAILABLE',
+      message: expect.stringContaining('schema.migrate()') as unknown,
+    }
     await expect(write(single, 1)).rejects.toMatchObject(behind)
     await expect(write(batch, 2)).rejects.toMatchObject(behind)
     const transaction = await pool.connect()
@@ -91,7 +95,7 @@ await describeWithServices('a process that only writes', ['startPostgresNode'], 
 
     await restarted.schema.migrate()
     await write(single, 1)
-    const { rows } = await pool.query('select id from litebus.outbox_message order by seq')
-    expect(rows.map(({ id }) => id)).toEqual(written.map(({ id }) => id))
+    const { rows } = await pool.query<{ id: string }>('select id from litebus.outbox_message order by seq')
+    expect(rows.map(({ id }) => id)).toEqual(written)
   })
 })

@@ -3,7 +3,7 @@ import { literal, type AxisNames } from '../names.ts'
 import { micros } from '../v1/function-parts.ts'
 
 /** Tells a server from others, and from itself before a restart. A number does not depend on the time zone of the session. */
-export const serverStart = `${micros('pg_postmaster_start_time()')}::text`
+export const serverStart: string = micros('pg_postmaster_start_time()') + '::text'
 
 /**
  * Answers nothing on the given server, and `@` on another one; raises where the sequence of that one is behind its table.
