@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
 import fc from 'fast-check'
 import { ArgumentError, idOfDelivery, uuidV7 } from '../src/index.ts'
@@ -14,6 +15,19 @@ describe('uuidV5', () => {
   it('matches the published example of RFC 9562', () => {
     expect(uuidV5('6ba7b810-9dad-11d1-80b4-00c04fd430c8', 'www.example.com')).toBe(
       '2ed6657d-e927-568b-95e1-2665a8aea6a2',
+    )
+  })
+
+  it('is the digest of namespace and name with the bits of version and variant set', () => {
+    const namespace = '6ba7b810-9dad-11d1-80b4-00c04fd430c8'
+    fc.assert(
+      fc.property(fc.string({ unit: 'grapheme' }), (name) => {
+        const bytes = createHash('sha1').update(namespace.replaceAll('-', ''), 'hex').update(name).digest()
+        bytes[6] = (bytes.readUInt8(6) & 0x0f) | 0x50
+        bytes[8] = (bytes.readUInt8(8) & 0x3f) | 0x80
+        const id = uuidV5(namespace, name)
+        expect([isUuid(id), id.replaceAll('-', '')]).toEqual([true, bytes.toString('hex', 0, 16)])
+      }),
     )
   })
 })

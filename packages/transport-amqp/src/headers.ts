@@ -70,8 +70,12 @@ const maxDepth = 16
 
 /** Header table of any publisher: every type of the protocol becomes a header value, nothing throws. */
 export function readHeaders(message: AmqpDriverMessage): Readonly<Record<string, HeaderValue>> {
-  const table = message.properties.headers ?? {}
-  return Object.fromEntries(Object.keys(table).map((name) => [name, readValue(table[name], 1)]))
+  // A copy is several times cheaper than a new table, and most values are text, which stays as it is.
+  const table: Record<string, unknown> = { ...message.properties.headers }
+  for (const name of Object.keys(table)) {
+    if (typeof table[name] !== 'string') table[name] = readValue(table[name], 1)
+  }
+  return table as Record<string, HeaderValue>
 }
 
 function readValue(value: unknown, depth: number): HeaderValue {

@@ -1,7 +1,9 @@
 import { hash, randomUUID } from 'node:crypto'
 import { ArgumentError } from '../errors/errors.ts'
 
-const pattern = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
+const form = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx'
+/** Written out, since V8 takes nearly twice as long with counted repetitions. */
+const pattern = new RegExp(`^${form.replaceAll('x', '[0-9a-f]')}$`)
 
 /** Tells whether text is a UUID in lower case. */
 export function isUuid(text: string): boolean {
@@ -19,9 +21,7 @@ export function normalizeUuid(text: string): string {
     const lower = text.toLowerCase()
     if (isUuid(lower)) return lower
   }
-  throw new ArgumentError(
-    'expected a UUID of the form xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx, found other text',
-  )
+  throw new ArgumentError(`expected a UUID of the form ${form}, found other text`)
 }
 
 /** A new UUIDv7 (RFC 9562): 48 bits of time in milliseconds, then random bits. */
@@ -56,16 +56,18 @@ export function nameUuids(namespace: string): (name: string) => string {
     if (written.byteLength !== byteLength) written = scratch.subarray(0, byteLength)
     return written
   }
-  return (name) => {
-    const hex = hash('sha1', bytesOf(name))
-    const variant = variants.charAt(Number.parseInt(hex.charAt(16), 16) & 0x3)
-    // A join makes one flat string; a template makes a rope that the first check of the id would have to flatten.
-    return [
-      hex.slice(0, 8),
-      hex.slice(8, 12),
-      `5${hex.slice(13, 16)}`,
-      variant + hex.slice(17, 20),
-      hex.slice(20, 32),
-    ].join('-')
-  }
+  return (name) => versionFiveOf(hash('sha1', bytesOf(name)))
+}
+
+const digitPlaces = Array.from(form.matchAll(/x/g), ({ index }) => index)
+const [versionPlace, variantPlace] = [14, 19]
+/** Written over by each id: joining slices of the digest is slower, and an ingress derives an id for each message. */
+const characters = Array.from(form, (character) => character.charCodeAt(0))
+
+function versionFiveOf(hex: string): string {
+  for (let digit = 0; digit < digitPlaces.length; digit += 1)
+    characters[digitPlaces[digit] ?? 0] = hex.charCodeAt(digit)
+  characters[versionPlace] = '5'.charCodeAt(0)
+  characters[variantPlace] = variants.charCodeAt(Number.parseInt(hex.charAt(16), 16) & 0x3)
+  return String.fromCharCode(...characters)
 }

@@ -90,7 +90,7 @@ export function createKeyedLine<R extends OffsetRecord>(
       for (const record of records) fresh.push({ record, key: undefined, handedOut: 0, notBeforeMs: 0 })
     },
     take(nowMs) {
-      const entry = takeHeld(nowMs) ?? takeFresh()
+      const entry = (held.size === 0 ? undefined : takeHeld(nowMs)) ?? takeFresh()
       return entry === undefined ? undefined : handOut(entry)
     },
     waitMs(nowMs) {
