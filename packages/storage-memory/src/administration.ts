@@ -129,10 +129,11 @@ function stripPayload(row: Row): void {
 
 function select(state: AxisState, filter: MessageFilter, now: number): Row[] {
   const { ids, states, contracts, tenants, orderingKey, failureCode, createdFrom, createdBefore } = filter
-  return [...state.byId.values()]
+  const rows =
+    ids === undefined ? [...state.byId.values()] : [...new Set(ids)].flatMap((id) => state.byId.get(id) ?? [])
+  return rows
     .filter(
       (row) =>
-        (ids?.includes(row.message.id) ?? true) &&
         (states?.includes(stateOf(row, now)) ?? true) &&
         (contracts?.includes(row.message.contractName) ?? true) &&
         (tenants?.includes(tenantOf(row)) ?? true) &&
