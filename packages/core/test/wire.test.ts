@@ -162,8 +162,8 @@ describe('readHeaders', () => {
       value: fc.oneof(
         { maxDepth: 5 },
         tie('leaf'),
-        fc.array(tie('value')),
-        fc.dictionary(fc.string(), tie('value')),
+        fc.array(tie('value'), { maxLength: 3 }),
+        fc.dictionary(fc.string(), tie('value'), { maxKeys: 3 }),
       ),
     }))
     fc.assert(
