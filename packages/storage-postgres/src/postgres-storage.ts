@@ -26,7 +26,6 @@ import { literal, namesOf } from './schema/names.ts'
 import { createSchemaManager, type MigrateOptions, type SchemaManager } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
-import { serverStart } from './schema/v2/check-server.ts'
 import { Listener } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
 import { Sleeper } from './signal/sleepers.ts'
@@ -121,7 +120,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     )
   const signals = { inbox: signalOf('inbox'), outbox: signalOf('outbox') }
   let checked = false
-  let checkedServer = ''
+  const checkedServers = { inbox: '', outbox: '' }
   const checkAll = async (run: Run): Promise<void> => {
     await refuseServer(run)
     const fault = versionFault(await readInstalled(run, names), expectedVersion, names)
@@ -129,13 +128,13 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     // A sequence of a read-only database is an error of the server, and a connection with this one is closed: it may lead
     // to a server that has been replaced, for as long as it is used.
     const [row] = await run(
-      `select current_setting('default_transaction_isolation'), ${serverStart} as server,
+      `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end`,
       [],
     )
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
-    await refuseSequenceBehind(run, [names.inbox, names.outbox])
-    checkedServer = row?.[1] ?? ''
+    const server = await refuseSequenceBehind(run, [names.inbox, names.outbox])
+    Object.assign(checkedServers, { inbox: server, outbox: server })
   }
   const check = async (run: Run): Promise<void> => {
     try {
@@ -177,7 +176,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],
-      checkedServer: () => checkedServer,
+      checkedServers,
       distrust() {
         checked = false
       },

@@ -61,8 +61,7 @@ export interface StoreParts {
   readonly ready: (run: Run) => Promise<void>
   /** Whether `ready` has nothing to ask any more. */
   readonly isReady: () => boolean
-  /** Start time of the server on which `ready` last found everything in order. */
-  readonly checkedServer: () => string
+  readonly checkedServers: AppendTarget['checkedServers']
   /** Has `ready` ask again. */
   readonly distrust: () => void
   /** The same as `ready`, and always asks. */

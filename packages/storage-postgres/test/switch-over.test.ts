@@ -71,6 +71,8 @@ await describeWithServices('a process that only writes', ['startPostgresNode'], 
     for (const writer of [restarted, single, batch, within]) await write(writer, 1)
 
     await node.restart()
+    // As an operator sets it by hand: ahead, and not called yet.
+    await pool.query(`select setval('litebus.outbox_sequence', 2000, false)`)
     const receipt = await write(restarted, 1)
     await write(restarted, 2)
     expect(await restarted.outbox.get(String(receipt?.id))).toMatchObject({

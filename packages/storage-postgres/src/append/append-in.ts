@@ -22,6 +22,8 @@ export interface AppendTarget extends CheckedServer {
   readonly ready: (run: Run) => Promise<void>
   /** Whether `ready` has nothing to ask any more. */
   readonly isReady: () => boolean
+  /** Has `ready` ask again. */
+  readonly distrust: () => void
   /** Absent: any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls

@@ -1,6 +1,7 @@
 import { StoreUnavailableError } from '@litebus/core'
-import type { Run } from '../database/statement.ts'
+import type { Row, Run } from '../database/statement.ts'
 import { literal, type AxisNames, type Names } from './names.ts'
+import { serverStart } from './v2/check-server.ts'
 
 /**
  * A sequence is behind what is stored. Logical replication copies tables and no sequences, so it is found after a
@@ -72,13 +73,16 @@ export async function sequenceFaults(run: Run, names: Names): Promise<readonly s
 }
 
 /**
- * Asks only for the positions of messages.
+ * Asks only for the positions of messages, and answers the start time of the server that was asked. One statement does both,
+ * since during a switch-over a pool has connections to two servers.
  *
  * @throws SequenceBehindError when one would be given again.
  */
-export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[]): Promise<void> {
-  const [fault] = await faultsOf(run, axes.map(positions))
-  if (fault !== undefined) throw new SequenceBehindError(fault)
+export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[]): Promise<string> {
+  const rows = await run(`${behindSql(axes.map(positions))} union all select null, ${serverStart}, null`, [])
+  const behind = rows.find(([sequence]) => sequence != null)
+  if (behind !== undefined) throw new SequenceBehindError(faultOf(behind))
+  return rows[0]?.[1] ?? ''
 }
 
 /** Sets what is behind; whoever writes meanwhile waits. Has to run in a transaction. */
@@ -96,19 +100,20 @@ export async function repairSequences(run: Run, names: Names): Promise<void> {
 }
 
 async function faultsOf(run: Run, counters: readonly Counter[]): Promise<readonly string[]> {
-  // The tables are read with a snapshot that is older than what the sequence answers, so writers at work do not matter.
-  const rows = await run(
-    counters
-      .map(
-        ({ sequence, highest }) =>
-          `select ${literal(sequence)}, h.highest::text, s.last_value::text from ${sequence} s, (select ${highest} as highest) h
-          where h.highest >= s.last_value + s.is_called::integer`,
-      )
-      .join(' union all '),
-    [],
-  )
-  return rows.map(
-    ([sequence, highest, last]) =>
-      `expected sequence ${String(sequence)} to be ahead of its table, found it at ${String(last)} where ${String(highest)} is taken, ${asAfterSwitchOver}`,
-  )
+  return (await run(behindSql(counters), [])).map(faultOf)
+}
+
+/** The tables are read with a snapshot that is older than what the sequence answers, so writers at work do not matter. */
+function behindSql(counters: readonly Counter[]): string {
+  return counters
+    .map(
+      ({ sequence, highest }) =>
+        `select ${literal(sequence)}, h.highest::text, s.last_value::text from ${sequence} s, (select ${highest} as highest) h
+        where h.highest >= s.last_value + s.is_called::integer`,
+    )
+    .join(' union all ')
+}
+
+function faultOf([sequence, highest, last]: Row): string {
+  return `expected sequence ${String(sequence)} to be ahead of its table, found it at ${String(last)} where ${String(highest)} is taken, ${asAfterSwitchOver}`
 }
