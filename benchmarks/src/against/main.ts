@@ -38,14 +38,16 @@ if (checkout === '' || !existsSync(mains[1]))
 const { broker } =
   (await loadBenchmark(name)) ??
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
+if (name === 'peers')
+  refuse('expected a benchmark of the product alone, found peers, which compares libraries')
 const sizes = (['keys', 'messages'] as const).flatMap((option) =>
   values[option] === undefined ? [] : [`--${option}`, values[option]],
 )
 
 // Ending at once would leave processes suspended.
 const interrupted = new AbortController()
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.once(signal, () => {
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']) {
+  process.on(signal, () => {
     interrupted.abort()
   })
 }
@@ -72,6 +74,7 @@ async function* round(): AsyncGenerator<{ readonly side: string; readonly rates:
   )
   for (let request: 'next' | undefined; ; request = 'next') {
     const [ready] = await Promise.all(contenders.map((contender) => contender.ask(request)))
+    interrupted.signal.throwIfAborted()
     if (ready === undefined) return
     yield { side: ready.name, rates: await ratesOf(contenders) }
   }
