@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { Gate } from './gate.ts'
 
 const typescript7 = 'integration-tests/node_modules/typescript-7/bin/tsc'
+const jestEnvironment = { NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning' }
 
 /** All gates of `pnpm test`, in order. `results` is a folder for files that pass between a gate and the runner. */
 export function allGates(results: string): readonly Gate[] {
@@ -27,6 +28,8 @@ export function allGates(results: string): readonly Gate[] {
     { name: 'api', command: 'node', args: ['scripts/api-reports.ts'], needs: ['build'] },
     turbo('lint:package'),
     jest(results),
+    // The same tests once more, since the files of a package share their modules there.
+    { name: 'unit', command: 'jest', args: [], environment: { ...jestEnvironment, LITEBUS_UNIT: '1' } },
   ]
 }
 
@@ -47,7 +50,7 @@ function jest(results: string): Gate {
     name: 'jest',
     command: 'jest',
     args: ['--json', `--outputFile=${jestResults}`],
-    environment: { NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning' },
+    environment: jestEnvironment,
     jestResults,
   }
 }
