@@ -755,6 +755,9 @@ importers:
       jest:
         specifier: 30.5.2
         version: 30.5.2(@types/node@24.19.4)(supports-color@8.1.1)
+      jest-environment-node:
+        specifier: 30.5.2
+        version: 30.5.2
       knip:
         specifier: 6.44.2
         version: 6.44.2

@@ -1,12 +1,13 @@
 import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
-const isSuite = ({ path }) => /(?:conformance|broken-\w+)\.test\.ts$/u.test(path)
+const isSuite = ({ path }) =>
+  /(?:conformance|broken-\w+|compatibility|readme-examples)\.test\.ts$/u.test(path)
 
 /**
- * Starts the conformance suites first. In a fresh clone Jest goes by the size of a file, so these short files with minutes
- * of cases would run last, while the other workers have nothing left to do. The suites wait for timers, so they stay out of
- * the groups of `pnpm unit` and run beside them.
+ * Starts the conformance suites and the documented programs first. In a fresh clone Jest goes by the size of a file, so these
+ * short files with many cases would run last, while the other workers have nothing left to do. For the same reason they stay
+ * out of the groups of `pnpm unit`.
  */
 export default class SuitesFirst extends Sequencer {
   sort(tests) {

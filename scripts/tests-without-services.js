@@ -2,22 +2,20 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 
-/** Starts services, or installs and builds packages. */
-const needsMore = [
-  /^integration-tests\/services\/(?!eventually|free-port)/u,
-  /^integration-tests\/(packaging|readmes|processes|foreign)\//u,
-  /^integration-tests\/test\/(example|gates|repository)\b/u,
-]
+/** Starts a server or asks for one, or installs packages from a registry. */
+const usesService = /^integration-tests\/(?:packaging\/|services\/(?:keeper-client|owned-server|.*\bstart-))/u
+/** Reads the list of all transports, and opens none of them. */
+const onlyImportsServices = 'integration-tests/test/transports.test.ts'
 const imports = /(?:from|import)\s+'(\.[^']+)'/gu
 const known = new Map()
 
-/** Whether a file, or anything that it imports, needs more than Node. */
+/** Whether a file, or anything that it imports, needs a service. */
 function needsServices(file) {
   const found = known.get(file)
   if (found !== undefined) return found
   // A file that imports itself over others adds nothing of its own.
   known.set(file, false)
-  const isOne = needsMore.some((pattern) => pattern.test(file))
+  const isOne = usesService.test(file)
   // Tests of programs have imports in texts too, which lead nowhere.
   const source = isOne || !existsSync(file) ? '' : readFileSync(file, 'utf8')
   const needed =
@@ -32,7 +30,9 @@ export function testsWithoutServices(root) {
   process.chdir(root)
   try {
     const files = globSync(['packages/*/test/**/*.test.ts', 'integration-tests/test/**/*.test.ts'])
-    return files.map((file) => relative('.', file)).filter((file) => !needsServices(file))
+    return files
+      .map((file) => relative('.', file))
+      .filter((file) => file === onlyImportsServices || !needsServices(file))
   } finally {
     process.chdir(here)
   }

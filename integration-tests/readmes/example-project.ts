@@ -10,6 +10,11 @@ import { onSources } from '../processes/on-sources.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const require = createRequire(import.meta.url)
 
+const tscOf = (name: string): string => join(dirname(require.resolve(`${name}/package.json`)), 'bin/tsc')
+/** `pnpm unit` checks with TypeScript 7, which is several times quicker, and leaves the other cores to the other tests. */
+const compiler =
+  process.env['LITEBUS_UNIT'] === '1' ? [tscOf('typescript-7'), '--singleThreaded'] : [tscOf('typescript')]
+
 /** A project of its own that sees the packages as users do, and their sources instead of a build. */
 export interface ExampleProject extends AsyncDisposable {
   /** Holds `src` and `node_modules`. */
@@ -45,8 +50,7 @@ export async function createExampleProject(): Promise<ExampleProject> {
       await writeFile(file, code)
     },
     async check() {
-      const compiler = join(dirname(require.resolve('typescript/package.json')), 'bin/tsc')
-      await runCommand(process.execPath, [compiler, '--pretty', '-p', folder], {
+      await runCommand(process.execPath, [...compiler, '--pretty', '-p', folder], {
         cwd: folder,
         timeoutMs: 120_000,
       })

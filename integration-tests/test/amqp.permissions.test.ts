@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
-import { defineHandler } from '@litebus/core'
+import { defineContract, defineHandler } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { scriptBroker } from '../../packages/transport-amqp/test/support/scripted-broker.ts'
-import { eventually } from '../services/index.ts'
-import { orderPlaced } from '../transports/message-path.ts'
+import { eventually } from '../services/eventually.ts'
+
+const orderPlaced = defineContract({ name: 'order-placed', version: 1 })
 
 const refusal = "ACCESS_REFUSED - read access to queue 'orders' in vhost '/' refused for user 'billing'"
 const inUse = "ACCESS_REFUSED - queue 'orders' in vhost '/' in exclusive use"

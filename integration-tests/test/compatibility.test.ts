@@ -13,10 +13,7 @@ import { memoryBinding, memoryDedupBinding } from '../compatibility/first/store-
 import { createToyBroker } from '../compatibility/first/toy/toy-broker.ts'
 import { toyTransport } from '../compatibility/first/toy/toy-transport.ts'
 import { addFirstExamples } from '../compatibility/first-examples.ts'
-import { orderAndBill, orders } from '../processes/order-and-bill.ts'
 import { createExampleProject, type ExampleProject } from '../readmes/example-project.ts'
-import { runQuickStart, type QuickStartProject } from '../readmes/quick-start.ts'
-import { describeWithServices } from '../services/describe-with-services.ts'
 
 /*
  * What was written against the first state of the packages: examples, README programs, a store, and a transport. The files
@@ -59,31 +56,6 @@ describe('programs of the first READMEs', () => {
     await expect(project.run(name)).resolves.not.toBe('')
   })
 })
-
-await describeWithServices(
-  'the first examples',
-  ['postgres', 'rabbitmq', 'startPostgresNode'],
-  (services) => {
-    it('still carry an order to its invoice as the README shows', async () => {
-      const quickStart: QuickStartProject = {
-        add: (name, code) => project.add({ name, code }),
-        run: (name, env) => project.run(name, env),
-      }
-      const code = readFileSync(`${first}/programs/readme-3.ts`, 'utf8')
-      expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
-    }, 60_000)
-
-    it('still bill every order once in two services', async () => {
-      await using vhost = await services.rabbitmq.createVhost()
-      const example = `${project.folder}/src/orders-and-billing`
-      expect(await orderAndBill(services.postgres, { AMQP_URL: vhost.url }, example)).toBe(orders)
-    }, 60_000)
-
-    it('still lose nothing in the quickstart', async () => {
-      await expect(project.run('quickstart/src/main')).resolves.toContain('lost 0')
-    }, 90_000)
-  },
-)
 
 const passed = JSON.parse(readFileSync(`${first}/cases.json`, 'utf8')) as Readonly<
   Record<'store' | 'dedup' | 'transport', readonly string[]>

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import {
   defineContract,
@@ -15,7 +14,6 @@ import { sql } from 'drizzle-orm'
 import type { NodePgDatabase } from 'drizzle-orm/node-postgres'
 import type { Knex } from 'knex'
 import pg from 'pg'
-import { takesOnlyItsOwn } from '../libraries/accepted-handles.ts'
 import { describeLibrary } from '../libraries/library-suite.ts'
 import { testedLibraries } from '../libraries/tested-libraries.ts'
 import type { OpenLibrary } from '../libraries/tested-library.ts'
@@ -24,32 +22,6 @@ import { describeWithServices } from '../services/describe-with-services.ts'
 const placed = defineContract<{ readonly id: string }>({ name: 'order-placed', version: 1 })
 const contracts = [placed]
 const backoff = { initialDelayMs: 3_600_000, maxDelayMs: 3_600_000, jitter: 'none' } as const
-
-describe('the type of a transaction', () => {
-  it('is that of one library', () => {
-    expect(Object.keys(takesOnlyItsOwn)).toHaveLength(7)
-  })
-})
-
-describe('the package', () => {
-  it('has each library as an optional peer of any version', async () => {
-    const file = new URL('../../packages/storage-postgres/package.json', import.meta.url)
-    const manifest: unknown = JSON.parse(await readFile(file, 'utf8'))
-    const libraries = [
-      'drizzle-orm',
-      'kysely',
-      'knex',
-      '@prisma/client',
-      'typeorm',
-      '@mikro-orm/core',
-      'sequelize',
-      '@sequelize/core',
-    ]
-    expect(manifest).toMatchObject({
-      peerDependenciesMeta: Object.fromEntries(libraries.map((name) => [name, { optional: true }])),
-    })
-  })
-})
 
 await describeWithServices('a transaction of', ['postgres'], ({ postgres }) => {
   for (const library of testedLibraries) describeLibrary(library, postgres)

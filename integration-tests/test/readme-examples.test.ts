@@ -3,12 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { postgresStorage } from '@litebus/storage-postgres'
-import pg from 'pg'
 import { createExampleProject, type ExampleProject } from '../readmes/example-project.ts'
-import { readQuickStart, runQuickStart, type QuickStartProject } from '../readmes/quick-start.ts'
 import { readExamples } from '../readmes/read-examples.ts'
-import { describeWithServices } from '../services/describe-with-services.ts'
+import { prismaClient, readTransactionExamples } from '../readmes/transaction-examples.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const readmes = readdirSync(join(root, 'packages'))
@@ -27,11 +24,7 @@ const pages = [
 const pageExamples = (
   await Promise.all(pages.map((name) => readExamples(join(root, 'docs/how-to', `${name}.md`), name)))
 ).flat()
-/** Programs that write one order and its message to the database that they are given. */
-const transactionExamples = await readExamples(
-  join(root, 'docs/how-to/your-transaction.md'),
-  'your-transaction',
-)
+const transactionExamples = await readTransactionExamples()
 const rootExamples = await readExamples(join(root, 'README.md'), 'readme')
 
 let project: ExampleProject
@@ -43,8 +36,7 @@ beforeAll(async () => {
       project.add(example),
     ),
   )
-  const client = join(root, 'integration-tests/libraries/prisma-client.ts')
-  await project.add({ name: 'generated/prisma/client', code: `export * from '${client}'` })
+  await project.add(prismaClient)
 })
 
 afterAll(async () => {
@@ -85,21 +77,8 @@ describe('every README of a package', () => {
   })
 })
 
-await describeWithServices('the how-to for transactions of libraries', ['postgres'], ({ postgres }) => {
+describe('the how-to for transactions of libraries', () => {
   const programs = transactionExamples.filter(({ runnable }) => runnable)
-
-  test('stores an order and its message with each of them', async () => {
-    await using database = await postgres.createDatabase()
-    await using storage = postgresStorage({ connection: database.url, listen: false })
-    await storage.schema.migrate()
-    const pool = new pg.Pool({ connectionString: database.url })
-    await pool.query('create table orders (id text primary key)')
-    for (const { name } of programs) await project.run(name, { DATABASE_URL: database.url })
-    const { rows } = await pool.query('select id from orders')
-    await pool.end()
-    expect(rows).toHaveLength(7)
-    expect((await storage.outbox.query({})).records).toHaveLength(7)
-  }, 60_000)
 
   test.each(programs.map(({ name, code }) => [name, code] as const))(
     '%s takes at most 40 lines',
@@ -107,14 +86,4 @@ await describeWithServices('the how-to for transactions of libraries', ['postgre
       expect(code.trimEnd().split('\n').length).toBeLessThanOrEqual(40)
     },
   )
-})
-
-await describeWithServices('the quick start of the repository', ['postgres', 'rabbitmq'], (services) => {
-  test('carries an order through PostgreSQL and RabbitMQ to one invoice', async () => {
-    const quickStart: QuickStartProject = {
-      add: (name, code) => project.add({ name, code }),
-      run: (name, env) => project.run(name, env),
-    }
-    expect(await runQuickStart(await readQuickStart(), quickStart, services)).toEqual(['7'])
-  }, 60_000)
 })

@@ -48,6 +48,20 @@ describe('the repository', () => {
     expect(atRoot.filter((name) => !expectedAtRoot.has(name))).toEqual([])
   })
 
+  test('keeps tests that need no service out of files that `pnpm unit` leaves out for their other tests', () => {
+    const mixed = files
+      // All tests of `installs` need a registry.
+      .filter((file) => /\/test\/(?!installs\b).*\.test\.ts$/.test(file))
+      .filter((file) => {
+        const text = readFileSync(join(root, file), 'utf8')
+        return (
+          /^await describe(?:WithServices|Transports)\(/m.test(text) &&
+          /^(?:describe|it|test)[.(]/m.test(text)
+        )
+      })
+    expect(mixed).toEqual([])
+  })
+
   test.each([
     // Put together here, so that this file may be looked at as well.
     ['a checkout', ['see ', 'work', 'litebus', 'packages'].join('/')],

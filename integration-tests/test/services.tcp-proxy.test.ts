@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { eventually, startTcpProxy, type TcpProxy } from '../services/index.ts'
+import { eventually } from '../services/eventually.ts'
+import { startTcpProxy, type TcpProxy } from '../services/tcp-proxy.ts'
 
 describe('the TCP proxy', () => {
   let echo: Server

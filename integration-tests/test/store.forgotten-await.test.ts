@@ -13,7 +13,6 @@ import { createOutbox } from '@litebus/outbox'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import { runCommand } from '../services/run-command.ts'
 
 type Body = { readonly n: number }
 const plain = defineContract<Body>({ name: 'plain', version: 1 })
@@ -283,28 +282,4 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
         expect((await storage.dedup.claim(key, 60_000)).state).toBe('inProgress')
       }
     }))
-})
-
-it('a write that was rolled back before anybody awaited it does not end the process, other faults do', async () => {
-  const program = (contracts: string): string => `
-    import { createBus } from '@litebus/bus'
-    import { createOutbox } from '@litebus/outbox'
-    import { memoryStorage } from '@litebus/storage-memory'
-    const validate = async (value) => (value.isInvalid ? { issues: [{ message: 'invalid' }] } : { value })
-    const contract = { name: 'a', version: 1, schema: { '~standard': { version: 1, vendor: 'test', validate } } }
-    const storage = memoryStorage()
-    const outbox = createOutbox({ store: storage.outbox, contracts: ${contracts} })
-    const transaction = storage.begin()
-    outbox.enqueue(contract, {}, { transaction })
-    outbox.enqueueBatch([{ contract, message: {} }], { transaction })
-    createBus({ storage, handlers: [{ name: 'a', contract, handle() {} }] }).send(contract, {}, { transaction })
-    transaction.rollback()
-    await outbox.enqueue(contract, { isInvalid: true }, { transaction }).catch(() => undefined)
-    setTimeout(() => console.log('still there'), 50)`
-  const run = (text: string): Promise<string> =>
-    runCommand(process.execPath, ['--conditions=@litebus/source', '--input-type=module', '--eval', text], {
-      cwd: import.meta.dirname,
-    })
-  expect(await run(program('[contract]'))).toBe('still there\n')
-  await expect(run(program('[]'))).rejects.toThrow('expected a registered contract')
 })

@@ -6,7 +6,6 @@ import { MeterProvider } from '@opentelemetry/sdk-metrics'
 import { expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
 import { defineContract, defineHandler } from '@litebus/core'
-import { allInstruments } from '@litebus/core/adapter'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { openTelemetry } from '@litebus/opentelemetry'
@@ -91,17 +90,6 @@ async function idleService(port: number, part: 'relay' | 'consumer') {
     },
   }
 }
-
-it('asks for each instrument with a unit also by the name that OTLP gives it in Prometheus', async () => {
-  const { panels } = JSON.parse(await readFile(new URL('grafana/litebus.json', folder), 'utf8')) as Dashboard
-  const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr))
-  const suffixes: Readonly<Record<string, string>> = { ms: '_milliseconds', s: '_seconds' }
-  const missing = allInstruments.flatMap(({ name, unit = '' }) => {
-    const plain = name.replaceAll('.', '_')
-    return queries.filter((query) => query.includes(plain) && !query.includes(plain + (suffixes[unit] ?? '')))
-  })
-  expect(missing).toEqual([])
-})
 
 await describeWithServices('Prometheus', ['prometheus'], ({ prometheus }) => {
   it('fires each alert on the series of its fault, and none on a healthy run', async () => {

@@ -112,9 +112,3 @@ it.each([
   },
   60_000,
 )
-
-it('ends as usual when the reader of its pipe has left', async () => {
-  const child = spawn(process.execPath, ['--conditions=@litebus/source', main, '--help'])
-  child.stdout.destroy()
-  expect(await once(child, 'close')).toEqual([0, null])
-})

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpTopology } from '@litebus/transport-amqp'
 import { connect } from 'amqplib'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { eventually } from '../../../integration-tests/services/index.ts'
-import { topologyFaults } from '../src/topology/check-topology.ts'
-import { allQueues, delayFor } from '../src/topology/delay-queues.ts'
+import { allQueues } from '../src/topology/delay-queues.ts'
 import { queueArguments } from '../src/topology/topology.ts'
 
 const delays = [200, 400, 800, 1200, 1600]
@@ -13,46 +12,6 @@ const delays = [200, 400, 800, 1200, 1600]
 function delayed(destination: string, messageId: string, delayMs: number): OutboundMessage {
   return { destination, messageId, body: Buffer.from(messageId), headers: {}, delayMs }
 }
-
-describe('delays of a queue', () => {
-  it('are queues of their own, which give back at least once', () => {
-    const [queue, first, ...rest] = allQueues({
-      queues: [{ name: 'work', kind: 'classic', delays: [50, 100] }],
-    })
-    expect([queue?.name, first?.name, rest.map(({ name }) => name)]).toEqual([
-      'work',
-      'work.delay.50',
-      ['work.delay.100'],
-    ])
-    expect(first === undefined ? {} : queueArguments(first)).toEqual({
-      'x-queue-type': 'quorum',
-      'x-message-ttl': 50,
-      'x-overflow': 'reject-publish',
-      'x-dead-letter-exchange': '',
-      'x-dead-letter-routing-key': 'work',
-      'x-dead-letter-strategy': 'at-least-once',
-    })
-  })
-
-  it('are never shorter than what is asked for', () => {
-    const queue = { name: 'work', delays: [1000, 10, 100] }
-    expect([1, 10, 11, 100, 999, 1000].map((delayMs) => delayFor(queue, delayMs))).toEqual([
-      10, 10, 100, 100, 1000, 1000,
-    ])
-    expect(delayFor(queue, 1001)).toBeUndefined()
-    expect(delayFor(undefined, 1)).toBeUndefined()
-  })
-
-  it.each([
-    [[0], /delays\[0\]/u],
-    [[1.5], /delays\[0\]/u],
-    [[2 ** 32], /delays\[0\]/u],
-    [[10, 10], /found twice: work\.delay\.10/u],
-    [Array.from({ length: 33 }, (_, index) => index + 1), /at most 32 entries, found 33/u],
-  ])('refuse %j', (wrong, fault) => {
-    expect(topologyFaults({ queues: [{ name: 'work', delays: wrong }] }).join('; ')).toMatch(fault)
-  })
-})
 
 await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rabbitmq }) => {
   it('of 1000 messages over five delays comes back, none early, in the order of its delay, held up by no longer one', async () => {

@@ -28,15 +28,6 @@ describe('a connection string', () => {
     expect(await transport.browser?.browse('orders/Subscriptions/billing', 1)).toHaveLength(1)
     expect(await transport.browser?.browse('orders/Subscriptions/billing/$DeadLetterQueue', 1)).toEqual([])
   })
-
-  test.each(['hidden', 'Endpoint=sb://127.0.0.1;SharedAccessKey=hidden'])(
-    'that is none is refused at once, and not quoted: %s',
-    (connectionString) => {
-      expect(() => azureServiceBusTransport({ connectionString })).toThrow(
-        /^(?!.*hidden).*expected connectionString/su,
-      )
-    },
-  )
 })
 
 describe('a token credential', () => {

@@ -1,7 +1,6 @@
 import type { ServiceBusClient } from '@azure/service-bus'
 import { expect, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
-import { outbound } from './support/arrange.ts'
 
 /** A client that knows which of its senders are open, and answers a send to `slow` when it is told to. */
 function clientWithSenders(slowAnswer: Promise<unknown>) {
@@ -26,7 +25,8 @@ test('keeps the senders of the last thousand destinations, and those that are at
   const slowAnswer = Promise.withResolvers<undefined>()
   const { open, opened, createClient } = clientWithSenders(slowAnswer.promise)
   await using transport = azureServiceBusTransport({ createClient })
-  const publishTo = (destination: string) => transport.publisher.publish([outbound('a', { destination })])
+  const publishTo = (destination: string) =>
+    transport.publisher.publish([{ destination, messageId: 'a', body: Buffer.from('a'), headers: {} }])
   const slow = publishTo('slow')
   for (let index = 0; index < 1100; index += 1) {
     await publishTo(`reply-${String(index)}`)

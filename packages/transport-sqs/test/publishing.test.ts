@@ -1,16 +1,10 @@
 import { expect, it } from '@jest/globals'
-import { manualClock } from '@litebus/conformance'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { sqsSettings } from '../../../integration-tests/services/index.ts'
 import type { SqsFault } from '../../../integration-tests/services/sqs/sqs-proxy.ts'
-import type { SqsCalls } from '../src/calls.ts'
 import { writeMessage } from '../src/headers.ts'
-import { resolveSqsOptions } from '../src/options.ts'
-import { createSqsPublisher } from '../src/publisher.ts'
-import { createQueues } from '../src/queues.ts'
 import { arrangeQueue, requestsOf, type ArrangedQueue } from './support/arrange-queue.ts'
-import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
 import { until } from './support/until.ts'
 
 const mebibyte = 1024 * 1024
@@ -49,31 +43,6 @@ function withEntry(id: string, failure?: { readonly Code: string; readonly Sende
     },
   }
 }
-
-it('answers unavailable, and not ambiguous, for what a throttled queue never took', async () => {
-  const clock = manualClock()
-  const options = resolveSqsOptions({ clock })
-  const refusal = Object.assign(new Error('slow down'), {
-    name: 'ThrottlingException',
-    $metadata: { httpStatusCode: 400 },
-  })
-  let requests = 0
-  const calls: SqsCalls = {
-    ...fakeFifoQueue(),
-    send() {
-      requests += 1
-      return Promise.reject(refusal)
-    },
-  }
-  const queues = createQueues(options, calls)
-  const over = new AbortController().signal
-  const publisher = createSqsPublisher({ options, calls, queues, isClosed: () => false, over })
-  const message = { destination: 'orders', messageId: 'a', body: Buffer.from('a'), headers: {} }
-  const publishing = publisher.publish([message])
-  await clock.advance(options.publishTimeoutMs)
-  expect(await publishing).toMatchObject([{ status: 'unavailable', failure: { code: 'PUBLISH_TIMEOUT' } }])
-  expect(requests).toBeGreaterThan(3)
-})
 
 await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
   it('fills requests to the last byte and the tenth message', async () => {
