@@ -50,14 +50,12 @@ describe('the repository', () => {
 
   test('keeps tests that need no service out of files that `pnpm unit` leaves out for their other tests', () => {
     const mixed = files
-      // All tests of `installs` need a registry.
-      .filter((file) => /\/test\/(?!installs\b).*\.test\.ts$/.test(file))
+      .filter((file) => /\/test\/.*\.test\.ts$/.test(file))
       .filter((file) => {
         const text = readFileSync(join(root, file), 'utf8')
-        return (
-          /^await describe(?:WithServices|Transports)\(/m.test(text) &&
-          /^(?:describe|it|test)[.(]/m.test(text)
-        )
+        const allNeedServices = /from '(?:\.\/postgres-fixture|\.\.\/packaging\/)/.test(text)
+        const someNeedServices = /^await describe(?:WithServices|Transports)\(/m.test(text)
+        return someNeedServices && !allNeedServices && /^(?:describe|it|test)[.(]/m.test(text)
       })
     expect(mixed).toEqual([])
   })

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { onSources } from '../processes/on-sources.ts'
 import { runCommand } from '../services/run-command.ts'
 
 it('a write that was rolled back before anybody awaited it does not end the process, other faults do', async () => {
@@ -18,7 +19,7 @@ it('a write that was rolled back before anybody awaited it does not end the proc
     await outbox.enqueue(contract, { isInvalid: true }, { transaction }).catch(() => undefined)
     setTimeout(() => console.log('still there'), 50)`
   const run = (text: string): Promise<string> =>
-    runCommand(process.execPath, ['--conditions=@litebus/source', '--input-type=module', '--eval', text], {
+    runCommand(process.execPath, [...onSources, '--input-type=module', '--eval', text], {
       cwd: import.meta.dirname,
     })
   expect(await run(program('[contract]'))).toBe('still there\n')

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
+import { onSources } from '../../../integration-tests/processes/on-sources.ts'
 import { bench, forever } from './arrange.ts'
 
 /** A signal that nothing else in a test run listens to. */
@@ -61,7 +62,7 @@ describe('run', () => {
     ['stuck', 1, 'started\nincomplete\nended with a timer\n'],
   ])('ends a real process on SIGTERM whose part stops like this: %s', async (how, exitCode, lines) => {
     const program = fileURLToPath(new URL('run-program.ts', import.meta.url))
-    const child = spawn(process.execPath, ['--conditions=@litebus/source', program, how])
+    const child = spawn(process.execPath, [...onSources, program, how])
     let output = ''
     child.stdout.on('data', (chunk: Buffer) => {
       output += chunk.toString()
