@@ -8,12 +8,18 @@ import { stripTypeScriptTypes } from 'node:module'
 import { basename, join, relative } from 'node:path'
 import vm from 'node:vm'
 
-/** A mocked module would reach the other files of a group, and a group cannot `require` a file with top-level await. */
+/** A mocked module or a focused test would affect the other files of a group. */
+const affectsOthers = /\bjest\.(?:unstable_mockModule|mock|doMock)\(|\.only\b/u
+/** Jest refuses a file without tests, but would not notice one in a group. */
+const declaresTests = /\b(?:it|test)[.(]/u
+
+/** Whether a file needs a sandbox of its own. A group cannot `require` one with top-level await. */
 function runsAlone(path) {
   const source = readFileSync(path, 'utf8')
   try {
     return (
-      /\bjest\.unstable_mockModule\(/u.test(source) ||
+      affectsOthers.test(source) ||
+      !declaresTests.test(source) ||
       new vm.SourceTextModule(stripTypeScriptTypes(source)).hasTopLevelAwait()
     )
   } catch {
@@ -46,7 +52,7 @@ function writeGroup(name, tests) {
   const path = join(folder, `${basename(name)}.${hash}.cjs`)
   mkdirSync(folder, { recursive: true })
   writeFileSync(path, text)
-  return { context, path }
+  return { context, path, members: tests }
 }
 
 /** Replaces the test files of each package by one that runs them all. The largest group comes first. */

@@ -10,12 +10,27 @@ const isSuite = ({ path }) =>
  * out of the groups of `pnpm unit`.
  */
 export default class SuitesFirst extends Sequencer {
+  #isGrouping
+
+  constructor(options) {
+    super(options)
+    // These options list, match or remember the tests of single files.
+    const { listTests, onlyFailures, testNamePattern } = options.globalConfig
+    this.#isGrouping = process.env.LITEBUS_UNIT === '1' && !listTests && !onlyFailures && !testNamePattern
+  }
+
   sort(tests) {
     const sorted = super.sort(tests)
     const others = sorted.filter((test) => !isSuite(test))
-    return [
-      ...sorted.filter(isSuite),
-      ...(process.env.LITEBUS_UNIT === '1' ? groupByPackage(others) : others),
-    ]
+    return [...sorted.filter(isSuite), ...(this.#isGrouping ? groupByPackage(others) : others)]
+  }
+
+  /** Records the result of a group for each of its files, where `--onlyFailures` looks for it. */
+  cacheResults(tests, results) {
+    const filesOf = new Map(tests.map((test) => [test.path, test.members ?? [test]]))
+    const testResults = results.testResults.flatMap((result) =>
+      (filesOf.get(result.testFilePath) ?? []).map(({ path }) => ({ ...result, testFilePath: path })),
+    )
+    super.cacheResults([...filesOf.values()].flat(), { ...results, testResults })
   }
 }

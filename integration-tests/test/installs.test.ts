@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -30,24 +30,6 @@ beforeAll(async () => {
 }, 150_000)
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
-})
-
-test('the root asks for what the packages ask for, because an install from git reads nothing else', async () => {
-  type Ranges = Record<string, string>
-  const read = async (file: string): Promise<{ dependencies?: Ranges; peerDependencies?: Ranges }> =>
-    JSON.parse(await readFile(join(root, file), 'utf8')) as object
-  const all = { dependencies: {} as Ranges, peerDependencies: {} as Ranges }
-  for (const name of await readdir(join(root, 'packages'))) {
-    const { dependencies, peerDependencies } = await read(`packages/${name}/package.json`)
-    Object.assign(all.dependencies, dependencies)
-    Object.assign(all.peerDependencies, peerDependencies)
-  }
-  // What the command line brings is the user's own to install for the others.
-  const foreign = Object.entries(all.dependencies).filter(
-    ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),
-  )
-  const { dependencies, peerDependencies } = await read('package.json')
-  expect({ dependencies, peerDependencies }).toEqual({ ...all, dependencies: Object.fromEntries(foreign) })
 })
 
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {

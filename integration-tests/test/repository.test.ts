@@ -48,7 +48,7 @@ describe('the repository', () => {
     expect(atRoot.filter((name) => !expectedAtRoot.has(name))).toEqual([])
   })
 
-  test('keeps tests that need no service out of files that `pnpm unit` leaves out for their other tests', () => {
+  test('has no test outside of `describeWithServices` in a file that `pnpm unit` leaves out for such a block', () => {
     const mixed = files
       .filter((file) => /\/test\/.*\.test\.ts$/.test(file))
       .filter((file) => {

@@ -19,6 +19,8 @@ const files = {
   'one/test/a-mock.test.ts': `import { jest } from '@jest/globals'
     jest.unstable_mockModule('./counter.ts', () => ({ count: 'mocked' }))
     test('mocks', async () => expect((await import('./counter.ts')).count).toBe('mocked'))`,
+  'one/test/a-focus.test.ts': `test.only('focused', () => {})`,
+  'one/test/blank.test.ts': '',
   'one/test/unselected.test.ts': `test('unselected', () => {})`,
 }
 
@@ -32,12 +34,7 @@ let rootDir: string
 let exitCode: number | null
 let results: readonly FileResult[]
 
-beforeAll(() => {
-  rootDir = realpathSync(mkdtempSync(join(tmpdir(), 'litebus-groups-')))
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(rootDir, file)), { recursive: true })
-    writeFileSync(join(rootDir, file), text)
-  }
+function runJest(...args: readonly string[]) {
   const config = {
     rootDir,
     cacheDirectory: join(rootDir, 'cache'),
@@ -46,7 +43,7 @@ beforeAll(() => {
     testSequencer: join(repository, 'scripts/test-sequencer.js'),
   }
   const jest = join(repository, 'node_modules/jest/bin/jest.js')
-  const { status, stdout } = spawnSync(
+  return spawnSync(
     process.execPath,
     [
       '--experimental-vm-modules',
@@ -54,10 +51,19 @@ beforeAll(() => {
       '--json',
       '--runInBand',
       `--config=${JSON.stringify(config)}`,
-      'one/test/[ab]',
+      ...args,
     ],
     { env: { ...process.env, LITEBUS_UNIT: '1' }, encoding: 'utf8', timeout: 50_000 },
   )
+}
+
+beforeAll(() => {
+  rootDir = realpathSync(mkdtempSync(join(tmpdir(), 'litebus-groups-')))
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(rootDir, file)), { recursive: true })
+    writeFileSync(join(rootDir, file), text)
+  }
+  const { status, stdout } = runJest('one/test/[ab]')
   exitCode = status
   results = (JSON.parse(stdout) as { testResults: FileResult[] }).testResults
 })
@@ -72,6 +78,7 @@ describe('the groups of unit tests', () => {
     expect(tests.map(({ status, fullName }) => `${status}: ${fullName}`).toSorted()).toEqual([
       'failed: one/test/b.test.ts fails',
       'passed: awaits',
+      'passed: focused',
       'passed: mocks',
       'passed: one/test/a.test.ts first',
       'passed: one/test/b.test.ts has no foreign hook',
@@ -80,8 +87,17 @@ describe('the groups of unit tests', () => {
     expect(exitCode).toBe(1)
   })
 
-  test('leave a file with a syntax error to fail alone', () => {
-    const broken = results.find(({ name }) => name === join(rootDir, 'one/test/broken.test.ts'))
-    expect(broken?.status).toBe('failed')
+  test.each([
+    ['a syntax error', 'broken'],
+    ['no test', 'blank'],
+  ])('leave a file with %s to fail alone', (_, file) => {
+    const result = results.find(({ name }) => name === join(rootDir, `one/test/${file}.test.ts`))
+    expect(result?.status).toBe('failed')
+  })
+
+  test('are remembered by their files, so that a failure can be run again', () => {
+    const failed = JSON.parse(runJest('--onlyFailures', '--listTests').stdout) as string[]
+    expect(failed).toContain(join(rootDir, 'one/test/b.test.ts'))
+    expect(failed).not.toContain(join(rootDir, 'one/test/awaits.test.ts'))
   })
 })

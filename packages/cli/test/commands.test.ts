@@ -2,7 +2,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { createOwnedHome } from '../../../integration-tests/services/owned-home.ts'
-import { litebus, openDatabase, type Database } from './arrange.ts'
+import { openDatabase, type Database } from './arrange.ts'
+import { litebus } from './run-litebus.ts'
 
 let database: Database
 const act = ['--approver', 'on-call', '--reason', 'the warehouse is open']
@@ -143,12 +144,6 @@ describe('litebus', () => {
     expect((await litebus([...args, '--dry-run'])).code).toBe(0)
   })
 
-  it('names the options for connections in the help of a command', async () => {
-    expect((await litebus(['dead-letters', 'redrive', '--help'])).out).toMatch(
-      /--application[\s\S]*--database/,
-    )
-  })
-
   it('makes the schema, or prints its SQL', async () => {
     await using own = await openDatabase({ isMigrated: false })
     const missing = await litebus([...own.options, 'status'])
@@ -167,59 +162,6 @@ describe('litebus', () => {
 })
 
 describe('litebus, used wrongly,', () => {
-  const uses: readonly (readonly [string, readonly string[], RegExp])[] = [
-    ['an unknown command', ['statsu'], /unknown command 'statsu'[\s\S]*Did you mean status/],
-    ['an unknown option', ['status', '--josn'], /unknown option '--josn'[\s\S]*Did you mean --json/],
-    ['no database', ['status'], /expected a database, found none: pass --database/],
-    ['a number that is none', ['dead-letters', 'list', '--limit', 'x'], /expected a whole number/],
-    [
-      'a file that is not there',
-      ['--config', '/nowhere.json', 'status'],
-      /expected a file at \/nowhere.json/,
-    ],
-    [
-      'a queue without a broker',
-      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', '--queue', 'q', 'groups'],
-      /expected a broker for --queue/,
-    ],
-    [
-      'offsets without a partition',
-      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'list', '--offsets', '1-5'],
-      /expected --offsets as partition:first-last/,
-    ],
-    [
-      'a number for a time',
-      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'purge', '--from', '7'],
-      /expected --from to be a time such as/,
-    ],
-    [
-      'a time that is none',
-      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'list', '--from', 'noon'],
-      /expected --from to be a time such as/,
-    ],
-  ]
-  it.each(uses)('%s is answered with what to do', async (_, args, message) => {
-    const { code, err } = await litebus(args)
-    expect([code, err]).toEqual([2, expect.stringMatching(message)])
-  })
-
-  it('names no password of a database that cannot be reached', async () => {
-    const { code, err, out } = await litebus(['--database', 'postgres://a:hunter2@127.0.0.1:1/b', 'status'])
-    expect([code, err]).toEqual([1, expect.stringContaining('ECONNREFUSED')])
-    expect(err + out).not.toContain('hunter2')
-  })
-
-  it('does not take a database that cannot be read for one without dead letters', async () => {
-    const args = ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'groups']
-    expect(await litebus(args)).toMatchObject({ code: 1, out: '' })
-  })
-
-  it('repeats no password that was typed at the wrong place', async () => {
-    const { err } = await litebus(['status', 'postgres://a:hunter2@db/x'])
-    expect(err).toContain('//***@db')
-    expect(err).not.toContain('hunter2')
-  })
-
   it('refuses a redrive as the application, and prints what makes another role', async () => {
     await database.park(1, 'X')
     const user = new URL(database.url).username

@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { brokersOf, createKafkaTopic, kafkaClient } from '../../../integration-tests/services/index.ts'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
-import { litebus, openDatabase } from './arrange.ts'
+import { openDatabase } from './arrange.ts'
+import { litebus } from './run-litebus.ts'
 
 /** Makes a topic with so many dead letters, and the one that they are from. */
 async function parkRecords(

@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from '@jest/globals'
-import { litebus, openDatabase } from './arrange.ts'
+import { openDatabase } from './arrange.ts'
+import { litebus } from './run-litebus.ts'
 
 const main = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 

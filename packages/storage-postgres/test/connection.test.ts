@@ -2,38 +2,8 @@ import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
 import { eventually, startTcpProxy } from '../../../integration-tests/services/index.ts'
-import { freePort } from '../../../integration-tests/services/free-port.ts'
-import { clientConfig, connectionOf } from '../src/connection.ts'
 import { postgresStorage } from '../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
-
-describe('the connection of a storage', () => {
-  it.each<readonly [string, unknown]>([
-    ['blank text', ''],
-    ['a number', 5432],
-    ['a misspelt name', { conectionString: 'postgres://db' }],
-    ['a variable that is not set', { connectionString: undefined }],
-    ['an empty variable', { host: '', max: 5 }],
-  ])('is refused when it is %s, instead of being that of this machine', (_, connection) => {
-    for (const options of [{ connection }, { connection: 'postgres://127.0.0.1/a', listen: connection }]) {
-      expect(() => postgresStorage(options as never)).toThrow(/connection string or an object with/)
-    }
-  })
-
-  it.each<object>([{}, { max: 5, statement_timeout: 1000 }, { host: '127.0.0.1', anything: 1 }])(
-    'may leave the place to the environment, and have options that are not known here: %j',
-    (connection) => {
-      expect(() => postgresStorage({ connection: connection as never })).not.toThrow()
-    },
-  )
-
-  it('keeps the password of a pool, which its options hide', async () => {
-    const password = () => 'token'
-    const pool = new pg.Pool({ host: '127.0.0.1', user: 'a', password })
-    expect({ ...clientConfig(connectionOf(pool) ?? '') }).toMatchObject({ user: 'a', password })
-    await pool.end()
-  })
-})
 
 describe('a storage', () => {
   const message = () => ({ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })
@@ -63,18 +33,6 @@ describe('a storage', () => {
     await pool.query(`reset role; drop owned by ${role}; drop role ${role}`)
     await pool.end()
     await dropSchema(schema)
-  })
-
-  it.each(['127.0.0.1', 'localhost'])('names the address on %s where no database answers', async (host) => {
-    const port = await freePort()
-    await using storage = postgresStorage({
-      connection: `postgres://${host}:${String(port)}/a`,
-      listen: false,
-    })
-    await expect(storage.schema.migrate()).rejects.toMatchObject({
-      code: 'STORE_UNAVAILABLE',
-      message: expect.stringMatching(String.raw`\(ECONNREFUSED \S+:${String(port)}\)`) as unknown,
-    })
   })
 
   it('closes soon although the database does not answer', async () => {

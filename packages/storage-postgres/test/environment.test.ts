@@ -129,18 +129,6 @@ describe('the store works', () => {
 })
 
 describe('faults of the database', () => {
-  it('are reported as the store being unavailable, with the cause', async () => {
-    await using storage = postgresStorage({
-      connection: 'postgres://postgres@127.0.0.1:1/none',
-      schema,
-      listen: false,
-    })
-    await expect(storage.inbox.probe()).rejects.toMatchObject({
-      code: 'STORE_UNAVAILABLE',
-      cause: expect.anything() as unknown,
-    })
-  })
-
   it('are reported as such when the database is read-only', async () => {
     const pool = new pg.Pool({
       connectionString: databaseUrl(),

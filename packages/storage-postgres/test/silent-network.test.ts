@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { eventually, startTcpProxy, type TcpProxy } from '../../../integration-tests/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../src/index.ts'
@@ -44,34 +43,6 @@ async function openLine(max = 2): Promise<Line> {
 }
 
 describe('a network that drops packets in silence', () => {
-  it('is told once, within five seconds of the start', async () => {
-    const clock = manualClock()
-    const told: string[] = []
-    const logger = { ...silentLogger, warn: (text: string) => told.push(text) }
-    const pool = { connect: () => undefined }
-    const storage = postgresStorage({ pool, schema, listen: false, clock, logger })
-    const attempts = Promise.allSettled([storage.schema.migrate(), storage.inbox.lease(request)])
-    await clock.advance(5000)
-    expect(told).toEqual([expect.stringContaining('PostgreSQL does not answer yet')])
-    await clock.advance(5000)
-    expect(await attempts).toMatchObject([{ reason: unavailable }, { reason: unavailable }])
-    expect(told).toHaveLength(1)
-  })
-
-  it('is waited for by a migration with `wait`, which says so once and ends with the storage', async () => {
-    const clock = manualClock()
-    const told: string[] = []
-    const logger = { ...silentLogger, warn: (text: string) => told.push(text) }
-    const connect = jest.fn()
-    const storage = postgresStorage({ pool: { connect }, schema, listen: false, clock, logger })
-    const attempts = Promise.allSettled([storage.schema.migrate({ wait: true })])
-    for (let second = 0; second < 23; second += 1) await clock.advance(1000)
-    expect(connect).toHaveBeenCalledTimes(2)
-    await storage.close()
-    expect(await attempts).toMatchObject([{ reason: unavailable }])
-    expect(told).toHaveLength(1)
-  })
-
   it('fails every operation of the store as unavailable, the probe too, instead of holding it for ever', async () => {
     await using line = await openLine()
     const { inbox } = line.storage
