@@ -103,6 +103,8 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly random?: () => number
 }
 
+const longestHoldMs = 20 * 60_000
+
 const shape: OptionShape<ConsumerOptions> = {
   transport: portRules.transport,
   source: 'text',
@@ -111,13 +113,18 @@ const shape: OptionShape<ConsumerOptions> = {
   retry: optional.kind('object?', {}),
   deadLetterHeaders: optional.kind('object?', {}),
   concurrency: optional.integer(1, { min: 1, max: 10_000 }),
-  prefetch: 'any?',
+  prefetch: optional.derived(
+    optional.integer(undefined, { min: 1, max: 65_535 }),
+    ({ concurrency }: ConsumerOptions) => concurrency,
+  ),
   maxMessageBytes: optional.integer(1024 * 1024),
   executionBudgetMs: optional.duration(30_000, { min: 1 }),
   abortWaitMs: optional.duration(10_000),
   settlementBudgetMs: optional.duration(5000, { min: 1 }),
   publishTimeoutMs: optional.duration(30_000, { min: 1 }),
-  holdLimitMs: 'any?',
+  holdLimitMs: optional.derived(optional.duration(undefined), ({ transport, source }: ConsumerOptions) =>
+    Math.min(longestHoldMs, transport.capabilitiesOf(source).maxHoldMs ?? longestHoldMs),
+  ),
   maxDeliveries: optional.integer(20, { min: 1 }),
   allowLossyLimit: optional.any(false),
   contractOf: 'function?',
@@ -131,8 +138,6 @@ const shape: OptionShape<ConsumerOptions> = {
   clock: optional.clock,
   random: optional.random,
 }
-
-const longestHoldMs = 20 * 60_000
 
 /** Options with every default filled in. */
 export type ResolvedConsumerOptions = Required<
@@ -157,20 +162,14 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
       shape,
     },
   )
-  const { concurrency, transport, source } = options
-  const { maxHoldMs = longestHoldMs } = transport.capabilitiesOf(source)
   const logger = isolateLogger(options.logger)
   const resolved: ResolvedConsumerOptions = {
     ...options,
     onError: isolateErrorListener(given.onError, logger),
-    prefetch: given.prefetch ?? concurrency,
-    holdLimitMs: given.holdLimitMs ?? Math.min(longestHoldMs, maxHoldMs),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
     dedup: resolveDedup(given.dedup, options),
   }
-  checks.text('source', source)
-  checks.integer('prefetch', resolved.prefetch, { min: 1, max: 65_535 })
-  checks.duration('holdLimitMs', resolved.holdLimitMs)
+  checks.text('source', resolved.source)
   checks.that(
     !(resolved.prefetch < resolved.concurrency),
     `expected prefetch of at least concurrency (${String(resolved.concurrency)}), found ${String(resolved.prefetch)}: so many are never handled at a time`,

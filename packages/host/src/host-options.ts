@@ -62,7 +62,7 @@ export interface HostOptions {
 
 const shape: OptionShape<HostOptions> = {
   parts: 'list',
-  shutdownBudgetMs: 'any?',
+  shutdownBudgetMs: optional.derived(optional.duration(undefined), defaultBudgetMs),
   probeTimeoutMs: optional.duration(2000, { min: 1 }),
   exitAfterMs: optional.any(1000),
   logger: optional.logger,
@@ -77,7 +77,7 @@ const partShape: OptionShape<HostedPart> = {
   probe: 'function?',
 }
 
-function defaultBudgetMs(parts: readonly HostedPart[]): number {
+function defaultBudgetMs({ parts }: HostOptions): number {
   return Math.min(30_000, Math.max(25_000, keptMs(parts)))
 }
 
@@ -95,8 +95,7 @@ function keptMs(parts: readonly unknown[]): number {
  * @throws OptionsError naming every fault.
  */
 export function resolveHostOptions(given: HostOptions): Required<HostOptions> {
-  const { options, checks } = resolveOptions<HostOptions, never>('host', given, { shape })
-  const resolved = { ...options, shutdownBudgetMs: given.shutdownBudgetMs ?? defaultBudgetMs(options.parts) }
+  const { options: resolved, checks } = resolveOptions<HostOptions, never>('host', given, { shape })
   const names = new Set<string>()
   const misnamed = resolved.parts.flatMap((part, index) =>
     optionFaults(`parts[${String(index)}].`, part, { shape: partShape }),
@@ -114,7 +113,6 @@ export function resolveHostOptions(given: HostOptions): Required<HostOptions> {
     `expected stopBudgetMs of all parts within shutdownBudgetMs (${String(resolved.shutdownBudgetMs)}), found ${String(kept)}`,
   )
   if (resolved.exitAfterMs !== false) checks.duration('exitAfterMs', resolved.exitAfterMs)
-  checks.duration('shutdownBudgetMs', resolved.shutdownBudgetMs)
   if (checks.faults.length > 0) throw new OptionsError('host', checks.faults)
   return Object.freeze({ ...resolved, logger: isolateLogger(resolved.logger) })
 }

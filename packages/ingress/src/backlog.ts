@@ -25,7 +25,7 @@ export interface BacklogWatch {
 
 /** Pauses intake while the inbox has too many pending rows or cannot be used; runs until the signal aborts. */
 export async function watchBacklog(
-  { high, low, pendingCount, intervalMs = 1000 }: IngressBacklogOptions,
+  { high, low, pendingCount, intervalMs }: Required<IngressBacklogOptions>,
   { intake, stopping, inbox, source, logger, clock, probe, executionBudgetMs }: BacklogWatch,
 ): Promise<void> {
   const inTime = <T>(answer: Promise<T>): Promise<T> =>

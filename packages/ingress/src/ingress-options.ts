@@ -127,7 +127,7 @@ const shape: OptionShape<IngressOptions> = {
   maxMessageBytes: optional.integer(4 * 1024 * 1024),
   identity: 'any?',
   requireStableIdentity: optional.any(true),
-  trustApplicationHeaders: 'any?',
+  trustApplicationHeaders: optional.any(false),
   contractOf: 'function?',
   authorizeDelivery: 'function?',
   maxInFlightMessages: optional.integer(32, { min: 1, max: 65_535 }),
@@ -137,7 +137,10 @@ const shape: OptionShape<IngressOptions> = {
   pauseAfterConsecutiveDiscards: optional.integer(undefined, { min: 1 }),
   backlog: 'object?',
   allowLossyLimit: optional.any(false),
-  holdLimitMs: 'any?',
+  holdLimitMs: optional.derived(
+    optional.any(undefined),
+    ({ transport, source }: IngressOptions) => transport.capabilitiesOf(source).maxHoldMs ?? defaultHoldMs,
+  ),
   requeueBackoff: optional.kind('object?', {}),
   executionBudgetMs: optional.duration(30_000, { min: 1 }),
   settlementBudgetMs: optional.duration(5000, { min: 1 }),
@@ -158,7 +161,7 @@ const backlogShape: OptionShape<IngressBacklogOptions> = {
   high: 'any?',
   low: 'any?',
   pendingCount: 'function',
-  intervalMs: 'any?',
+  intervalMs: optional.duration(1000, { min: 1 }),
 }
 
 const discardShape: OptionShape<NonNullable<IngressOptions['onDiscard']>> = { deadLetter: 'text' }
@@ -168,7 +171,10 @@ type Optional =
 
 /** Options with every default filled in. */
 export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional | 'batch'>> &
-  Pick<IngressOptions, Optional> & { readonly batch: Required<IngressBatchOptions> }
+  Pick<IngressOptions, Exclude<Optional, 'backlog'>> & {
+    readonly batch: Required<IngressBatchOptions>
+    readonly backlog: Required<IngressBacklogOptions> | undefined
+  }
 
 /** How long deliveries are held where the transport does not say how long they may be. */
 const defaultHoldMs = 20 * 60_000
@@ -183,14 +189,14 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     shape,
   })
   const batching = resolveGroup<IngressBatchOptions>('batch.', given.batch ?? { enabled: false }, batchShape)
-  const trusted = given.trustApplicationHeaders ?? false
+  const watched =
+    given.backlog === undefined ? undefined : resolveGroup('backlog.', given.backlog, backlogShape)
+  const trusted = options.trustApplicationHeaders
   const resolved: ResolvedIngressOptions = {
     ...options,
-    holdLimitMs:
-      given.holdLimitMs ?? options.transport.capabilitiesOf(options.source).maxHoldMs ?? defaultHoldMs,
-    trustApplicationHeaders: trusted,
     identity: trusted ? 'message' : (given.identity ?? 'brokerDelivery'),
     batch: batching.options,
+    backlog: watched?.options,
   }
   const { batch, backlog, maxInFlightMessages } = resolved
   checks.text('source', resolved.source)
@@ -232,7 +238,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   if (backlog !== undefined) {
     checks.integer('backlog.high', backlog.high, { min: 1 })
     checks.integer('backlog.low', backlog.low, { min: 0, max: backlog.high })
-    checks.duration('backlog.intervalMs', backlog.intervalMs ?? 1000, { min: 1 })
   }
   if (resolved.holdLimitMs !== Number.POSITIVE_INFINITY) {
     checks.duration('holdLimitMs', resolved.holdLimitMs)
@@ -242,7 +247,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     ...lossyLimitFaults(resolved),
     ...backoffFaults('requeueBackoff', resolved.requeueBackoff),
     ...batching.faults,
-    ...(backlog === undefined ? [] : optionFaults('backlog.', backlog, { shape: backlogShape })),
+    ...(watched?.faults ?? []),
     ...(options.onDiscard === undefined
       ? []
       : optionFaults('onDiscard.', options.onDiscard, { shape: discardShape })),

@@ -12,7 +12,6 @@ import {
 } from '@litebus/core'
 import {
   backoffFaults,
-  checkOptions,
   checkTimeoutBudget,
   guardClassifier,
   isolateLogger,
@@ -20,6 +19,7 @@ import {
   optionFaults,
   resolveTimeoutBudget,
   optional,
+  resolveGroup,
   resolveOptions,
   storeLimits,
   type LeaseRequest,
@@ -151,15 +151,19 @@ export const processorDefaults: {
 /** Validation rules for the options that every processor takes. */
 export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
-  batchSize: optional.integer(100, { min: 1, max: 10_000 }),
-  concurrency: optional.integer(8, { min: 1, max: 10_000 }),
-  leaseMs: optional.duration(60_000, { min: 10 }),
-  heartbeatMs: 'any?',
-  pollMs: optional.duration(1000, { min: 1 }),
-  maxAttempts: optional.integer(10, { min: 1, max: 1_000_000 }),
+  batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
+  concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
+  leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
+  heartbeatMs: optional.derived(
+    optional.duration(undefined, { min: 5 }),
+    ({ leaseMs }: Required<ProcessorTuning>) =>
+      Math.max(5, Math.min(processorDefaults.heartbeatMs, leaseMs / 4)),
+  ),
+  pollMs: optional.duration(processorDefaults.pollMs, { min: 1 }),
+  maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: optional.kind('object?', {}),
   timeoutBudget: 'any?',
-  maxPerKey: optional.integer(100, { min: 1, max: 10_000 }),
+  maxPerKey: optional.integer(processorDefaults.maxPerKey, { min: 1, max: 10_000 }),
   onKeyDeadLetter: optional.any('block'),
   tenants: 'filter?',
   contracts: 'filter?',
@@ -168,9 +172,9 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   hooks: optional.kind('object?', {}),
   onHookFailure: optional.any('deadLetter'),
   honorShutdownTokenOnPersist: optional.any(false),
-  graceMs: optional.duration(30_000),
-  executionBudgetMs: optional.duration(900_000, { min: 1 }),
-  abortWaitMs: optional.duration(30_000),
+  graceMs: optional.duration(processorDefaults.graceMs),
+  executionBudgetMs: optional.duration(processorDefaults.executionBudgetMs, { min: 1 }),
+  abortWaitMs: optional.duration(processorDefaults.abortWaitMs),
   retention: 'any?',
   classifier: 'function?',
   logger: optional.logger,
@@ -186,13 +190,14 @@ export const processorStoreRule: PortRule = {
 
 const shape: OptionShape<ProcessorOptions<never>> = {
   ...processorTuningShape,
+  name: optional.derived(optional.any(undefined), ({ store }: ProcessorOptions<never>) => store.axis),
   store: processorStoreRule,
   dispatcher: { members: ['dispatch'] },
 }
 
 const retentionShape: OptionShape<Omit<RetentionRequest, 'limit'>> = {
-  retentionMs: 'any?',
-  dedupRetentionMs: 'any?',
+  retentionMs: optional.duration(undefined, { max: storeLimits.delayMs }),
+  dedupRetentionMs: optional.duration(undefined, { max: storeLimits.delayMs }),
 }
 
 function retentionFaults(retention: unknown): readonly string[] {
@@ -200,11 +205,7 @@ function retentionFaults(retention: unknown): readonly string[] {
   if (typeof retention !== 'object' || retention === null) {
     return [`expected retention to be true, false or an object, found ${typeof retention}`]
   }
-  const checks = checkOptions()
-  for (const [name, value] of Object.entries(retention as Record<string, number | undefined>)) {
-    if (value !== undefined) checks.duration(`retention.${name}`, value, { max: storeLimits.delayMs })
-  }
-  return [...optionFaults('retention.', retention, { shape: retentionShape }), ...checks.faults]
+  return resolveGroup('retention.', retention, retentionShape).faults
 }
 
 const hooksShape: OptionShape<DispatchHooks> = {
@@ -239,9 +240,6 @@ export function resolveProcessorOptions<TTransaction>(
   >('processor', given, { shape })
   const resolved: ResolvedProcessorOptions<TTransaction> = {
     ...options,
-    heartbeatMs:
-      given.heartbeatMs ?? Math.max(5, Math.min(processorDefaults.heartbeatMs, options.leaseMs / 4)),
-    name: given.name ?? options.store.axis,
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
   checkTimeoutBudget(checks, resolved.timeoutBudget)
@@ -249,7 +247,6 @@ export function resolveProcessorOptions<TTransaction>(
   checks.that(resolved.name.length <= 100, 'expected name of at most 100 characters')
   checks.texts('tenants', resolved.tenants)
   checks.texts('contracts', resolved.contracts)
-  checks.duration('heartbeatMs', resolved.heartbeatMs, { min: 5 })
   checks.that(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,

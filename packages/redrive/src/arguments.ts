@@ -1,7 +1,7 @@
 /* Arguments are read strictly: a filter that is misspelt or left undefined would mean every dead letter. */
 import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
-import { checkOptions, optionFaults, type OptionShape } from '@litebus/core/adapter'
+import { checkOptions, optional, optionFaults, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import type { RedrivePace } from './execute.ts'
 import type { RedriveRequest } from './plan.ts'
 
@@ -16,16 +16,16 @@ const requestShape: OptionShape<RedriveRequest> = {
   before: 'any?',
   target: 'text?',
   redriveId: 'text?',
-  limit: 'any?',
+  limit: optional.integer(undefined, { min: 1, max: 60_000 }),
   forPurge: 'boolean?',
-  maxRedrives: 'any?',
+  maxRedrives: optional.integer(undefined, { min: 1, max: 1_000_000 }),
 }
 
 const paceShape: OptionShape<RedrivePace> = {
-  stages: 'list?',
-  ratePerSecond: 'any?',
-  maxFailures: 'any?',
-  watchMs: 'any?',
+  stages: optional.kind('list?', Object.freeze([1, 10])),
+  ratePerSecond: optional.any(100),
+  maxFailures: optional.integer(0, { max: 1_000_000 }),
+  watchMs: optional.duration(30_000),
 }
 
 function refuse(faults: readonly string[]): void {
@@ -40,10 +40,8 @@ export function checkShape<T extends object>(given: T, shape: OptionShape<NoInfe
 /** @throws ArgumentError naming what is wrong with a request or a filter. */
 export function checkRequest(request: RedriveRequest): void {
   checkShape(request, requestShape)
-  const { limit = 1, maxRedrives = 1 } = request
   const checks = checkOptions()
-  checks.integer('limit', limit, { min: 1, max: 60_000 })
-  checks.integer('maxRedrives', maxRedrives, { min: 1, max: 1_000_000 })
+  checks.faults.push(...resolveGroup('', request, requestShape).faults)
   for (const range of request.offsets ?? []) {
     refuse(optionFaults('offsets.', range, { shape: { partition: 'any?', from: 'any?', to: 'any?' } }))
     checks.integer('offsets.partition', range.partition, { min: 0 })
@@ -67,17 +65,10 @@ export function checkRequest(request: RedriveRequest): void {
  */
 export function resolvePace(given: RedrivePace): Required<RedrivePace> {
   checkShape(given, paceShape)
-  const pace = {
-    stages: given.stages ?? [1, 10],
-    ratePerSecond: given.ratePerSecond ?? 100,
-    maxFailures: given.maxFailures ?? 0,
-    watchMs: given.watchMs ?? 30_000,
-  }
+  const { options: pace, faults } = resolveGroup('', given, paceShape)
   const checks = checkOptions()
   for (const size of pace.stages) checks.integer('stages', size, { min: 1, max: 1_000_000 })
   checks.that(pace.ratePerSecond > 0, `expected ratePerSecond above 0, found ${String(pace.ratePerSecond)}`)
-  checks.integer('maxFailures', pace.maxFailures, { min: 0, max: 1_000_000 })
-  checks.duration('watchMs', pace.watchMs)
-  refuse(checks.faults)
+  refuse([...checks.faults, ...faults])
   return pace
 }

@@ -2,7 +2,6 @@ import { tmpdir } from 'node:os'
 import {
   idOfDelivery,
   InvalidOperationError,
-  systemClock,
   uuidV7,
   type Clock,
   type Failure,
@@ -10,8 +9,9 @@ import {
   type Transport,
 } from '@litebus/core'
 import {
+  optional,
   portRules,
-  readOptions,
+  resolveOptions,
   sleep,
   type Delivery,
   type OptionShape,
@@ -76,16 +76,19 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   inbox: { members: ['query'], optional: true },
   keepsReturned: 'boolean?',
   maxHeldBytes: 'any?',
-  maxSpilledBytes: 'any?',
-  quietMs: 'any?',
-  retentionMs: 'any?',
-  clock: portRules.clock,
+  maxSpilledBytes: optional.any(4 * 1024 * 1024 * 1024),
+  quietMs: optional.any(1000),
+  retentionMs: optional.any(7 * 86_400_000),
+  clock: optional.clock,
 }
+
+/** Options without a default in their rule. That of `maxHeldBytes` depends on how the place is read. */
+type Optional = 'name' | 'principal' | 'inbox' | 'keepsReturned' | 'maxHeldBytes'
+type ResolvedOptions = Required<Omit<BrokerPlaceOptions, Optional>> & Pick<BrokerPlaceOptions, Optional>
 
 /** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
 const roomForReturns = { least: 100, most: 1000 }
 const defaultMaxHeldBytes = 64 * 1024 * 1024
-const defaultMaxSpilledBytes = 4 * 1024 * 1024 * 1024
 /** Of a browser that answers with all messages at once. */
 const defaultMaxBrowsedBytes = 512 * 1024 * 1024
 /** How often one window is read while letters are missing. */
@@ -100,12 +103,15 @@ function roomFor(limit: number): number {
 
 /** Dead letters of a broker. What is looked at is held by one subscription, and goes back when the place is closed. */
 export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
-  const { transport, source, name = source, principal } = readOptions('broker place', options, { shape })
+  const { options: resolved } = resolveOptions<BrokerPlaceOptions, Optional>('broker place', options, {
+    shape,
+  })
+  const { transport, source, name = source, principal } = resolved
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {
     name,
     keepsHeaderTypes: transport.keepsHeaderTypes === true,
-    ...(perMessageAck ? {} : { retentionMs: options.retentionMs ?? 7 * 86_400_000 }),
+    ...(perMessageAck ? {} : { retentionMs: resolved.retentionMs }),
     ...(principal === undefined ? {} : { principal }),
     ...(perMessageAck && transport.browser === undefined
       ? { trace: 'looking counts as a delivery: letters go back marked as delivered before' }
@@ -117,7 +123,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       : {}),
     async open(limit, { onlyLooks = false } = {}) {
       if (onlyLooks && transport.browser !== undefined)
-        return browse(transport.browser, options, { name, limit })
+        return browse(transport.browser, resolved, { name, limit })
       // SQS knows the limit of a queue only once it was asked for. What is wrong besides, subscribing tells.
       if (transport.scanner === undefined) await transport.probe(source).catch(() => undefined)
       const { deliveryLimit } = transport.capabilitiesOf(source)
@@ -126,12 +132,12 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
           `expected a place of dead letters that keeps them however often they are looked at, found a delivery limit of ${String(deliveryLimit)} on ${source}: the broker would drop them; take the limit off the queue first`,
         )
       }
-      if (transport.system === 'rabbitmq' && options.keepsReturned !== true) {
+      if (transport.system === 'rabbitmq' && resolved.keepsReturned !== true) {
         throw new InvalidOperationError(
           `expected to know that ${source} keeps what is looked at, found a queue of RabbitMQ, which may drop it after 20 times: make it a classic queue or set its x-delivery-limit to -1, and say so with keepsReturned`,
         )
       }
-      return openBroker(options, { name, limit, onlyLooks })
+      return openBroker(resolved, { name, limit, onlyLooks })
     },
   }
 }
@@ -217,12 +223,12 @@ function pathOf(name: string): readonly string[] {
 }
 
 async function openBroker(
-  options: BrokerPlaceOptions,
+  options: ResolvedOptions,
   { name, limit, onlyLooks }: { readonly name: string; readonly limit: number; readonly onlyLooks: boolean },
 ): Promise<OpenPlace> {
-  const { transport, source, inbox, quietMs = 1000, clock = systemClock } = options
+  const { transport, source, inbox, quietMs, clock } = options
   const { scanner } = transport
-  const { maxHeldBytes = defaultMaxHeldBytes, maxSpilledBytes = defaultMaxSpilledBytes } = options
+  const { maxHeldBytes = defaultMaxHeldBytes, maxSpilledBytes } = options
   const file = scanner === undefined && !onlyLooks ? new SpillFile(maxSpilledBytes) : undefined
   const held = new HeldLetters(name, maxHeldBytes, { file, limit })
   if (onlyLooks) held.keepNoMore()

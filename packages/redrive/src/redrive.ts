@@ -1,8 +1,8 @@
-import { ArgumentError, consoleLogger, systemClock, type Clock, type Logger } from '@litebus/core'
+import { ArgumentError, type Clock, type Logger } from '@litebus/core'
 import {
   isolateLogger,
-  portRules,
-  readOptions,
+  optional,
+  resolveOptions,
   type OptionShape,
   type RedriveAudit,
 } from '@litebus/core/adapter'
@@ -105,13 +105,12 @@ const shape: OptionShape<RedriveOptions> = {
   places: 'list',
   audit: { members: ['append', 'read', 'countRedrives', 'forget'] },
   credentials: { members: ['application'], optional: true },
-  auditRetentionMs: 'any?',
-  logger: portRules.logger,
-  clock: portRules.clock,
+  auditRetentionMs: optional.any(365 * 86_400_000),
+  logger: optional.logger,
+  clock: optional.clock,
 }
 
 const defaultLimit = 10_000
-const defaultAuditRetentionMs = 365 * 86_400_000
 const shownRefusals = 100
 
 /**
@@ -121,9 +120,9 @@ const shownRefusals = 100
  * @throws ArgumentError when places share a name, or an option makes no sense.
  */
 export function createRedrive(options: RedriveOptions): Redrive {
-  const { places, audit, credentials, clock = systemClock } = readOptions('redrive', options, { shape })
-  const { auditRetentionMs = defaultAuditRetentionMs } = options
-  const logger = isolateLogger(options.logger ?? consoleLogger)
+  const { options: resolved } = resolveOptions<RedriveOptions, 'credentials'>('redrive', options, { shape })
+  const { places, audit, credentials, auditRetentionMs, clock } = resolved
+  const logger = isolateLogger(resolved.logger)
   const names = places.map(({ name }) => name)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined)

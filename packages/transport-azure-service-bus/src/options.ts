@@ -10,6 +10,7 @@ import {
   isolateLogger,
   optional,
   optionFaults,
+  resolveGroup,
   resolveOptions,
   type OptionChecks,
   type OptionShape,
@@ -120,11 +121,11 @@ const entityShape: OptionShape<ServiceBusEntity> = {
   name: 'text',
   queue: 'any?',
   sessions: 'any?',
-  maxDeliveryCount: 'any?',
+  maxDeliveryCount: optional.integer(undefined, { min: 1 }),
   nativeDeadLetter: 'any?',
   deduplicates: 'any?',
   partitioned: 'any?',
-  lockDurationMs: 'any?',
+  lockDurationMs: optional.duration(undefined, { min: 100, max: 300_000 }),
 }
 
 /** Defaults of {@link AzureServiceBusTransportOptions}. */
@@ -172,12 +173,7 @@ function isConnectionString(text: string): boolean {
 
 function checkEntity(checks: OptionChecks, prefix: string, entity: ServiceBusEntity): void {
   const faults = optionFaults(`${prefix}.`, entity, { shape: entityShape })
-  checks.faults.push(...faults)
-  if (faults.length > 0) return
-  if (entity.maxDeliveryCount !== undefined)
-    checks.integer(`${prefix}.maxDeliveryCount`, entity.maxDeliveryCount, { min: 1 })
-  if (entity.lockDurationMs !== undefined)
-    checks.duration(`${prefix}.lockDurationMs`, entity.lockDurationMs, { min: 100, max: 300_000 })
+  checks.faults.push(...(faults.length > 0 ? faults : resolveGroup(`${prefix}.`, entity, entityShape).faults))
 }
 
 /** What was declared for a path, which the service reads without regard to case. */

@@ -7,7 +7,7 @@ import {
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
 import { OptionsError, systemClock, TopologyMismatchError } from '@litebus/core'
-import { checkOptions, readOptions, type OptionShape } from '@litebus/core/adapter'
+import { optional, resolveOptions, type OptionChecks, type OptionShape } from '@litebus/core/adapter'
 import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.ts'
 import { isFifo } from './queues.ts'
 import { requestWithin } from './request-within.ts'
@@ -45,9 +45,11 @@ const shape: OptionShape<DeclareSqsQueuesOptions> = {
   clientOptions: 'object?',
   client: { members: ['send', 'destroy'], optional: true },
   queues: 'list',
-  mode: 'any?',
-  requestTimeoutMs: 'any?',
+  mode: optional.any('create'),
+  requestTimeoutMs: optional.duration(10_000, { min: 1 }),
 }
+
+const defaultMaxReceiveCount = 10
 
 type Attributes = Readonly<Partial<Record<string, string>>>
 
@@ -65,10 +67,14 @@ interface Account {
  * @throws TransportUnavailableError when SQS cannot be used.
  */
 export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<void> {
-  const options = readOptions('declareSqsQueues', given, { shape })
-  const { queues, mode = 'create', requestTimeoutMs = 10_000 } = options
-  const faults = faultsOf(options)
-  if (faults.length > 0) throw new OptionsError('declareSqsQueues', faults)
+  const { options, checks } = resolveOptions<DeclareSqsQueuesOptions, 'client' | 'clientOptions'>(
+    'declareSqsQueues',
+    given,
+    { shape },
+  )
+  const { queues, mode, requestTimeoutMs } = options
+  checkDeclaration(checks, options)
+  if (checks.faults.length > 0) throw new OptionsError('declareSqsQueues', checks.faults)
   const client = options.client ?? new SQSClient(options.clientOptions ?? {})
   const account: Account = {
     client,
@@ -102,14 +108,10 @@ function targetsFirst(queues: readonly SqsQueue[]): readonly SqsQueue[] {
   return queues.flatMap(visit)
 }
 
-function faultsOf({
-  queues,
-  mode,
-  client,
-  clientOptions,
-  requestTimeoutMs = 10_000,
-}: DeclareSqsQueuesOptions): readonly string[] {
-  const checks = checkOptions()
+function checkDeclaration(
+  checks: OptionChecks,
+  { queues, mode, client, clientOptions }: DeclareSqsQueuesOptions,
+): void {
   checks.that(
     mode === undefined || ['create', 'verify'].includes(mode),
     `expected mode to be 'create' or 'verify', found ${String(mode)}`,
@@ -118,22 +120,24 @@ function faultsOf({
     client === undefined || clientOptions === undefined,
     'expected either client or clientOptions, found both',
   )
-  checks.duration('requestTimeoutMs', requestTimeoutMs, { min: 1 })
   queues.forEach(({ name, deadLetter }, index) => {
     const place = `queues[${String(index)}]`
     checks.text(`${place}.name`, name)
     if (deadLetter === undefined) return
     checks.text(`${place}.deadLetter.queue`, deadLetter.queue)
-    checks.integer(`${place}.deadLetter.maxReceiveCount`, deadLetter.maxReceiveCount ?? 10, {
-      min: 1,
-      max: 1000,
-    })
+    checks.integer(
+      `${place}.deadLetter.maxReceiveCount`,
+      deadLetter.maxReceiveCount ?? defaultMaxReceiveCount,
+      {
+        min: 1,
+        max: 1000,
+      },
+    )
     checks.that(
       checks.faults.length > 0 || isFifo(name) === isFifo(deadLetter.queue),
       `expected ${place} and its dead-letter queue to be both FIFO queues or none, found ${name} and ${deadLetter.queue}`,
     )
   })
-  return checks.faults
 }
 
 async function declareQueue(
@@ -148,7 +152,7 @@ async function declareQueue(
     if (target === undefined) throw missingQueue(deadLetter.queue)
     wanted['RedrivePolicy'] = JSON.stringify({
       deadLetterTargetArn: target['QueueArn'],
-      maxReceiveCount: deadLetter.maxReceiveCount ?? 10,
+      maxReceiveCount: deadLetter.maxReceiveCount ?? defaultMaxReceiveCount,
     })
   }
   const found = await attributesOf(account, name)

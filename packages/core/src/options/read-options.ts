@@ -33,6 +33,8 @@ export interface DefaultedRule {
   readonly max?: number
   /** The value used if the option is omitted. */
   readonly default: unknown
+  /** Computes the default from the other options. Applied by {@link resolveOptions}. */
+  readonly derive?: (options: never) => unknown
 }
 
 /** The validation rule of an option. */
@@ -125,12 +127,13 @@ export function optionFaults<T extends object>(
 /** Bounds of a number; without `min` an integer or duration begins at 0. */
 type Range = Pick<DefaultedRule, 'min' | 'max'>
 
-/** Rule builders for optional options, taking the default; pass `undefined` for a number without a default. */
+/** Rule builders for optional options, taking the default; pass `undefined` for a number without one, or with a `derived` one. */
 export const optional: {
   readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
   readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
   readonly any: (value: unknown) => DefaultedRule
   readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
+  readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
   readonly logger: DefaultedRule
   readonly telemetry: DefaultedRule
   readonly clock: DefaultedRule
@@ -140,6 +143,7 @@ export const optional: {
   duration: (value, range = {}) => ({ kind: 'any?', number: 'duration', min: 0, ...range, default: value }),
   any: (value) => ({ kind: 'any?', default: value }),
   kind: (kind, value) => ({ kind, default: value }),
+  derived: (rule, derive) => ({ ...rule, derive }),
   logger: { kind: portRules.logger, default: consoleLogger },
   telemetry: { kind: portRules.telemetry, default: noTelemetry },
   clock: { kind: portRules.clock, default: systemClock },
@@ -173,8 +177,11 @@ export function resolveOptions<T extends object, Optional extends keyof T>(
   readonly checks: OptionChecks
 } {
   const read = readOptions(subject, given, { shape, open })
-  const options = { ...defaultsOf(shape), ...read } as unknown as Required<Omit<T, Optional>> &
-    Pick<T, Optional>
+  const filled: Record<string, unknown> = { ...defaultsOf(shape), ...read }
+  for (const [name, rule] of Object.entries<OptionRule>(shape)) {
+    if (isDefaulted(rule) && rule.derive !== undefined) filled[name] ??= rule.derive(filled as never)
+  }
+  const options = filled as Required<Omit<T, Optional>> & Pick<T, Optional>
   return { options, checks: checkRanges('', options, shape) }
 }
 

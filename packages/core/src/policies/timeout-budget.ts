@@ -1,6 +1,6 @@
 import { definedOptions } from '../options/defined-options.ts'
 import { type OptionChecks } from '../options/option-checks.ts'
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import { defaultsOf, optional, resolveGroup, type OptionShape } from '../options/read-options.ts'
 import type { Clock } from '../ports/clock.ts'
 import { failureCategories, type FailureCategory } from './failure.ts'
 
@@ -66,20 +66,19 @@ export function createTimeoutBudget(
   }
 }
 
+const shape: OptionShape<TimeoutBudgetOptions> = {
+  categories: optional.kind('list?', Object.freeze(['TIMEOUT', 'DEPENDENCY'])),
+  refillMs: optional.duration(5 * 60_000, { min: 1 }),
+  perSuccess: optional.integer(1, { max: 1000 }),
+  max: optional.integer(10, { min: 1, max: 1_000_000 }),
+}
+
 /** The defaults, or nothing where it is switched off. */
 export function resolveTimeoutBudget(
   given: TimeoutBudgetOptions | false | undefined,
 ): Required<TimeoutBudgetOptions> | undefined {
   if (given === false) return undefined
-  const defaults = { refillMs: 5 * 60_000, perSuccess: 1, max: 10 }
-  return { categories: ['TIMEOUT', 'DEPENDENCY'], ...defaults, ...definedOptions(given ?? {}) }
-}
-
-const shape: OptionShape<TimeoutBudgetOptions> = {
-  categories: 'list?',
-  refillMs: 'any?',
-  perSuccess: 'any?',
-  max: 'any?',
+  return { ...defaultsOf(shape), ...definedOptions(given ?? {}) } as Required<TimeoutBudgetOptions>
 }
 
 /** Names every fault. */
@@ -88,7 +87,7 @@ export function checkTimeoutBudget(
   budget: Required<TimeoutBudgetOptions> | undefined,
 ): void {
   if (budget === undefined) return
-  checks.faults.push(...optionFaults('timeoutBudget.', budget, { shape }))
+  checks.faults.push(...resolveGroup('timeoutBudget.', budget, shape).faults)
   const categories: readonly FailureCategory[] = Array.isArray(budget.categories) ? budget.categories : []
   for (const category of categories) {
     checks.that(
@@ -96,7 +95,4 @@ export function checkTimeoutBudget(
       `expected timeoutBudget.categories of the twelve categories, found ${category}`,
     )
   }
-  checks.duration('timeoutBudget.refillMs', budget.refillMs, { min: 1 })
-  checks.integer('timeoutBudget.perSuccess', budget.perSuccess, { min: 0, max: 1000 })
-  checks.integer('timeoutBudget.max', budget.max, { min: 1, max: 1_000_000 })
 }

@@ -1,5 +1,5 @@
 import { createPayloadInspector } from './payload-inspector.ts'
-import { consoleLogger, type Logger } from '../ports/logger.ts'
+import type { Logger } from '../ports/logger.ts'
 import { createContractRegistry } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { OptionsError, InvalidOperationError } from '../errors/errors.ts'
@@ -7,11 +7,10 @@ import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Mutable } from '../options/mutable.ts'
-import { checkOptions } from '../options/option-checks.ts'
-import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
+import { optional, resolveOptions, type OptionShape } from '../options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../ports/isolate.ts'
 import type { AppendResult, MessageStore, StoredReceipt } from '../ports/message-store.ts'
-import { noTelemetry, type Telemetry } from '../ports/telemetry.ts'
+import type { Telemetry } from '../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../ports/writers.ts'
 import { isTransactionEnded } from '../stores/transaction-ended.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
@@ -46,12 +45,12 @@ export interface WriterOptions<TTransaction> {
 const writerShape: OptionShape<WriterOptions<never>> = {
   store: { members: ['axis', 'append'] },
   contracts: 'list',
-  maxMessageBytes: 'any?',
-  ordering: 'any?',
-  telemetry: portRules.telemetry,
-  requireTransaction: 'boolean?',
-  strictPayloads: 'boolean?',
-  logger: portRules.logger,
+  maxMessageBytes: optional.integer(4 * 1024 * 1024),
+  ordering: optional.any('happensBefore'),
+  telemetry: optional.telemetry,
+  requireTransaction: optional.kind('boolean?', false),
+  strictPayloads: optional.kind('boolean?', false),
+  logger: optional.logger,
 }
 
 /** What both writers do: prepare, append, answer slot by slot. */
@@ -75,19 +74,19 @@ export function createMessageWriter<TTransaction>(
   axis: Axis,
   given: WriterOptions<TTransaction>,
 ): MessageWriter<TTransaction> {
+  const { options, checks } = resolveOptions<typeof given, never>(axis, given, { shape: writerShape })
   const {
     store,
     contracts,
-    maxMessageBytes = 4 * 1024 * 1024,
-    ordering = 'happensBefore',
-    telemetry = noTelemetry,
-    requireTransaction = false,
-    strictPayloads = false,
-    logger = consoleLogger,
-  } = readOptions(axis, given, { shape: writerShape })
-  const checks = checkOptions()
-  checks.that(store.axis === axis, `expected the ${axis} face of a store, found the ${store.axis}`)
-  checks.integer('maxMessageBytes', maxMessageBytes, { min: 0 })
+    maxMessageBytes,
+    ordering,
+    telemetry,
+    requireTransaction,
+    strictPayloads,
+    logger,
+  } = options
+  if (store.axis !== axis)
+    checks.faults.unshift(`expected the ${axis} face of a store, found the ${store.axis}`)
   checks.that(
     ['happensBefore', 'commit'].includes(ordering),
     `expected ordering to be 'happensBefore' or 'commit', found ${ordering}`,
