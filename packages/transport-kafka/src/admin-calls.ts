@@ -8,9 +8,9 @@ interface Administrator {
   disconnect(): Promise<void>
 }
 
-/** Calls of an administrator that is opened when first needed, and anew after a call that no broker answered. */
+/** Calls on an admin client that connects lazily, and reconnects after a call that no broker answered. */
 export interface AdminCalls<Admin> {
-  /** Calls; a connection that died since the last call costs no failure. */
+  /** Runs a call, and retries it once if the connection was lost since the last call. */
   call<T>(use: (admin: Admin) => Promise<T>): Promise<T>
   /** Closes it. */
   close(): Promise<void>
@@ -20,7 +20,7 @@ export interface AdminCalls<Admin> {
 export interface AdminCallsSetup<Admin> {
   /** Makes an administrator. */
   readonly make: () => Admin
-  /** True where an error is an answer: asking again over another connection would bring the same. */
+  /** True if the error is a broker response, so a retry on another connection would fail the same way. */
   readonly isAnswer: (error: unknown) => boolean
   /** Of connecting, and of each call. */
   readonly limits: AnswerLimits
@@ -60,7 +60,7 @@ export function createAdminCalls<Admin extends Administrator>({
           admin = await used
           return await answerTo(use(admin), limits)
         } catch (error) {
-          // An answer leaves the connection as good as it was, and other calls may be waiting on it.
+          // An error response leaves the connection usable, and other calls may be waiting on it.
           if (admin !== undefined && isAnswer(error)) throw error
           const wasTaken = current !== used
           discard(used)

@@ -10,7 +10,7 @@ const questions = [
   'ping',
 ] as const
 
-/** The same driver, with a limit on each question and commit. Publishes have a limit of their own. */
+/** Wraps the driver with a timeout on each lookup, commit and leave. Publishes have their own timeout. */
 export function boundDriver(driver: KafkaDriver, limits: AnswerLimits): KafkaDriver {
   return {
     ...driver,

@@ -118,8 +118,8 @@ export interface MembershipEvents {
   /** It has these partitions from now on, and none of those before. */
   readonly onAssigned: (partitions: readonly number[]) => void
   /**
-   * The group is about to be assigned anew. What is finished is committed for the old assignment in this call; a client
-   * that can hold up the rebalance does so until the promise is settled.
+   * A rebalance is starting. This call commits the finished offsets of the old assignment; a client that can delay the
+   * rebalance does so until the promise settles.
    */
   readonly onRebalancing: () => Promise<void>
   /** Records came. The partition is not fetched again before the promise is settled. */
@@ -128,7 +128,7 @@ export interface MembershipEvents {
   readonly onAnswer: () => void
   /** A connection was lost; the client opens it again and stays in the group if it can. */
   readonly onConnectionLost: () => void
-  /** The member left the group for good, unasked. With an error of LiteBus no other one would do better. */
+  /** The membership ended unexpectedly and permanently. A LiteBus error means that a new member would fail too. */
   readonly onEnded: (error: unknown) => void
 }
 
@@ -169,8 +169,8 @@ export interface KafkaDriver {
   /** Partitions of a topic; undefined where it does not exist. */
   describeTopic(topic: string): Promise<readonly DescribedPartition[] | undefined>
   /**
-   * Names the log that a topic has: one that is deleted and made again has another. Undefined where there is no such
-   * topic, or where the client or its broker does not tell.
+   * The topic id, which changes when a topic is deleted and recreated. Undefined if the topic does not exist, or the
+   * client or broker does not report ids.
    */
   topicId(topic: string): Promise<string | undefined>
   /** Replicas that have to be in sync for a write; undefined where that may not be asked for. */

@@ -2,10 +2,10 @@ import { wireHeaders, type HeaderValue, type InboundMessage } from '@litebus/cor
 import { textOf, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
 import type { FetchedHeader, FetchedRecord, ProducedRecord } from './driver.ts'
 
-/** What a message has beside its headers, and Kafka has no place for: carried in headers of its own. */
+/** Headers that carry the message properties for which Kafka has no field. */
 const carried = { messageId: 'message-id', contentType: 'content-type' } as const
 
-/** The same where the application has a header of that name, which arrives as it was. */
+/** Alternative names, used when the application has a header of the usual name, which is delivered unchanged. */
 const reserved = { messageId: 'kafka-message-id', contentType: 'kafka-content-type' } as const
 
 /**
@@ -14,7 +14,7 @@ const reserved = { messageId: 'kafka-message-id', contentType: 'kafka-content-ty
  */
 export const tombstoneHeader = 'kafka-tombstone'
 
-/** As long as anything that reads it can take. */
+/** Longest header name that every reader can accept. */
 const maxNameBytes = 255
 const headerOverheadBytes = 8
 const binaryKey = 'kafka-key:base64:'
@@ -30,7 +30,7 @@ interface WrittenHeaders {
 /** Writes the headers of a message; undefined where one of them could not be carried, or not be read again. */
 type WriteRecordHeaders = (message: OutboundMessage) => WrittenHeaders | undefined
 
-/** So many names are looked at once; services have a few. */
+/** Maximum number of validated header names to cache; services typically use only a few. */
 const rememberedNames = 1000
 
 /** Remembers what it has found out about names, which are the same in nearly all messages. */
@@ -92,7 +92,7 @@ function withBytes(written: WrittenHeaders, typed: Readonly<Record<string, Heade
 }
 
 function isName(name: string): boolean {
-  // No character has more than three bytes for each of its units.
+  // UTF-8 needs at most three bytes per UTF-16 code unit.
   const fits = name.length * 3 <= maxNameBytes || Buffer.byteLength(name) <= maxNameBytes
   return name !== '' && fits && isText(name)
 }
@@ -104,7 +104,7 @@ function isText(value: unknown): value is string {
 
 type ReadRecordHeaders = Pick<InboundMessage, 'headers' | 'messageId' | 'contentType'>
 
-/** What the headers of a record say; total, whatever a producer wrote. */
+/** Reads the headers of a record. Never throws, whatever a producer wrote. */
 export function readRecordHeaders({
   headers,
   value,
@@ -114,7 +114,7 @@ export function readRecordHeaders({
   const reservedId = lastText(headers[reserved.messageId])
   const ownId = lastText(headers[wireHeaders.messageId])
   const contentType = lastText(headers[reserved.contentType]) ?? lastText(headers[carried.contentType])
-  // What is carried beside the headers is a property of the message, and no header of the application.
+  // Headers that only carry message properties are hidden from the application's headers.
   const hidesId = reservedId === undefined ? ownId === undefined : reservedId === givenId
   const hidesType = headers[reserved.contentType] === undefined
   for (const name in headers) {
@@ -131,7 +131,7 @@ export function readRecordHeaders({
   return result
 }
 
-/** One name means something else to an object when it is assigned to. */
+/** Sets an own property; plain assignment to `__proto__` would change the prototype. */
 function setOwn<T>(target: Record<string, T>, name: string, value: T): void {
   if (name === '__proto__')
     Object.defineProperty(target, name, { value, enumerable: true, configurable: true, writable: true })

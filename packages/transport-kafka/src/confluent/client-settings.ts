@@ -33,7 +33,7 @@ function common({ reconnect }: ResolvedKafkaOptions): ClientSettings {
   }
 }
 
-/** A producer that repeats its requests itself, in order, and gives up altogether where a gap would be left. */
+/** Settings for an idempotent producer: it retries in order, and fails fatally rather than leave a gap. */
 export function producerSettings(options: ResolvedKafkaOptions, logger: object): ClientSettings {
   const { own, block } = split(options.producerOptions)
   const { compression, publishTimeoutMs, maxMessageBytes, maxBatchMessages } = options
@@ -45,7 +45,7 @@ export function producerSettings(options: ResolvedKafkaOptions, logger: object):
     'queue.buffering.max.messages': 0,
     'queue.buffering.max.kbytes': 2_097_151,
     'request.timeout.ms': Math.min(publishTimeoutMs, 900_000),
-    // After the publish has been answered: of one key, nothing may be left out of what waits in the client.
+    // Outlasts the publish timeout, so that the client does not drop a queued record and send later ones of its key.
     'message.timeout.ms': Math.min(publishTimeoutMs * 2, 2_147_483_647),
     retries: 2_147_483_647,
     ...(compression === undefined ? {} : { 'compression.codec': codecs[compression] ?? compression }),
@@ -65,7 +65,7 @@ export function consumerSettings(
 ): ClientSettings {
   const { own, block } = split(options.consumerOptions)
   const { sessionTimeoutMs, heartbeatIntervalMs, fetchMaxWaitMs } = options
-  // In the newer protocol of groups the broker says how long a member may be silent.
+  // With the newer consumer group protocol, the broker sets the session timeout and heartbeat interval.
   const isClassic = (own['group.protocol'] ?? 'classic') === 'classic'
   return {
     ...common(options),
@@ -73,7 +73,7 @@ export function consumerSettings(
     'js.consumer.max.cache.size.per.worker.ms': 250,
     'queued.max.messages.kbytes': 8192,
     'fetch.queue.backoff.ms': 20,
-    // Where a lost connection is found.
+    // Lost connections are detected from these statistics.
     'statistics.interval.ms': 500,
     'topic.metadata.refresh.interval.ms': consumerMetadataMaxAgeMs,
     ...own,
@@ -100,7 +100,7 @@ function logging(logger: object): ClientSettings {
   return { logLevel: warnings, logger }
 }
 
-/** A logger in the form of this client: what it says is detail, the adapter says itself what matters. */
+/** Adapts the logger for this client. Its output is logged at debug level; the adapter logs what matters itself. */
 export function clientLogger(logger: Logger, onError: (line: string) => void = () => undefined): object {
   const say = (line: unknown): void => {
     logger.debug('the Kafka client says', { line: String(line) })

@@ -79,7 +79,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
   }
 }
 
-/** Each record is a call of its own: a call with several of them says nothing about those that were stored. */
+/** Sends each record in its own call: a failed call with several records does not report which were stored. */
 function producerOf(producer: ConfluentProducer): KafkaDriverProducer {
   return {
     async write(topic, records) {
@@ -99,7 +99,7 @@ function producerOf(producer: ConfluentProducer): KafkaDriverProducer {
   }
 }
 
-/** Text is cut off at the first NUL by this client, and bytes of which there are none are no value at all. */
+/** Works around this client's header handling: it truncates strings at the first NUL and treats empty buffers as null. */
 function withBytes(message: KafkaJsMessage): KafkaJsMessage {
   const headers: Record<string, string | Buffer | Buffer[]> = {}
   for (const [name, value] of Object.entries(message.headers))

@@ -24,7 +24,7 @@ interface BrokerStatistics {
   readonly rxidle?: number
 }
 
-/** Brokers close connections that nobody uses; what matters is kept busy by fetches and heartbeats. */
+/** Brokers close idle connections, which is harmless; fetches and heartbeats keep the needed ones busy. */
 const idleUs = 30_000_000
 
 /** Has seen nothing yet. */

@@ -4,7 +4,7 @@ import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
 import { createConnectionWatch } from './connection-watch.ts'
 
-/** Fetches of so many partitions may wait for room at the same time. */
+/** Number of partitions whose batches may wait for buffer space concurrently. */
 const concurrentPartitions = 16
 
 /** Numbers of the two kinds of rebalance. */
@@ -13,7 +13,7 @@ const rebalances = { assign: -175, revoke: -174 } as const
 /** In place of an offset: the first one that the partition holds. */
 const beginning = '-2'
 
-/** How the client tells of a rebalance; it goes on with it when the promise is settled. */
+/** Rebalance callback. The client continues the rebalance when the promise settles. */
 export type OnRebalance = (
   kind: { readonly code?: unknown },
   partitions: readonly { readonly topic: string; readonly partition: number }[],
@@ -43,10 +43,7 @@ export interface MembershipSetup {
   readonly joining: AnswerLimits
 }
 
-/**
- * Joins with a consumer that is new. The client joins again by itself, for ever; what it cannot recover from is only
- * found in its log.
- */
+/** Joins with a new consumer. The client rejoins by itself indefinitely, and reports fatal errors only in its log. */
 export async function joinGroup({
   request: { topic },
   events,
@@ -62,7 +59,10 @@ export async function joinGroup({
   const places = (partitions: Iterable<number>): { topic: string; partition: number }[] =>
     [...partitions].map((partition) => ({ topic, partition }))
 
-  /** An assignment starts at what is committed; of partitions that are kept the client would go on where it stands. */
+  /**
+   * Seeks retained partitions to their committed offsets, where every assignment starts. The client would otherwise
+   * continue from its current position.
+   */
   const rewind = async (kept: readonly number[]): Promise<void> => {
     if (kept.length === 0) return
     const committed = await answerTo(consumer.committed(places(kept), patienceMs), limits)
@@ -83,12 +83,12 @@ export async function joinGroup({
       if (code === rebalances.assign) assigned.add(partition)
       else assigned.delete(partition)
     for (const partition of [...paused]) if (!assigned.has(partition)) paused.delete(partition)
-    // What is revoked altogether is followed by an assignment; what is revoked in part may not be.
+    // An eager revocation is always followed by an assignment; a cooperative one may not be.
     if (code === rebalances.revoke && !isIncremental) return
     try {
       await rewind(kept.filter((partition) => assigned.has(partition)))
     } catch (error) {
-      // The client would swallow the error and keep the partitions, which nobody reads until the next rebalance.
+      // The client would swallow the error and keep the partitions, leaving them unread until the next rebalance.
       end(error)
       return
     }
@@ -111,7 +111,7 @@ export async function joinGroup({
     const last = batch.lastOffset()
     const next = BigInt(last) + 1n
     const end = BigInt(batch.highWatermark)
-    // From here on it is ours: a pause or a seek while it is being taken must not bring it again by itself.
+    // Resolve the offset first, so that a pause or seek during buffering does not make the client redeliver the batch.
     payload.resolveOffset(last)
     await events.onRecords({
       partition: batch.partition,
@@ -173,7 +173,7 @@ export async function joinGroup({
       consumer.pause([{ topic, partitions: [...partitions] }])
     },
     resume(partitions) {
-      // Each call interrupts what the client fetches: only what is paused is worth one.
+      // Each resume call interrupts the client's fetches, so resume only partitions that are paused.
       const waiting = partitions.filter((partition) => paused.delete(partition))
       if (!left && waiting.length > 0) consumer.resume([{ topic, partitions: waiting }])
     },

@@ -76,7 +76,7 @@ export async function findStarts(
       return undefined
     }),
   ])
-  // Offsets are kept for a week after a group was last at work: then its topic comes again from its beginning.
+  // By default, offsets expire a week after a group was last active; the topic is then read from the beginning again.
   const unread = partitions.filter(
     (partition) => !committed.has(partition) && holdsRecords(bounds.get(partition)),
   )
@@ -94,7 +94,8 @@ export async function findStarts(
       const { first, end } = bounds.get(partition) ?? { first: 0n, end: 0n }
       const found = committed.get(partition)
       if (found === undefined) return [partition, { offset: first, isCommitted: false, log }]
-      // Without a mark an earlier version has committed it, and may have stored anything that the log holds by now.
+      // Metadata without `formerUntil` was committed by an earlier version, which may have stored any record now in the
+      // log.
       const { retries, formerUntil = end, log: logThen = log } = readCommitMetadata(found.metadata)
       if (log !== undefined && logThen !== log) {
         logger.error('a topic was deleted and made again: it is read from its first record on', {

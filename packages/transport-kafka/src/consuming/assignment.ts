@@ -34,23 +34,23 @@ interface AssignedPartition {
   end: bigint
   /** Fetches in a row that did not start where they should. */
   misses: number
-  /** Where the last fetch started, or ended, that was not taken and may be right all the same. */
+  /** Start or end offset of the last rejected fetch, which may turn out to be the end of a real gap in the log. */
   beyond: bigint | undefined
 }
 
-/** The partitions that a member has from one join of its group to the next. Settlements end with it. */
+/** The partitions a member owns from one rebalance to the next. Its records cannot be settled after it ends. */
 export interface Assignment {
   /** By number. */
   readonly partitions: ReadonlyMap<number, AssignedPartition>
   /** Commits for it. */
   readonly committer: Committer
-  /** Takes what a fetch brought; false when it does not start where the partition goes on, and nothing was taken. */
+  /** Buffers a fetched batch. Returns false, buffering nothing, if it does not start at the partition's position. */
   take(batch: FetchedBatch): boolean
-  /** The record whose turn it is, of the partitions in turn; undefined where none may be handed out. */
+  /** The next deliverable record, round-robin across partitions; undefined if there is none. */
   next(nowMs: number): NextRecord | undefined
-  /** Records of a partition that wait here, more than any limit where it is too far ahead of what can be committed. */
+  /** Number of buffered records of a partition; infinite if its position is too far ahead of the committable offset. */
   waiting(partition: number): number
-  /** How long until a record may be handed out that may not now; undefined where no time brings one. */
+  /** Time until the next record becomes deliverable; undefined if waiting alone makes none deliverable. */
   waitMs(nowMs: number): number | undefined
   /** A record is done. */
   finish(ref: RecordRef): Promise<SendResult>
@@ -62,16 +62,16 @@ export interface Assignment {
 
 const settled: Promise<SendResult> = Promise.resolve('settled')
 
-/** So many offsets may be read beyond a record that is not finished: all of them come again after a crash. */
+/** Maximum offsets read past an unfinished record. All of them are redelivered after a crash. */
 const mostAhead = 100_000n
 
-/** Misses after which a gap in the log is believed: each of them has made the client fetch from its beginning again. */
+/** Misses after which a gap in the log is accepted as real. Each miss makes the client refetch from the gap's start. */
 const missesForGap = 3
 
 /**
- * Whether a fetch starts where the partition goes on. If it does not, it is from before a seek or an assignment, or the
- * client has passed over offsets without a record; only the latter comes again. What is skipped by mistake is lost, so
- * the client has to bring it several times. `later`: nothing that could be handed out, wait for what comes.
+ * Whether a batch starts at the partition's position. If not, it either predates a seek or an assignment, or the client
+ * skipped offsets that hold no record; only the latter recurs on a refetch. Records skipped by mistake would be lost,
+ * so a gap is accepted only after several fetches. `later`: the batch has no deliverable records; wait for the next.
  */
 function fit(
   known: AssignedPartition,
@@ -175,7 +175,7 @@ export function createAssignment(
     finish({ partition, offset }) {
       const { line, progress } = partitions.get(partition) ?? {}
       line?.finish(offset)
-      // Behind a gap there is nothing to commit yet: it is remembered, and committed with the record that closes it.
+      // An earlier record is unfinished, so there is nothing to commit yet. This one is committed once that gap closes.
       return progress?.finish(offset) === true ? committer.request() : settled
     },
     async putBack({ partition, offset }, { delayMs = 0, attempt, firstFailureAt }, nowMs) {

@@ -7,9 +7,9 @@ const maxRetries = 40
 export interface CommitFacts {
   /** Retries of records that are not finished, by offset. */
   readonly retries: ReadonlyMap<bigint, RecordRetry>
-  /** Records before this offset may be known by their delivery ids: versions before this one went by them. */
+  /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
-  /** Names the log that the offset is from; undefined where that is not known. */
+  /** Id of the topic that the offset belongs to; undefined if unknown. */
   readonly log?: string | undefined
 }
 
@@ -22,7 +22,7 @@ export function writeCommitMetadata({ retries, formerUntil, log }: CommitFacts):
   return JSON.stringify({ litebus: 1, retries: entries, formerUntil: String(formerUntil), log })
 }
 
-/** Reads it; total: what another program wrote there means no retries, and so does an earlier version of this one. */
+/** Parses commit metadata and never throws. Metadata from another program or an earlier version yields no retries. */
 export function readCommitMetadata(text: string | null | undefined): Partial<CommitFacts> & {
   readonly retries: CommitFacts['retries']
 } {

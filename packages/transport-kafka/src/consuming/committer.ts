@@ -8,11 +8,11 @@ import type { CommitPoint, PartitionProgress } from './partition-progress.ts'
 export interface Committer {
   /** Commits the present state of a partition soon; answers when the broker has. */
   request(): Promise<SendResult>
-  /** The state changed and nobody waits for it. */
+  /** Schedules a commit of changed state without waiting for the result. */
   touch(): void
   /** Commits at once what is not committed; resolves when the broker has answered or the assignment is over. */
   flush(): Promise<void>
-  /** The assignment is over: nothing more is committed, and what was asked for is answered `unknown`. */
+  /** Ends the assignment: nothing more is committed, and pending requests resolve with `unknown`. */
   end(): void
 }
 
@@ -24,7 +24,7 @@ export interface CommitterOptions {
   readonly partitions: ReadonlyMap<number, PartitionProgress>
   /** Least time between two commits. */
   readonly intervalMs: number
-  /** Requests that do not wait for that time. */
+  /** Number of pending requests that triggers a commit before the interval elapses. */
   readonly count: number
   /** Told when a commit failed. */
   readonly onFailure: (error: unknown) => void
@@ -40,7 +40,7 @@ interface Snapshot {
   readonly offset: OffsetToCommit
 }
 
-/** Those who wait for the same commit. */
+/** Requests that wait for the same commit. */
 interface Waiting {
   readonly answer: Promise<SendResult>
   readonly resolve: (result: SendResult | Promise<SendResult>) => void
@@ -53,7 +53,7 @@ export function createCommitter(options: CommitterOptions): Committer {
   let waiting: Waiting | undefined
   let running: Promise<void> | undefined
   let over = false
-  /** `isShort`: the next rest is left out. `goOn` ends the one that is taken. */
+  /** `isShort` skips the next pause; `goOn` ends the current one. */
   const pause: { isShort: boolean; goOn?: (() => void) | undefined } = { isShort: false }
 
   const snapshot = (): readonly Snapshot[] =>
@@ -67,7 +67,7 @@ export function createCommitter(options: CommitterOptions): Committer {
 
   const isOver = (): boolean => over
 
-  /** They wait on, with those who have come since. */
+  /** Merges the requests of a failed commit with those that have arrived since. */
   const waitOn = (those: Waiting): void => {
     if (waiting === undefined) {
       waiting = those
@@ -88,7 +88,7 @@ export function createCommitter(options: CommitterOptions): Committer {
         taken?.resolve('unknown')
         return false
       }
-      // The assignment stands, and with it what is finished: it is committed as soon as the broker takes it.
+      // The assignment is still valid, so the finished offsets are retried until the broker accepts them.
       options.onFailure(error)
       if (taken !== undefined) waitOn(taken)
       return false
@@ -158,7 +158,7 @@ export function createCommitter(options: CommitterOptions): Committer {
   }
 }
 
-/** One promise for all of them: a record that is settled costs none of its own. */
+/** The requests share one promise, so settling a record allocates none. */
 function newWaiting(): Waiting {
   const { promise: answer, resolve } = Promise.withResolvers<SendResult>()
   return { answer, resolve, count: 0 }

@@ -17,11 +17,11 @@ export interface RecordPlace {
   readonly handedOut: number
   /** What its last return carries. */
   readonly retry: RecordRetry | undefined
-  /** Whether an earlier version, which went by delivery ids, may have handled it. */
+  /** Whether an earlier version, which used delivery ids as identity, may have handled the record. */
   readonly mayBeFormer: boolean
 }
 
-/** Reads a record; total, whatever its producer wrote. */
+/** Reads a record. Never throws, whatever its producer wrote. */
 export function readDelivery(
   record: FetchedRecord,
   { source, partition, handedOut, retry, mayBeFormer }: RecordPlace,
@@ -50,8 +50,8 @@ function ownIdOf({ headers }: InboundMessage): string | undefined {
 }
 
 /**
- * A topic that is made again, and one of the same name in another cluster, have the same offsets. Time and content of a
- * record never change, and tell it from the one that had its place before.
+ * Offsets repeat in a recreated topic and in a same-named topic of another cluster. A record's timestamp and content
+ * never change, so they distinguish it from an earlier record at the same offset.
  */
 function marksOf({ timestampMs = 0, key, value }: FetchedRecord): string {
   const digest = crc32(value ?? noBody, crc32(key ?? noBody))

@@ -1,13 +1,13 @@
 import type { Clock } from '@litebus/core'
 
-/** Keeps what is fetched ahead of its turn within bounds. */
+/** Bounds the number of prefetched records. */
 export interface FlowControl {
   /**
-   * Resolves when a partition may be fetched again. It waits a moment for room; where none comes, fetches of the
-   * partition are stopped, so that it holds up no other one and no heartbeat.
+   * Resolves when the client may continue fetching. Waits briefly for buffer space; if none frees up, pauses the
+   * partition so that it blocks neither other partitions nor heartbeats.
    */
   hold(partition: number, waiting: () => number): Promise<void>
-  /** Records left the lines: waits end and stopped partitions are fetched again where there is room. */
+  /** Call after records have left the buffers: ends waits and resumes paused partitions that have space again. */
   drained(): void
   /** Forgets all partitions, after their assignment. */
   reset(): void
@@ -27,7 +27,7 @@ export interface FlowControlOptions {
   readonly clock: Clock
 }
 
-/** Nothing is held. */
+/** Creates flow control with no partition paused. */
 export function createFlowControl({ most, waitMs, pause, resume, clock }: FlowControlOptions): FlowControl {
   const paused = new Map<number, () => number>()
   const waits = new Set<{ readonly waiting: () => number; readonly end: () => void }>()

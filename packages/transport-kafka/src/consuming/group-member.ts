@@ -57,18 +57,18 @@ export function createGroupMember({
   let started = false
   let trying = false
   let joinedAt = 0
-  /** Sessions in a row that ended soon after they began. */
+  /** Consecutive sessions that ended within one session timeout of joining. */
   let shortSessions = 0
   /** Ends the session that is being opened. */
   let opening = new AbortController()
-  /** The log of the last assignment. */
+  /** Topic id seen at the last assignment. */
   let lastLog: string | undefined
 
   const isOver = (): boolean => over.signal.aborted
   const pauseBetween = (attempt: number): Promise<void> =>
     sleep(clock, backoffDelayMs(attempt, options.reconnect, random), over.signal)
 
-  /** Kafka deletes committed offsets with their topic, so they do not always tell that it is another one. */
+  /** Kafka deletes committed offsets with their topic, so their metadata does not always reveal a recreated topic. */
   const onReady: GroupSessionEvents['onReady'] = (assignment) => {
     const [known] = assignment.partitions.values()
     const log = known?.progress.log ?? lastLog
@@ -119,10 +119,11 @@ export function createGroupMember({
   }
 
   const keepTrying = async (): Promise<void> => {
-    // A session that ends while it opens is told of twice.
+    // A session that ends while it is opening is reported twice.
     if (trying) return
     trying = true
-    // One of them may be chance. More would make the whole group assign anew each time, and nobody get on.
+    // Rejoin at once after one short session, but back off after more: every join rebalances the whole group, and
+    // constant rebalances would stall all members.
     if (shortSessions > 1) await pauseBetween(shortSessions - 1)
     for (let attempt = 1; !isOver() && session === undefined; attempt += 1) {
       try {
@@ -143,7 +144,7 @@ export function createGroupMember({
     trying = false
   }
 
-  /** The topic is there, so the broker is: a group that cannot be joined yet may still be loading. */
+  /** Retries the first join: the topic lookup showed that the broker is up, so the group may just be still loading. */
   const openFirst = async (): Promise<GroupSession> => {
     const deadline = clock.monotonic() + options.joinTimeoutMs
     for (let attempt = 1; ; attempt += 1) {
@@ -156,7 +157,10 @@ export function createGroupMember({
     }
   }
 
-  /** The client looks for a topic that is gone without end and without a word, and goes on where one is made again. */
+  /**
+   * Detects a deleted or recreated topic. The client silently retries a missing topic forever, and continues if it is
+   * recreated.
+   */
   const watchTopic = async (): Promise<void> => {
     const grace = options.missingSourceGraceMs
     const limits = { clock, limitMs: options.connectTimeoutMs }

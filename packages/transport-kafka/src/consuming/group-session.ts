@@ -18,9 +18,9 @@ export interface GroupSessionEvents {
   readonly onSuspended: (assignment: Assignment) => void
   /** Records came, or the broker answers again; resolves when the partition may be fetched again. */
   readonly onRecords: (assignment: Assignment, partition: number) => Promise<void>
-  /** The session is over, unasked: another one may go on. */
+  /** The session ended unexpectedly; a new session may succeed. */
   readonly onEnded: (error: unknown) => void
-  /** No other session would do better. */
+  /** The session failed with an error that a new session would hit too. */
   readonly onFailed: (error: Error) => void
 }
 
@@ -28,7 +28,7 @@ export interface GroupSessionEvents {
 export interface GroupSession extends Pick<KafkaMembership, 'pause' | 'resume'> {
   /** True once it is over, however it ended. */
   readonly ended: boolean
-  /** Looks whether the topic still is the one that was assigned; one that was made again is read from its beginning. */
+  /** Checks that the topic id is unchanged since the assignment. A recreated topic is read from the beginning. */
   lookAtLog(): Promise<void>
   /** Commits what is finished and leaves the group. */
   leave(): Promise<void>
@@ -50,7 +50,7 @@ export interface GroupSessionSetup {
   readonly signal: AbortSignal
 }
 
-/** Fetches in a row that did not start where they should, after which the log itself is looked at. */
+/** Consecutive fetches starting at the wrong offset after which the partition's offset range is checked. */
 const missesBeforeDoubt = 2
 
 /**
@@ -97,7 +97,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
         if (generation !== mine) return
         assignment = found
         logger.info('partitions are assigned', { ...request, partitions: partitions.join(' ') })
-        // A group without an offset starts here: committed, a record that is deleted unread is noticed.
+        // Commit the start offset of a group that has none, so that records deleted before being read are detected.
         found.committer.touch()
         first.resolve(undefined)
         events.onReady(found)
@@ -139,7 +139,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
       await events.onRecords(mine, partition)
       return
     }
-    // From before a seek or an assignment, or the client went elsewhere because the place is gone from the log.
+    // The batch predates a seek or an assignment, or the client reset its offset because ours is out of range.
     const { progress } = known
     const membership = await joined
     membership.seek(partition, progress.position)
@@ -150,7 +150,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
     await putRight(membership, { partition, progress, lowest, highest })
   }
 
-  /** The client has committed a place of its own choice: ours is committed again, so that the gap stays visible. */
+  /** The client has committed the offset it reset to. Commits ours again, so that the gap stays detectable. */
   const putRight = async (
     membership: KafkaMembership,
     { partition, progress, lowest, highest }: Gap,
@@ -218,7 +218,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
     if (mine !== assignment || log === undefined) return
     const progresses = [...mine.partitions.values()].map(({ progress }) => progress)
     if (progresses.every((progress) => (progress.log ?? log) === log)) {
-      // The id could not be read at the assignment: from now on this one is compared with.
+      // The topic id could not be read at assignment; use this one for later comparisons.
       const unnamed = progresses.filter((progress) => progress.log === undefined)
       for (const progress of unnamed) progress.nameLog(log)
       if (unnamed.length > 0) mine.committer.touch()
@@ -226,7 +226,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
     }
     assign([...mine.partitions.keys()])
     await preparing
-    // The client would wait at its old place until there is a record again.
+    // Without a seek, the client would wait at its old offset until a record appears there.
     for (const [partition, { progress }] of current()?.partitions ?? [])
       membership.seek(partition, progress.position)
   }

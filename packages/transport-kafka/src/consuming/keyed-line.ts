@@ -2,21 +2,21 @@ import type { LinedRecord, OffsetRecord, PartitionLine } from './partition-line.
 
 interface Entry<R> {
   readonly record: R
-  /** What it keeps its order with; known once something went back. */
+  /** Ordering key; computed lazily, once some record has been requeued. */
   key: string | undefined
   handedOut: number
   notBeforeMs: number
 }
 
-/** So many places at the front may be empty before the line closes up. */
+/** Maximum consumed slots at the front of the array before it is compacted. */
 const mostEmpty = 1024
 
-/** So many records may wait here behind others of their keys before nothing more is fetched. */
+/** Held records up to this number do not count toward the prefetch limit. */
 const mostHeld = 500
 
 /**
- * A line in which only those of one key keep their order: what goes back holds up the records behind it that have its key,
- * and no others. `keyOf` answers undefined where a record keeps no order with any other.
+ * A queue with per-key ordering: a requeued record blocks only later records with the same key. `keyOf` returns
+ * undefined for a record that has no ordering constraint.
  */
 export function createKeyedLine<R extends OffsetRecord>(
   keyOf: (record: R) => string | undefined,
@@ -25,7 +25,7 @@ export function createKeyedLine<R extends OffsetRecord>(
   let fresh: Entry<R>[] = []
   /** Where in `fresh` the first one stands. */
   let head = 0
-  /** By key: what went back, and what waits behind it, in the order of the log. Empty as long as nothing goes back. */
+  /** By key: requeued records and those blocked behind them, in offset order. Empty until a record is requeued. */
   const held = new Map<string, Entry<R>[]>()
   let heldCount = 0
   const inFlight = new Map<bigint, Entry<R>>()
@@ -50,7 +50,10 @@ export function createKeyedLine<R extends OffsetRecord>(
     inFlight.set(entry.record.offset, entry)
     return entry
   }
-  /** Heads of keys of which nothing is in flight: that may have to go back as well, and would then be overtaken. */
+  /**
+   * First held record of each key with nothing in flight. An in-flight record may be requeued too and must not be
+   * overtaken.
+   */
   const heads = (): readonly (readonly [string, Entry<R>])[] => {
     if (held.size === 0) return []
     const busy = new Set([...inFlight.values()].map(keyOfEntry))

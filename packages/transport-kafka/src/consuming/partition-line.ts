@@ -13,9 +13,9 @@ export interface LinedRecord<R> {
 }
 
 /**
- * The records of one partition that were fetched and are not finished: a line in the order of the log, and those in
- * flight. A record that goes back takes its place in the line again, and nothing of the partition is handed out before
- * it. Without I/O; times are monotonic milliseconds.
+ * The fetched, unfinished records of one partition: a queue in offset order, plus those in flight. A requeued record
+ * returns to its position, and no later record of the partition is delivered before it. No I/O; times are monotonic
+ * milliseconds.
  */
 export interface PartitionLine<R extends OffsetRecord> {
   /** Records in the line. */
@@ -26,13 +26,13 @@ export interface PartitionLine<R extends OffsetRecord> {
   add(records: readonly R[]): void
   /** Takes the record whose turn it is at a time; undefined where none may be handed out. */
   take(nowMs: number): LinedRecord<R> | undefined
-  /** How long until the first one may be handed out; undefined where no time brings it. */
+  /** Time until the first record becomes deliverable; undefined if waiting alone does not make it so. */
   waitMs(nowMs: number): number | undefined
   /** A record in flight is done. */
   finish(offset: bigint): void
   /**
-   * A record in flight goes back to its place, not to be handed out before a time. Until everything else in flight has
-   * ended nothing is handed out: it may have to go back as well, and would then be overtaken.
+   * Requeues an in-flight record at its position, to be delivered no earlier than `notBeforeMs`. Delivery stops until
+   * all other in-flight records are settled: they may be requeued too and must not be overtaken.
    */
   putBack(offset: bigint, notBeforeMs: number): void
   /** Everything in flight goes back to its place at once. */
@@ -45,7 +45,7 @@ interface Entry<R> {
   notBeforeMs: number
 }
 
-/** So many places at the front may be empty before the line closes up. */
+/** Maximum consumed slots at the front of the array before it is compacted. */
 const mostEmpty = 1024
 
 /** An empty line. */

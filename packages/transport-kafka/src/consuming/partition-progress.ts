@@ -1,4 +1,4 @@
-/** What a return of a record carries to its next delivery, also to one after a crash. */
+/** Retry state that a requeued record carries to its next delivery, even after a crash. */
 export interface RecordRetry {
   /** Attempts made so far. */
   readonly attempt: number
@@ -16,7 +16,7 @@ export interface CommitPoint {
   readonly version: number
   /** Records before this offset may be known by their delivery ids. */
   readonly formerUntil: bigint
-  /** Names the log; undefined where that is not known. */
+  /** Topic id; undefined if unknown. */
   readonly log: string | undefined
 }
 
@@ -30,7 +30,7 @@ export interface PartitionProgress {
   readonly position: bigint
   /** Records before this offset may be known by their delivery ids. */
   readonly formerUntil: bigint
-  /** Names the log; undefined where that is not known. */
+  /** Topic id; undefined if unknown. */
   readonly log: string | undefined
   /** First offset that is not finished. */
   readonly committable: bigint
@@ -45,11 +45,11 @@ export interface PartitionProgress {
   fetched(offsets: readonly bigint[], next: bigint): void
   /** A record is done. True when everything before it is done as well, so that the next commit includes it. */
   finish(offset: bigint): boolean
-  /** A record goes back; what it carries travels in the metadata of the next commit. */
+  /** Records a requeue; the retry state is stored in the metadata of the next commit. */
   returned(offset: bigint, retry: RecordRetry | undefined): void
   /** What a record carries from its last return. */
   retryOf(offset: bigint): RecordRetry | undefined
-  /** Names a log that was not known; the name travels with the next commit. */
+  /** Sets a previously unknown topic id, which is stored with the next commit. */
   nameLog(log: string): void
   /** What to commit now. */
   commitPoint(): CommitPoint
@@ -67,16 +67,16 @@ export interface ProgressStart {
   readonly retries?: ReadonlyMap<bigint, RecordRetry>
   /** Records before this offset may be known by their delivery ids. @defaultValue 0, none */
   readonly formerUntil?: bigint
-  /** Names the log. */
+  /** Topic id. */
   readonly log?: string | undefined
 }
 
-/** So many offsets may be passed before the list of those that are open closes up. */
+/** Maximum finished entries at the front of `open` before it is compacted. */
 const mostPassed = 1024
 
 /** Progress of a partition from its start. */
 export function createPartitionProgress(start: ProgressStart): PartitionProgress {
-  /** Offsets of records that were fetched and not known to be part of the finished beginning, ascending. */
+  /** Fetched offsets in ascending order; those before `head` are finished. */
   let open: bigint[] = []
   /** Where in `open` the first record that is not finished stands. */
   let head = 0

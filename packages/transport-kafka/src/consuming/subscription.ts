@@ -81,7 +81,7 @@ export async function startKafkaSubscription(
     for (let from = withRoom(); from !== undefined; from = withRoom()) {
       const next = from.next(clock.monotonic())
       if (next === undefined) break
-      // It leaves its line only: its offset stays open until it is accepted.
+      // Removes the record from the queue only: its offset stays uncommitted until it is accepted.
       if (scans) from.partitions.get(next.ref.partition)?.line.finish(next.ref.offset)
       subscription.add(next.ref, next.facts)
     }

@@ -4,15 +4,16 @@ import { partitionOfMessage } from './write-attempts.ts'
 /** Options of this client, in the form in which it takes them. */
 export type ClientSettings = Record<string, unknown>
 
-/** A short patience: whoever calls knows better than the client whether trying again is worth it. */
+/** Short retry delays: the caller knows better than the client whether further retries are worthwhile. */
 const retry = { initialRetryTime: 100, maxRetryTime: 1000 }
 
-/** Beside the largest record batch a fetch has to have room for those before it that compaction has emptied. */
+/** Extra fetch space for batches emptied by compaction that precede a record batch of maximum size. */
 const slackBytes = 64 * 1024
 
 /**
- * KafkaJS decodes what a fetch brings in one turn of the event loop, in which nothing else happens: with its own 10 MiB
- * that is tens of thousands of records. But a record batch has to fit in, or KafkaJS may never come past what precedes it.
+ * KafkaJS decodes a fetch response synchronously, blocking the event loop; its default of 10 MiB means tens of
+ * thousands of records. The limit must still fit a whole record batch, or KafkaJS may never get past the data preceding
+ * it.
  */
 function fetchLimits({ maxMessageBytes }: ResolvedKafkaOptions): ClientSettings {
   const bytes = Math.max(maxMessageBytes, 1024 * 1024) + slackBytes
@@ -39,7 +40,7 @@ export function clientSettings(
   }
 }
 
-/** A producer that repeats a request only under the same sequence number, and writes where it is told. */
+/** Settings for an idempotent producer: retries reuse the sequence number, and each message names its partition. */
 export function producerSettings({ producerOptions }: ResolvedKafkaOptions): ClientSettings {
   return {
     ...producerOptions,
@@ -50,7 +51,7 @@ export function producerSettings({ producerOptions }: ResolvedKafkaOptions): Cli
   }
 }
 
-/** A consumer that never restarts by itself: it would be a second member, whose records nobody takes. */
+/** Settings for a consumer that never restarts itself: it would rejoin as a second member whose records go unhandled. */
 export function consumerSettings(options: ResolvedKafkaOptions, group: string): ClientSettings {
   const { consumerOptions } = options
   return {

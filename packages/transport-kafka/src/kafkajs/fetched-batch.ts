@@ -2,7 +2,9 @@ import type { FetchedBatch } from '../driver.ts'
 import type { KafkaJsBatch, KafkaJsFetchedMessage } from './client-shape.ts'
 import { recordOf } from './records.ts'
 
-/** Offset behind the record batch that the last record belongs to: compaction may have taken those that followed it. */
+/**
+ * The offset after the record batch containing the last record; compaction may have removed the batch's later records.
+ */
 export function nextOf(batch: KafkaJsBatch): bigint {
   const { firstOffset, lastOffsetDelta } = batch.rawMessages?.at(-1)?.batchContext ?? {}
   const last = BigInt(batch.lastOffset())
@@ -59,8 +61,9 @@ export function offsetOf(digits: string | undefined): bigint | undefined {
 }
 
 /**
- * KafkaJS hands out records of aborted transactions where several of them overlap, and from a record on whose key is
- * four zero bytes. Those whose end came with the same fetch are known here.
+ * Filters out records of aborted transactions, which KafkaJS delivers when several such transactions overlap, or from a
+ * record whose key is four zero bytes onward. Only transactions whose abort marker is in the same fetch can be
+ * detected.
  */
 function withoutAborted({ messages, rawMessages = [] }: KafkaJsBatch): readonly KafkaJsFetchedMessage[] {
   if (!rawMessages.some(isAbortMarker)) return messages

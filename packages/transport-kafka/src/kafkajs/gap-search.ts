@@ -7,17 +7,21 @@ export interface GapSearchOptions {
 }
 
 /**
- * Finds where a gap ends in which a fetch has started. Compaction takes records out of a record batch and leaves its
- * end where it was. The broker sends the whole batch; KafkaJS drops what lies before the offset that was asked for, and
- * where nothing is left it goes on by one offset, to be sent the same batch again. A batch tells where it ends only with
- * a record, so it is fetched from further and further back until one comes. What comes twice is not handed out twice.
+ * Finds the end of a compaction gap in which a fetch has started. Compaction removes records from a record batch but
+ * keeps its last offset. The broker sends the whole batch; KafkaJS drops the records before the requested offset and,
+ * if none remain, advances by one offset and receives the same batch again. A batch's last offset is visible only on
+ * its records, so the search fetches from ever earlier offsets until it gets one. Refetched records are not delivered
+ * again.
  */
 export interface GapSearch {
   /** A fetch from this offset brought records, all of them before it. */
   nothingFrom(partition: number, offset: bigint): void
-  /** A fetch from this offset brought records. Answers with the offset whose gap it ends, or else with its own. */
+  /**
+   * A fetch from this offset returned records. Returns the start of the gap that they end, else the fetch offset;
+   * undefined if they all precede the gap.
+   */
   cameFrom(partition: number, offset: bigint, next: bigint): bigint | undefined
-  /** Somebody decides anew where a partition goes on, or all of them. */
+  /** Cancels the search for one partition, or for all, after a seek or a rebalance. */
   forget(partition?: number): void
 }
 
@@ -42,7 +46,7 @@ export function createGapSearch({ seek, firstOffset }: GapSearchOptions): GapSea
   const stepBack = (partition: number, search: Search): void => {
     const far = search.wanted - search.back
     const from = far > search.lowest ? far : search.lowest
-    // At the first record there is no further back: the client goes on by single offsets from here.
+    // The search has reached the first offset; from here the client advances one offset at a time.
     if (from === search.from) return
     search.from = from
     search.back *= growth

@@ -28,7 +28,7 @@ export function createKafkaJsDriver(
 ): KafkaDriver {
   const { clock, closeTimeoutMs: limitMs } = options
   const clients = createClients(options, given)
-  // The broker answers in time that it has waited long enough for its replicas.
+  // Longer than the broker's wait for its replicas, so that its timeout response arrives first.
   const producing = clients.open({ requestTimeoutMs: options.publishTimeoutMs + answerMs })
   const asking = clients.open({ requestTimeoutMs: options.connectTimeoutMs })
   const limits = { clock, limitMs: options.joinTimeoutMs }
@@ -41,7 +41,7 @@ export function createKafkaJsDriver(
     )
   }
 
-  /** An assigner of one's own may know how to deal out several topics. */
+  /** Other topics that group members consume. Empty with a custom assigner, which may support several topics. */
   const otherTopicsOf = async ({ group, topic }: GroupTopic): Promise<readonly string[]> => {
     if (options.consumerOptions['partitionAssigners'] !== undefined) return []
     const { groups } = await admin.call(
@@ -65,7 +65,7 @@ export function createKafkaJsDriver(
     },
     async join(request, events, { recorded = false } = {}) {
       const consuming = clients.open({
-        // Members wait for the assignment of one of them, and for its session to end where that one has died.
+        // Members wait for the group leader's assignment, or for its session to time out if it has died.
         requestTimeoutMs: options.sessionTimeoutMs + answerMs,
         onLost: events.onConnectionLost,
       })
@@ -133,7 +133,7 @@ export function createKafkaJsDriver(
     },
     async close() {
       await answerIfAny(Promise.all([admin.close(), logs.close()]), { clock, limitMs })
-      // What has not answered until now would keep the process alive for as long as its requests may take.
+      // Connections that are still unresponsive would keep the process alive until their requests time out.
       clients.destroy()
     },
   }
@@ -143,7 +143,7 @@ function topicsIn(memberMetadata: Buffer): readonly string[] {
   return kafkajs.AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics ?? []
 }
 
-/** Number of topics among what has settings. */
+/** Config resource type for topics in the Kafka protocol. */
 const topicResource = 2
 
 const missingTopicErrors: ReadonlySet<string> = new Set([
@@ -169,8 +169,8 @@ function producerOf(producer: KafkaJsProducer, options: ResolvedKafkaOptions): K
 }
 
 /**
- * When the leader of a partition changes while the client repeats a call, to a node that has answered for other
- * partitions already, the client sends that partition to nobody, and resolves: so says its source.
+ * Guards against a silent drop, evident in the KafkaJS source: if a partition's leader moves during a retry to a broker
+ * that has already responded for other partitions, the client skips that partition and still resolves.
  *
  * @throws WriteFailures for the records of partitions without an answer.
  */

@@ -29,7 +29,7 @@ export function isAnswer(error: unknown): boolean {
   return protocolErrorOf(error) !== undefined
 }
 
-/** What to tell the user of a topic that this client will never read on; undefined where trying again may help. */
+/** The error to report if this client can never read further in the topic; undefined if a retry may help. */
 export function unreadable(error: unknown, topic: string): TopologyMismatchError | undefined {
   const causes = causesOf(error)
   const missing = causes.find(({ name }) => name === 'KafkaJSNotImplemented')
@@ -39,7 +39,7 @@ export function unreadable(error: unknown, topic: string): TopologyMismatchError
         'register it in CompressionCodecs of kafkajs, or use confluentClient',
       { cause: error },
     )
-  // It hands all records of a batch to one call as arguments, which have to fit on the stack.
+  // KafkaJS passes all records of a batch as arguments of one call, which can overflow the stack.
   const isOverflow = causes.some(
     ({ name, message }) => name === 'RangeError' && String(message).includes('call stack'),
   )

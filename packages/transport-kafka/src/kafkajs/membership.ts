@@ -8,7 +8,7 @@ import { createGapSearch } from './gap-search.ts'
 import { unreadable } from './kafkajs-errors.ts'
 import type { ClientInUse } from './own-clients.ts'
 
-/** Fetches of so many partitions may wait for room at the same time. */
+/** Number of partitions whose batches may wait for buffer space concurrently. */
 const concurrentPartitions = 16
 
 /** What a member works with. */
@@ -29,7 +29,7 @@ export interface MembershipSetup {
 interface GroupJoin {
   /** Its partitions by topic. */
   readonly memberAssignment: Readonly<Record<string, readonly number[]>>
-  /** Whether it has dealt them out. */
+  /** Whether this member is the group leader, which computed the assignment. */
   readonly isLeader?: boolean
 }
 
@@ -46,7 +46,7 @@ export async function joinGroup(
   let joined = false
   let left = false
   let joins = 0
-  /** From a crash on the client has nothing to pause or to seek, and throws; it says what happened only later. */
+  /** After a crash, the client throws on pause and seek, and reports the crash only later. */
   let stopped = false
 
   const seek = (partition: number, offset: bigint): void => {
@@ -61,7 +61,7 @@ export async function joinGroup(
       if (!left) listener(payload)
     })
   }
-  /** One member too many for the topic, or the leader of the group consumes another one and has dealt out that. */
+  /** No partitions: either there are more members than partitions, or the group leader assigned a different topic. */
   const withoutPartitions = async (join: number): Promise<void> => {
     const others = await otherTopics().catch(() => [])
     if (left || join !== joins) return
@@ -75,7 +75,7 @@ export async function joinGroup(
     if (partitions.length > 0 || isLeader) events.onAssigned(partitions)
     else void withoutPartitions(joins)
   })
-  // Whoever leads the group deals out its own topic, also to members that consume another one.
+  // The group leader assigns its own topic, even to members that subscribe to another.
   listen('RECEIVED_UNSUBSCRIBED_TOPICS', (received: { readonly topicsNotSubscribed: readonly string[] }) => {
     events.onEnded(sharedGroup(request, received.topicsNotSubscribed))
   })
@@ -98,7 +98,7 @@ export async function joinGroup(
     if (joined) events.onEnded(reason)
     else joining.failure = reason
   })
-  // The client skips what holds no record, and says so nowhere else.
+  // The client skips batches without deliverable records, and reports them only through this event.
   listen('START_BATCH_PROCESS', (batch: BatchEvent) => {
     if (batch.batchSize > 0) return
     if (batch.firstOffset === null) gaps.nothingFrom(batch.partition, BigInt(batch.lastOffset))
@@ -112,7 +112,7 @@ export async function joinGroup(
     const next = nextOf(batch)
     const from = offsetOf(batch.fetchedOffset)
     const askedFor = from === undefined ? undefined : gaps.cameFrom(batch.partition, from, next)
-    // What comes from before a gap that is searched has been handled long ago.
+    // Records from before the gap being searched have already been handled.
     if (from === undefined || askedFor !== undefined)
       await events.onRecords(fetchedBatch(batch, { askedFor, next }))
     payload.resolveOffset(String(next - 1n))
@@ -132,7 +132,7 @@ export async function joinGroup(
 
   return {
     async commit(offsets) {
-      // The call of a batch commits once; the other one tries again by itself, also after the next assignment.
+      // The batch's commit function tries once; `commitOffsets` retries by itself, even after the next rebalance.
       if (commitOnce !== undefined)
         await commitOnce({ topics: [{ topic, partitions: offsets.map(commitOf) }] })
       else await consumer.commitOffsets(offsets.map((offset) => ({ topic, ...commitOf(offset) })))
@@ -156,7 +156,7 @@ export async function joinGroup(
   }
 }
 
-/** Without them nobody would know of an assignment, and of its end. */
+/** Without these events, the transport could not tell when an assignment starts or ends. */
 function requireEvents(consumer: { readonly events?: KafkaJsConsumer['events'] }): void {
   const missing = ['GROUP_JOIN', 'REBALANCING', 'CRASH'].filter((name) => !hasEvent(consumer, name))
   if (missing.length === 0) return

@@ -1,7 +1,7 @@
 import kafkajs from 'kafkajs'
 import type { KafkaJsClient } from './client-shape.ts'
 
-/** What is an option of the transport is none of the client: the transport goes by its own. */
+/** Consumer options that must be set through the corresponding transport option instead. */
 const optionsOfTransport: Readonly<Record<string, string>> = {
   groupId: 'groupId',
   sessionTimeout: 'sessionTimeoutMs',
@@ -28,7 +28,7 @@ export function kafkaJsFaults(options: JudgedOptions): readonly string[] {
     .map(([name, own]) => `expected ${own} of the transport, found consumerOptions.${name}`)
   if (producerOptions['transactionalId'] !== undefined)
     faults.push('expected producerOptions without transactionalId: nothing is published in transactions')
-  // Heartbeats go out between fetches, and a fetch may wait for records and then as long again for room here.
+  // Heartbeats are sent between fetches, and a fetch may wait for records and then as long again for buffer space.
   const silentMs = options.heartbeatIntervalMs + 2 * options.fetchMaxWaitMs
   const { rebalanceTimeout = 60_000 } = consumerOptions
   if (silentMs > Math.min(options.sessionTimeoutMs, Number(rebalanceTimeout)))
@@ -38,7 +38,7 @@ export function kafkaJsFaults(options: JudgedOptions): readonly string[] {
     )
   if (consumerOptions['readUncommitted'] === true)
     faults.push('expected consumerOptions without readUncommitted: what may be aborted is not handed out')
-  // A client of one's own may come from another copy of KafkaJS, whose codecs nobody sees from here.
+  // A user-supplied client may come from another copy of KafkaJS, whose codecs are not visible here.
   const codec = options.client === undefined ? codecFault(options.compression) : undefined
   if (codec !== undefined) faults.push(codec)
   const { retries = 1 } = (producerOptions['retry'] ?? {}) as { readonly retries?: unknown }
@@ -47,14 +47,14 @@ export function kafkaJsFaults(options: JudgedOptions): readonly string[] {
   return faults
 }
 
-/** A codec that is not there is first missed by the first message, and by every one after it. */
+/** Checks the codec up front: a missing one would otherwise surface only at the first publish, and fail every publish. */
 function codecFault(compression = 0): string | undefined {
   if (compression === 0) return undefined
   const codecs = kafkajs.CompressionCodecs as Readonly<Record<number, (() => unknown) | undefined>>
   try {
     if (codecs[compression]?.() !== undefined) return undefined
   } catch {
-    // It is named, and not there.
+    // KafkaJS lists the codec but does not implement it.
   }
   return `expected a codec for compression ${String(compression)}, found none; register it in CompressionCodecs of kafkajs before the transport is made`
 }

@@ -11,13 +11,13 @@ import {
   type WatchedSockets,
 } from './watched-sockets.ts'
 
-/** A client, and what can be done with its connections; nothing can with those of a client that was given. */
+/** A client and control over its connections. For a user-supplied client, `release` and `destroy` do nothing. */
 export interface ClientInUse {
   /** The client. */
   readonly client: KafkaJsClient
   /** The same as it was made. */
   readonly raw: KafkaJsClient
-  /** Whoever closes its connections from now on does so on purpose. */
+  /** Treats connection closes from now on as intentional, not as losses. */
   release(): void
   /** Ends what is left of its connections, and opens no others. */
   destroy(): void
@@ -47,7 +47,10 @@ export function createClients(
   const inUse = new Map<ClientInUse, WatchedSockets>()
   const make = (options.clientOptions['socketFactory'] as SocketFactory | undefined) ?? openSocket
 
-  /** What is dead for one of them is dead for all, and the others would find that out one request after the other. */
+  /**
+   * A broker that is unresponsive for one client is so for all; the others would otherwise find out one timeout at a
+   * time.
+   */
   const dropSilent = (request: UnansweredRequest): void => {
     for (const sockets of inUse.values()) sockets.dropSilent(request)
   }
@@ -82,7 +85,7 @@ export function createClients(
   }
 }
 
-/** Whatever it makes says which of its requests are not answered. */
+/** Wraps a client so that its producers, consumers and admins report request timeouts. */
 function reportingSilence(
   client: KafkaJsClient,
   report: (request: UnansweredRequest) => void,

@@ -1,6 +1,6 @@
 import type { KafkaJsClient } from './client-shape.ts'
 
-/** Asks which log a topic has now: KafkaJS has no call for it, but a connection that speaks the protocol. */
+/** Looks up topic ids. KafkaJS has no API for this, so a raw protocol request is sent over its connection. */
 export interface TopicIdAdmin {
   /** Connects. */
   connect(): Promise<void>
@@ -37,7 +37,7 @@ interface ProtocolRequest {
 /** The metadata request in its first version with ids of topics: Kafka 2.8 and later. */
 const metadata = { apiKey: 3, apiVersion: 10, apiName: 'Metadata' } as const
 
-/** Uses a client that has clusters as KafkaJS 2 has them; of any other one no topic has an id. */
+/** Relies on the cluster internals of KafkaJS 2; with any other client, topic ids are undefined. */
 export function topicIdAdmin(client: KafkaJsClient): TopicIdAdmin {
   const cluster = clusterOf(client)
   return {
@@ -76,14 +76,17 @@ function clusterOf(client: KafkaJsClient): Cluster | undefined {
 const none = Buffer.alloc(1)
 const anyId = Buffer.alloc(16)
 
-/** From the tags of the header on: one topic by name, which is not created, without what may be done with it. */
+/**
+ * Encodes the request from the header's tagged fields on: one topic by name, no auto-creation, no authorized
+ * operations.
+ */
 function requestFor(topic: string): Buffer {
   const name = Buffer.from(topic)
   const flags = Buffer.alloc(3)
   return Buffer.concat([none, lengthOf(1), anyId, lengthOf(name.byteLength), name, none, flags, none])
 }
 
-/** Lengths are one more than they are: 0 stands for what is not there. */
+/** Encodes a compact length: an unsigned varint of the length plus one, since 0 means null. */
 function lengthOf(count: number): Buffer {
   const bytes: number[] = []
   let rest = count + 1

@@ -28,9 +28,9 @@ export interface UnansweredRequest {
 export interface WatchedSockets {
   /** Makes them. */
   readonly factory: SocketFactory
-  /** Ends those on which nothing came since this request: KafkaJS would repeat it there again and again. */
+  /** Destroys sockets that have received nothing since this request; KafkaJS would keep retrying on them. */
   dropSilent(request: UnansweredRequest): void
-  /** Whoever closes them from now on does so on purpose. */
+  /** Treats socket closes from now on as intentional, not as losses. */
   release(): void
   /** Ends all of them at once, and makes no others. */
   destroy(): void
@@ -45,12 +45,12 @@ export interface SocketEvents {
 }
 
 const keepAliveMs = 60_000
-/** Brokers close connections that nobody uses; fetching and heartbeats keep the ones that matter busy. */
+/** Brokers close idle connections, which is harmless; fetches and heartbeats keep the needed ones busy. */
 const idleMs = 30_000
 
-/** Wraps a factory. KafkaJS has no event for a lost connection, and never gives up one that is dead without a word. */
+/** Wraps a socket factory. KafkaJS has no event for a lost connection and never drops a half-open one. */
 export function watchSockets(make: SocketFactory, { onLost, onSilent }: SocketEvents): WatchedSockets {
-  /** `answered`: bytes written when something came last; a socket that has written no others waits for nothing. */
+  /** `answered`: bytes written when data last arrived. A socket that has written nothing since awaits no response. */
   const open = new Map<net.Socket, { readonly broker: string; heardAt: number; answered: number }>()
   let released = false
   let ended = false
@@ -81,7 +81,7 @@ export function watchSockets(make: SocketFactory, { onLost, onSilent }: SocketEv
     dropSilent({ broker, sentAt }) {
       const silentMs = Date.now() - sentAt
       const since = performance.now() - silentMs
-      // What came while this process was busy is read first.
+      // First let the event loop read data that arrived while the process was busy.
       setImmediate(() => {
         const silent = [...open].filter(
           ([socket, state]) =>
@@ -97,16 +97,13 @@ export function watchSockets(make: SocketFactory, { onLost, onSilent }: SocketEv
     destroy() {
       released = true
       ended = true
-      // The client waits for an end of those that it has not ended itself, and hears of it by an error only.
+      // For sockets that it did not end itself, the client notices the close only through an error.
       for (const socket of open.keys()) socket.destroy(socket.writableEnded ? undefined : new Error('closed'))
     },
   }
 }
 
-/**
- * The factory that is usual, with one difference: nothing waits for an acknowledgement of the network before it is
- * sent, which costs up to 40 ms a request.
- */
+/** Like the default socket factory, but with Nagle's algorithm disabled, which costs up to 40 ms per request. */
 export function openSocket({ host, port, ssl, onConnect }: SocketRequest): net.Socket {
   const socket =
     typeof ssl === 'object' && ssl !== null

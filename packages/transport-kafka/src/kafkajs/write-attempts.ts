@@ -3,10 +3,10 @@ import { RefusedInDoubt, refusalOf } from './kafkajs-errors.ts'
 
 const onAttempt: unique symbol = Symbol('onAttempt')
 
-/** By which an attempt is sent; the client replaces them, and never changes them. */
+/** Partition leaders used for one attempt. The client replaces this array and never mutates it. */
 type Leaders = readonly { readonly partitionId: number; readonly leader: number }[]
 
-/** The first message of a write hears of its attempts; so does a copy that an instrumentation makes of it. */
+/** The first message of a write carries the attempt callback, which survives copying by an instrumentation. */
 type WatchedMessage = KafkaJsMessage & { [onAttempt]?: (leaders: Leaders) => void }
 
 /** The partitioner, which KafkaJS asks once for each message and attempt. */
@@ -24,9 +24,9 @@ export function partitionOfMessage({
 type Send = KafkaJsProducer['send']
 
 /**
- * KafkaJS repeats a write by itself and tells the end of the last attempt only. This `send` says when it repeats an
- * attempt that went to several nodes, since it does not wait for all of them. It rejects with a refusal only if no
- * attempt can have been stored. Their number does not tell that: too few replicas are always tried again.
+ * KafkaJS retries writes internally and reports only the last attempt's result. This `send` signals a retry of an
+ * attempt that went to several brokers, since KafkaJS does not wait for all of them. It rejects with a refusal only if
+ * no attempt can have been stored. The attempt count cannot show that: a not-enough-replicas error is always retried.
  */
 export function watchAttempts(
   producer: KafkaJsProducer,
@@ -76,7 +76,7 @@ function endedAlike({ message }: Error, attempts: number, failures: readonly str
 
 type ClientLogger = Record<'debug' | 'error', (text: string, fields?: object) => void>
 
-/** Why an attempt failed is told to the logger of the producer alone, at any log level; each has one of its own. */
+/** KafkaJS reports why an attempt failed only to the producer's own logger, whatever the log level. */
 function hearFailures(
   producer: KafkaJsProducer & { logger?: () => ClientLogger },
   hear: (text: string) => void,

@@ -51,7 +51,7 @@ export function createRecordPreparation({
   }
 }
 
-/** Where a record of a key goes, or else one whose turn it is: messages of one ordering key have one partition. */
+/** Picks the partition by key hash, or round-robin without a key, so messages of one ordering key share a partition. */
 export function placeRecord(
   key: Uint8Array | null,
   partitions: readonly DescribedPartition[],

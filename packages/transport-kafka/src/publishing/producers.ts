@@ -8,18 +8,18 @@ export class ProducerUnavailable extends Error {
 }
 
 /**
- * The producer in use. After any failed write it is given up, and the next write takes a fresh one with a producer id
- * of its own: KafkaJS uses the sequence number of a failed write again, and a broker that has stored that write takes
- * the next one for its repetition and confirms it without storing it (seen: one `firstSequence` twice). The same comes of
- * two writes to one partition at a time, where one of them fails inside the client and is repeated there: a write that
- * nobody waits for any more may still be under way, and a partition may have another leader since. So no producer writes
- * to a partition while another write of its own to it is open.
+ * Manages the current producer. After any failed write it is retired, and the next write opens one with a new producer
+ * id: KafkaJS reuses the sequence number of a failed write, so a broker that stored that write treats the next as a
+ * duplicate and acknowledges it without storing it (observed: the same `firstSequence` twice). The same happens with
+ * two concurrent writes to one partition when the client retries one internally. Such writes can overlap because a
+ * timed-out write may still be in flight, and the partition's leader may have changed. So a producer never has two open
+ * writes to the same partition.
  */
 export interface Producers {
   /**
-   * Writes to these places with the producer in use, or with a fresh one while that one still writes to one of them. A
-   * write that takes too long rejects and goes on; the next one takes a fresh producer, and with it another connection.
-   * So it does after `giveUp`, however this write ends.
+   * Writes to these partitions with the current producer, or with a new one if the current one has an open write to any
+   * of them. A write that times out rejects but keeps running; the next write uses a new producer and connection. The
+   * same holds after `giveUp`, however this write ends.
    *
    * @throws ProducerUnavailable when none can be opened, TransportClosedError never: see {@link Producers.close}.
    */
@@ -94,7 +94,7 @@ export function createProducers(
       } catch (error) {
         isLate = true
         giveUp(used)
-        // What nobody waits for any more may still be under way.
+        // A timed-out write may still be in flight; close the producer only once it ends.
         void writing
           .catch(() => undefined)
           .then(() => {

@@ -3,13 +3,16 @@ import { publishFailures, type OutboundMessage, type PublishOutcome } from '@lit
 import type { ProducedRecord } from '../driver.ts'
 import type { KeyChain, OutstandingPublish } from './publish-lane.ts'
 
-/** One call of a publisher: each of its messages has an outcome in time, whatever happens. */
+/** One publish call. Each of its messages gets an outcome within the timeout, whatever happens. */
 export interface PublishCall extends Disposable {
   /** Does some work before anything is sent; undefined when the call ended meanwhile. */
   unlessEnded<T>(work: () => Promise<T>): Promise<T | undefined>
-  /** Answers a message that is not sent. Those behind it of its key are not sent either. */
+  /** Sets the outcome of a message that is not sent. Later messages with its key are not sent either. */
   refuse(message: OutboundMessage, slot: number, outcome: PublishOutcome): void
-  /** What is to be sent for a message; undefined when the call has ended or its key forbids it, which is answered. */
+  /**
+   * Creates the pending publish for a message. If the call has ended or the key is blocked, sets the outcome and
+   * returns undefined.
+   */
   outstanding(message: OutboundMessage, slot: number, record: SizedRecord): OutstandingPublish | undefined
   /** Resolves with the outcomes when each message is answered. */
   readonly outcomes: Promise<readonly PublishOutcome[]>
@@ -23,7 +26,7 @@ interface SizedRecord {
   readonly bytes: number
 }
 
-/** How long a call may take, and who may end it before. */
+/** Timeout and cancellation of a publish call. */
 export interface PublishCallOptions {
   /** Messages of the call. */
   readonly messageCount: number
@@ -43,7 +46,7 @@ export function createPublishCall({
   signal,
 }: PublishCallOptions): PublishCall {
   const chains = new Map<string, KeyChain>()
-  /** Those that have their outcome included: they take no second one. */
+  /** Includes publishes that are already settled; settling them again has no effect. */
   const handedOn: Outstanding[] = []
   const over = Promise.withResolvers<undefined>()
   // No promise for each message: a relay publishes many thousands a second.
@@ -118,7 +121,7 @@ export function createPublishCall({
   }
 }
 
-/** Stands where no outcome is yet: the call answers when none of these is left. */
+/** Placeholder for a pending outcome; the call resolves once all are replaced. */
 const unanswered: PublishOutcome = { status: 'ambiguous', failure: publishFailures.connectionLost }
 
 /** A class, since there is one for each message. */

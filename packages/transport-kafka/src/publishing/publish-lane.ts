@@ -4,15 +4,15 @@ import { WriteFailures, type BrokerRefusal, type ProducedRecord } from '../drive
 import { ProducerUnavailable } from './producers.ts'
 import { failureOf, isAboutMessages } from './refusals.ts'
 
-/** The messages of one ordering key in one call: once one of them is not confirmed, those behind it are not sent. */
+/** The messages of one ordering key in one call. Once one is not confirmed, later ones are not sent. */
 export interface KeyChain {
-  /** True once one that was handed on was not confirmed. */
+  /** True once a message that was queued for sending was not confirmed. */
   broken: boolean
-  /** True once one was answered without being handed on: those before it still go, those behind it do not. */
+  /** True once a message was refused before being queued: earlier ones are still sent, later ones are not. */
   closed: boolean
 }
 
-/** A publish on its way, with the one who waits for it. */
+/** A pending publish and the callback for its outcome. */
 export interface OutstandingPublish {
   /** The record. */
   readonly record: ProducedRecord
@@ -57,14 +57,14 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
   let running = false
 
   const run = async (): Promise<void> => {
-    // Publishes of one turn of the event loop travel together; while a request is under way the next one gathers.
+    // Batch the publishes of one event loop turn; the next batch accumulates while a request is in flight.
     await Promise.resolve()
     for (let batch = takeBatch(); batch.length > 0; batch = takeBatch()) await send(batch)
     running = false
     for (const wake of [...waiting]) wake()
   }
 
-  /** As many from the front as fit; what nobody waits for, and what its key holds back, is left out. */
+  /** Takes as many publishes from the front as fit, skipping those already settled or blocked by their key. */
   const takeBatch = (): readonly OutstandingPublish[] => {
     const batch: OutstandingPublish[] = []
     const bytes = new Map<number, number>()
@@ -101,7 +101,10 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     }
   }
 
-  /** Each record has an answer of its own; of those that are refused, one may have taken the others with it. */
+  /**
+   * Handles per-record results. One bad record may have caused the refusal of others, so several refused ones are
+   * bisected.
+   */
   const answerFailures = async (
     { failures }: WriteFailures,
     batch: readonly OutstandingPublish[],
@@ -120,7 +123,10 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     else await sendHalves(refused.map(({ publish }) => publish))
   }
 
-  /** What is refused for one partition is not stored, none of it; for several, nobody says which of them it was. */
+  /**
+   * A refused single-partition request stored nothing. With several partitions, the error does not say which was
+   * refused, so the outcome is ambiguous.
+   */
   const answerFailure = async (error: unknown, batch: readonly OutstandingPublish[]): Promise<void> => {
     const refusal = options.refusalOf(error)
     const [first] = batch
@@ -134,7 +140,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     for (const publish of batch) publish.settle(outcome)
   }
 
-  /** One message can take all others of its request with it: it is looked for by halves. */
+  /** One bad message can fail its whole request; bisects the batch to isolate it. */
   const sendHalves = async (batch: readonly OutstandingPublish[]): Promise<void> => {
     const half = Math.ceil(batch.length / 2)
     for (const part of [batch.slice(0, half), batch.slice(half)]) {
@@ -165,7 +171,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
   }
 }
 
-/** True when it is not to be sent: nobody waits for it any more, or one of its key before it was not confirmed. */
+/** True if the publish must not be sent: it is already settled, or an earlier one with its key was not confirmed. */
 function isHeld(publish: OutstandingPublish): boolean {
   if (publish.state !== 'done' && publish.chain?.broken === true)
     publish.settle({ status: 'unavailable', failure: publishFailures.orderHeld })

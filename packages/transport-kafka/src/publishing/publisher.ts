@@ -36,7 +36,7 @@ interface Prepared {
 /** A broker closes the connection on a request of more than `socket.request.max.bytes`, which is 100 MiB by default. */
 const maxRequestBytes = 64 * 1024 * 1024
 
-/** Publishes with one request at a time for each topic and leader, which carries all that came meanwhile. */
+/** Creates a publisher with one request in flight per topic and leader; messages that arrive meanwhile are batched. */
 export function createKafkaPublisher(
   options: ResolvedKafkaOptions,
   driver: KafkaDriver,
@@ -47,7 +47,7 @@ export function createKafkaPublisher(
   const prepareRecord = createRecordPreparation(options)
   /** By topic, then by leader. */
   const lanes = new Map<string, Map<number, PublishLane>>()
-  /** Topics that could not be asked for, which is logged once. */
+  /** Topics whose metadata lookup failed, so that the failure is logged only once. */
   const unknown = new Set<string>()
   const trouble = createRepeatedTrouble(logger, clock)
   let closed = false
@@ -65,7 +65,8 @@ export function createKafkaPublisher(
         const places = new Set([...partitions].map((partition) => JSON.stringify([topic, partition])))
         return producers.write(places, (producer, giveUp) =>
           producer.write(topic, records, () => {
-            // Also if it succeeds: a request of the earlier attempt may fail later, and set a sequence number back.
+            // Even if the retry succeeds: a request of the earlier attempt may fail later and roll back a sequence
+            // number.
             giveUp()
             topics.forget(topic)
           }),
@@ -171,7 +172,7 @@ function unavailable(failure: Failure): PublishOutcome {
   return { status: 'unavailable', failure }
 }
 
-/** Logs the same trouble of one topic once in a while, with how often it came. */
+/** Logs a recurring warning at most once a minute per topic, with its count. */
 type RepeatedTrouble = (text: string, fields: { readonly topic: string; readonly reason: string }) => void
 
 const repeatMs = 60_000

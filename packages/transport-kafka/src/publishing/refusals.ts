@@ -18,7 +18,7 @@ const refusals: ReadonlySet<string> = new Set([
   'UNSUPPORTED_FOR_MESSAGE_FORMAT',
 ])
 
-/** Those that any message would meet: they say something about the topic or the producer, and nothing about a message. */
+/** Refusals caused by the state of the topic or producer, not by any particular message. */
 const states: ReadonlySet<string> = new Set([
   'INVALID_REQUIRED_ACKS',
   'NOT_ENOUGH_REPLICAS',

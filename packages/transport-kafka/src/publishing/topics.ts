@@ -5,7 +5,7 @@ import type { ResolvedKafkaOptions } from '../options.ts'
 export interface Topics {
   /** Partitions of a topic; undefined where it does not exist, which is not remembered. */
   partitionsOf(topic: string): Promise<readonly DescribedPartition[] | undefined>
-  /** Something went wrong with the topic: it is asked for again. */
+  /** Invalidates the cached metadata of a topic after a failure. */
   forget(topic: string): void
 }
 
@@ -16,7 +16,7 @@ interface Known {
 
 interface Question {
   readonly answer: Promise<readonly DescribedPartition[] | undefined>
-  /** Until when others wait for the same answer: it may never come. */
+  /** Deadline for sharing this lookup with other callers, since the response may never arrive. */
   readonly until: number
 }
 
