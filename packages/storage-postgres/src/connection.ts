@@ -9,7 +9,7 @@ const places = ['connectionString', 'host', 'port', 'database', 'user']
 const others =
   /^(?:password|ssl|sslnegotiation|options|types|stream|binary|replication|max|min|maxUses|maxLifetimeSeconds|keepAlive\w*|allowExitOnIdle|Client|Promise|client_encoding|\w*application_name|\w+_timeout|\w+Millis|enableChannelBinding)$/u
 
-/** What is wrong with a connection, if anything: without a place `pg` would take whatever answers on this machine. */
+/** Validates a connection option. Without a target, `pg` would connect to whatever server runs on this machine. */
 export function connectionFault(option: string, connection: unknown): string | undefined {
   const expected = `expected ${option} to be a connection string or an object with ${places.join(', ')}`
   if (typeof connection === 'string') {

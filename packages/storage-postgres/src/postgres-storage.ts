@@ -125,8 +125,8 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     await refuseServer(run)
     const fault = versionFault(await readInstalled(run, names), expectedVersion, names)
     if (fault !== undefined) throw new StoreUnavailableError(fault)
-    // A sequence of a read-only database is an error of the server, and a connection with this one is closed: it may lead
-    // to a server that has been replaced, for as long as it is used.
+    // On a read-only database `nextval` raises an error that closes the connection, which might otherwise stay attached
+    // to a replaced server for as long as it is used.
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end`,
@@ -196,7 +196,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     ])
     const isTidy = await within(tidying, { clock, limitMs: longestTidyingMs })
     if (ownPool === undefined) return
-    // A database that does not answer keeps connections in use, which nobody can stop.
+    // An unresponsive database keeps connections checked out, and they cannot be interrupted.
     if (!isTidy) {
       await within(ownPool.end(), { clock, limitMs: longestTidyingMs })
       return
@@ -265,8 +265,8 @@ function openPools(resolved: ResolvedOptions): {
 }
 
 /**
- * Idle connections that break are replaced by the pool; unheard, the event would end the process, also while the pool
- * ends after the storage. One listener is enough, the application's or that of another storage.
+ * The pool replaces broken idle connections, but an unhandled error event would crash the process, even while the pool
+ * ends after the storage. One listener is enough, whether the application's or another storage's.
  */
 function hearIdleLosses(pool: PostgresPool): void {
   if (pool.listenerCount?.('error') === 0) pool.on?.('error', () => undefined)

@@ -46,7 +46,7 @@ export interface StoreParts {
   readonly options: ResolvedOptions
   readonly database: Database
   readonly housekeeping: Housekeeping
-  /** The same with more patience, for what operators do. */
+  /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly axis: AxisNames
   /** Table of what instances tell each other for a short time. */
@@ -59,16 +59,16 @@ export interface StoreParts {
   readonly schema: SchemaManager
   /** Refuses a schema that this package does not know; asks the database only until it was found to be right. */
   readonly ready: (run: Run) => Promise<void>
-  /** Whether `ready` has nothing to ask any more. */
+  /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
   readonly checkedServers: AppendTarget['checkedServers']
-  /** Has `ready` ask again. */
+  /** Makes `ready` check the schema again. */
   readonly distrust: () => void
-  /** The same as `ready`, and always asks. */
+  /** Like `ready`, but always queries the database. */
   readonly check: (run: Run) => Promise<void>
 }
 
-/** A role without rights on the tables finds the schema in order, and can do nothing with it. */
+/** A role without table privileges passes the schema check but cannot work, so it is refused here. */
 async function refusePowerless(run: Run, { axis, queue }: AxisNames): Promise<void> {
   const [row] = await run(`select has_table_privilege($1::text, 'insert, update')::text`, [queue])
   if (row?.[0] === 'true') return

@@ -3,7 +3,7 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
 
-/** Rows a statement; more would hold locks and a snapshot for long. */
+/** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000
 
 /** Deletes messages that are not leased, in portions of one transaction each. */

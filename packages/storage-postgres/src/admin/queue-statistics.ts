@@ -3,7 +3,7 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { hasLane } from '../schema/v1/function-parts.ts'
 
-/** How long the answer of one instance serves all of them. */
+/** How long all instances share the statistics that one of them computed. */
 const sharedMs = 10_000
 
 /** Rows that are counted one by one. */
@@ -13,8 +13,8 @@ const exact = 10_000
 const now = '(select clock_timestamp())'
 
 /**
- * Counts for gauges, in bounded time however long the queue is. Of all instances one asks, and leaves its answer where
- * short-lived facts of instances are kept; undefined until the first answer is there.
+ * Counts for gauges, in bounded time however long the queue is. One instance computes them and caches the result in the
+ * sleeper table for the others; undefined until the first result is cached.
  */
 export async function queueStatistics(
   database: Database,
@@ -43,9 +43,9 @@ export async function queueStatistics(
 }
 
 /**
- * Messages are leased in the order in which they came, so those with an attempt stand at the head of the queue: beyond
- * it only their number is needed, which the planner's figures give. The time goes into the rows that are counted, so
- * they are neither stored nor sorted on their way: `count(distinct …)` would sort.
+ * Messages are leased in arrival order, so attempted ones are at the head of the queue. Beyond the head only a total is
+ * needed, which the planner's statistics provide. Cost is dominated by the counted rows, so they are neither
+ * materialized nor sorted; `count(distinct …)` would sort.
  */
 async function count(database: Database, { queue, dead, message }: AxisNames): Promise<StatusCounts> {
   const head = String(exact + 1)
@@ -88,7 +88,7 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
   }
 }
 
-/** Counts keys by the index of the letters that block one, so that none hides behind the letters that were counted. */
+/** Counts blocked keys from the index of blocking dead letters, which also finds keys beyond the counted rows. */
 function someBlockedKeys(dead: string): string {
   return `(select count(distinct b.lane) from (
     select x.lane from ${dead} x where x.lane is not null and x.blocks order by x.lane limit 1000) b)`

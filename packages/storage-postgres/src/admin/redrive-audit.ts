@@ -4,7 +4,7 @@ import type { Database, Row, Run } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 
 const pageSize = 1000
-/** Lines a statement; more would hold locks and a snapshot for long. */
+/** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000
 const columns = [
   'redrive_id',
@@ -93,7 +93,7 @@ export function createRedriveAudit(
       await ready(readSchema)
       let forgotten = 0
       for (;;) {
-        // Lines are written in the order of their ids, but for the clocks of those who write: the oldest come first.
+        // Ids follow write order, so the oldest rows come first, apart from clock skew between writers.
         const rows = await database.run(
           'forget old redrives',
           `delete from ${redrive} where id in (

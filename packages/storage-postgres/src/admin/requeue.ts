@@ -5,8 +5,8 @@ import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
 
 /**
- * Makes dead letters wait again under their own sequence, so that they go first; those that lost their leases run alone. The mutexes of their lanes are
- * taken, because a lease in progress may be moving the position of a lane past them.
+ * Requeues dead letters under their original sequence, so they go first; those parked for lost leases run in isolation.
+ * Takes their lane mutexes, because a concurrent lease call may be advancing a lane's position past them.
  */
 export async function requeue(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },

@@ -4,15 +4,15 @@ import { olderThan } from '../database/older-than.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 /**
- * Deletes by the time of success, oldest first: payloads after the retention, identities and keys after the longer
- * one. Only what succeeded is in the done table, so nothing that waits or is not yet visible can be met.
+ * Deletes by completion time, oldest first: payloads after `retentionMs`, ids and keys after the longer
+ * `dedupRetentionMs`. The done table holds only succeeded messages, so pending or delayed ones are never affected.
  */
 export async function runRetention(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
 ): Promise<RetentionResult> {
   return database.transaction('run retention', async (run) => {
-    // One instance at a time: others would read the same rows only to skip them, and do not wait for it either.
+    // One instance at a time: others would read the same rows only to skip them, so they return without waiting.
     const [lock] = await run('select pg_try_advisory_xact_lock(hashtextextended($1::text, 0))::text', [
       `retention of ${axis.done}`,
     ])

@@ -4,7 +4,7 @@ import { plainArray, textArray } from '../database/array-literal.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
 
-/** Identities that are locked one by one; more than this would crowd the lock table of the server. */
+/** Maximum identities locked individually; more would crowd the server's lock table. */
 const lockLimit = 1000
 
 /** Bodies travel as one value, which the protocol bounds. */
@@ -18,9 +18,12 @@ export interface AppendCall {
 
 /** How a batch is written. */
 export interface AppendHow {
-  /** Whether producers of its ordering keys take turns. */
+  /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
-  /** Whether a message may meet one that has no lock, and waits for it a moment. @defaultValue when it is a large batch */
+  /**
+   * Whether a message may conflict with a concurrent insert that holds no lock, and so waits briefly for it.
+   * @defaultValue when it is a large batch
+   */
   readonly waits?: boolean
 }
 
@@ -65,9 +68,9 @@ export function appendCall(
 
 /** How one message is written. */
 export interface AppendOneHow {
-  /** Whether producers of its ordering key take turns. */
+  /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
-  /** Whether an id that is said to be new is not looked for: if it were taken, the transaction would fail. */
+  /** Whether to skip the duplicate check for ids marked as new. A collision would then fail the transaction. */
   readonly trustsNewIds: boolean
 }
 
@@ -111,7 +114,7 @@ function isGiven({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true
 }
 
-/** A column without any value is no array: `unnest` fills it up with nulls. */
+/** An all-null column is sent as null instead of an array; `unnest` pads it with nulls. */
 function sparse(
   messages: readonly NewMessage[],
   valueOf: (message: NewMessage) => string | null,

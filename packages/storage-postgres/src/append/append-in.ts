@@ -20,9 +20,9 @@ export interface AppendTarget extends CheckedServer {
   readonly database: Database
   /** Refuses a schema that this package does not know, through the given connection. */
   readonly ready: (run: Run) => Promise<void>
-  /** Whether `ready` has nothing to ask any more. */
+  /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
-  /** Has `ready` ask again. */
+  /** Makes `ready` check the schema again. */
   readonly distrust: () => void
   /** Absent: any number of rows may wait. */
   readonly pending: PendingLimit | undefined
@@ -32,8 +32,8 @@ export interface AppendTarget extends CheckedServer {
 const doing = 'append messages'
 
 /**
- * Appends, and has the schema checked again after a failure that a check finds: the next callers are refused before
- * anything is written in their transactions, and hear when it is repaired.
+ * Appends. If the sequence is behind, forces a new schema check, so that later calls are refused before they write in
+ * their transactions, and succeed again once it is repaired.
  */
 export async function appendTo(
   target: AppendTarget,
@@ -83,8 +83,8 @@ async function appendAlone(
 }
 
 /**
- * Appends in the caller's transaction. Up to its first statement nothing may be awaited: the caller may not wait for the
- * answer, and then the first statement has to be there before the end of the transaction is.
+ * Appends in the caller's transaction. Nothing may be awaited before the first statement is sent: if the caller does
+ * not await this call, that statement must still precede the commit or rollback.
  */
 async function appendWithin(
   target: AppendTarget,

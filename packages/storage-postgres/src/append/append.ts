@@ -30,7 +30,7 @@ export interface AppendContext {
   /** Evaluates an expression that writes; see {@link WriteHow}. */
   readonly write: Write
   readonly inCommitOrder: boolean
-  /** True in the transaction of a caller: nobody repeats a write in it that may have been made already. */
+  /** True in a caller's transaction, where a write of unknown outcome is never retried. */
   readonly trustsNewIds: boolean
   /** Undoes what this append has written, without ending the transaction. */
   readonly undo: (ids: readonly string[]) => Promise<void>
@@ -43,8 +43,8 @@ export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneSt
 }
 
 /**
- * Writes messages by one statement if all of them are new, as they nearly always are; answers `undefined` where one of
- * them met another, in the database or among themselves, and then nothing was written.
+ * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing if one
+ * conflicts with a stored message or another in the batch.
  */
 export async function appendNew(
   { axis, write, inCommitOrder }: Pick<AppendContext, 'axis' | 'write' | 'inCommitOrder'>,
@@ -61,8 +61,8 @@ export async function appendNew(
 }
 
 /**
- * Writes all messages or none. The first statement writes what is new; only slots that were left out, because their
- * id or key is taken, are looked up, with a snapshot that sees whom they met.
+ * Writes all messages or none. The first statement inserts the new ones; only slots skipped because their id or key is
+ * taken are looked up, with a snapshot that sees the conflicting rows.
  */
 export async function append(
   context: AppendContext,
@@ -91,7 +91,7 @@ async function writeSlots(progress: Progress, slots: readonly number[], written:
     for (const id of await insert(progress, firstOfEachIdentity(messages, open))) written.push(id)
     open = open.filter((slot) => results[slot] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // What nothing stands against is left out again only if its position is taken.
+    // A slot with no conflict is skipped a second time only if its sequence number is already in use.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     inVain = open.length < before ? 0 : inVain + 1
     if (inVain === mostRoundsInVain) {
@@ -122,10 +122,13 @@ function independentRuns(messages: readonly NewMessage[]): readonly (readonly nu
   return runs
 }
 
-/** Retention may delete what a slot has met before it is looked up, but not again and again. */
+/**
+ * Rounds without progress before giving up. Retention may delete a conflicting row before its lookup, but not
+ * repeatedly.
+ */
 const mostRoundsInVain = 10
 
-/** Messages are neither written nor found. It is no fault of theirs, so an ingress holds them. */
+/** Messages could be neither inserted nor found. They are not at fault, so an ingress holds them. */
 class HiddenConflictError extends StoreUnavailableError {}
 
 function isRefusal(error: unknown): boolean {
@@ -137,7 +140,7 @@ function isRefusal(error: unknown): boolean {
   )
 }
 
-/** Slots that share no id and no key with an earlier one: the others meet them, not the database. */
+/** Slots that share no id or key with an earlier slot. The rest are resolved after those have been written. */
 function firstOfEachIdentity(messages: readonly NewMessage[], slots: readonly number[]): readonly number[] {
   if (slots.length === 1) return slots
   const seen = new Set<string>()
@@ -196,7 +199,7 @@ const placeholders: readonly string[] = Array.from({ length: 20 }, (_, count) =>
   Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
 )
 
-/** Decides the slots that were left out, in order; answers those that nothing stands against after all. */
+/** Resolves the skipped slots in order; returns those that turn out to have no conflict. */
 async function resolveTaken(
   { context, messages, results }: Progress,
   open: readonly number[],
@@ -228,7 +231,7 @@ function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof mee
   return meet(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
 }
 
-/** `taken` names places of the call, counted from 1; none: any that takes a lock may have met another. */
+/** `taken` lists 1-based positions in the call. If it is empty, any message that takes a lock may be the conflict. */
 export function inFlight(
   taken: string,
   { slots, messages }: { readonly slots: readonly number[]; readonly messages: readonly NewMessage[] },

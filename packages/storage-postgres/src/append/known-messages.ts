@@ -11,7 +11,7 @@ export interface KnownMessages {
   readonly byKey: ReadonlyMap<string, Known>
 }
 
-/** A stored message, as far as the next write may meet it. */
+/** The fields of a stored message needed to compare it with a new one. */
 export interface Known {
   readonly receipt: StoredReceipt
   readonly idempotencyKey: string | undefined
@@ -76,7 +76,7 @@ export async function readKnown(
   return { byId, byKey }
 }
 
-/** A stored message as it meets a new one. */
+/** Compares a stored message with a new one. */
 export function meet(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
   if (known === undefined) return undefined
   return {

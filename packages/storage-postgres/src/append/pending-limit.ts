@@ -10,8 +10,8 @@ export interface PendingLimit {
   /** Whether the next call needs no new count. */
   isFresh(): boolean
   /**
-   * Counts through the connection of the write: a caller who holds the last one of the pool would wait for another.
-   * Answers a promise only where it has to count.
+   * Counts on the write's own connection: a caller holding the pool's last one would block waiting for another. Returns
+   * a promise only if it has to count.
    *
    * @throws StoreUnavailableError when `count` more rows would pass the limit.
    */

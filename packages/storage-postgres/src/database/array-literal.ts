@@ -4,8 +4,7 @@ export function plainArray(values: readonly (string | number | boolean)[]): stri
 }
 
 /**
- * An array of texts as PostgreSQL reads it. Written here because it is much of what a batch costs: the driver looks
- * through each text twice.
+ * Formats a PostgreSQL text array literal. The driver scans each string twice, which is a large part of a batch's cost.
  */
 export function textArray(values: readonly (string | null)[]): string {
   let literal = ''
@@ -15,8 +14,8 @@ export function textArray(values: readonly (string | null)[]): string {
 }
 
 /**
- * Where neither control characters nor lone surrogates, which no store takes, are in the way, JSON escapes the same two
- * characters, several times faster.
+ * `JSON.stringify` escapes the same two characters several times faster. It is safe unless the text has control
+ * characters or lone surrogates, and no store accepts the latter.
  */
 function quoted(text: string): string {
   if (!special.test(text)) return `"${text}"`

@@ -13,8 +13,8 @@ const refusal =
   'stored whatever becomes of the rest'
 
 /**
- * The caller's transaction as it was when a call began. Who does not await the call may end it before the call has
- * written, and then the next statement of the same client stands alone or in a transaction of somebody else.
+ * The caller's transaction as of the start of a call. A caller that does not await the call may end the transaction
+ * before the write; the client's next statement would then autocommit or run in an unrelated transaction.
  */
 export interface HeldTransaction {
   /**
@@ -51,15 +51,15 @@ export function evaluate(expression: string): GuardedText {
 /** What else belongs to a write. */
 export interface WriteHow {
   /**
-   * A later write has to know the transaction again whatever else the client is doing by then. Costs a tenth of a write.
-   * @defaultValue false
+   * Marks the transaction so that a later write can recognize it, whatever else the client is doing by then. Adds about
+   * 10% to a write. @defaultValue false
    */
   readonly marks?: boolean
 }
 
 /** The held transaction is no longer there; never seen outside. */
 export class HeldTransactionEnded extends Error {
-  /** The id of the transaction; undefined where its commit would not say that the call belongs to what was committed. */
+  /** The transaction id; undefined if a commit would not prove that this call's part was committed too. */
   readonly transactionId: string | undefined
   /** It is being ended now: the server may need a moment to know how. */
   readonly isEnding: boolean
@@ -72,7 +72,7 @@ export class HeldTransactionEnded extends Error {
   }
 }
 
-/** Nothing tells whether the client is still in the transaction; never seen outside. */
+/** It cannot be determined whether the client is still in the transaction. Internal only. */
 export class HeldTransactionUnknown extends Error {}
 
 /** How a transaction is held. */
@@ -83,33 +83,34 @@ export interface HoldOptions {
   readonly atOnce: boolean
 }
 
-/** How later statements know the transaction again. */
+/** How later statements recognize the transaction. */
 interface Guard {
   readonly transactionId: string
   /** SQL that is true in the transaction, unless the savepoint of the call was rolled back. */
   readonly condition: string
-  /** SQL of a further column: not null where the transaction has ended, and the call shares its fate. */
+  /** SQL for an extra column: not null if the transaction has ended and its outcome applies to the call. */
   readonly fate: string
 }
 
 /**
- * Holds the marks of calls for the session. PostgreSQL takes a mark back with the savepoint or the transaction that it was
- * made in, and keeps it after a commit: so it tells late calls whether what they belong to was committed. Each copy of this
- * package has its own, as a pooler lets many processes take turns in one session.
+ * Session setting that holds the marks of calls. PostgreSQL reverts a mark when its savepoint or transaction rolls back
+ * and keeps it after a commit, so a late call can tell whether its scope was committed. Each copy of this package uses
+ * its own setting, because a pooler shares one session among many processes.
  */
 const setting = `litebus.calls_${randomBytes(6).toString('hex')}`
 const marks = `coalesce(current_setting('${setting}', true), '')`
-/** Length of the marks that are kept while other calls are open, which may need theirs, and for each of these. */
+/**
+ * Characters of earlier marks to keep while other calls are open and may need theirs: a base, plus an amount per call.
+ */
 const keptMarks = { length: 8000, perCall: 20 }
 const currentId = 'pg_current_xact_id()::text'
 let calls = 0
 let openCalls = 0
 
 /**
- * Holds on to the caller's transaction. An idle client in a transaction needs nothing for that where the first statement
- * is sent at once: it arrives before whatever the caller does next, and brings the id by which later ones know the
- * transaction. In any other case the transaction is marked, by a statement that is sent before anything is awaited; that
- * takes a round trip.
+ * Pins the caller's transaction. This is free if the client is idle in a transaction and the first statement is sent at
+ * once: that statement precedes whatever the caller does next, and can return the id by which later ones recognize the
+ * transaction. Otherwise a statement sent before any await marks the transaction, at the cost of a round trip.
  *
  * @throws InvalidOperationError when the handle is no client of `pg`, or has no open transaction.
  */
@@ -142,9 +143,9 @@ export function holdTransaction(
       ? new HeldTransactionEnded(isWhole && !isRolledBack() ? transactionId : undefined, { isEnding: true })
       : error
   let guard = !atOnce || status !== 'T' ? markTransaction(client, nextMark(), doing) : undefined
-  // Whoever needs the transaction awaits it; a call that fails before does not.
+  // Avoids an unhandled rejection if the call fails before it awaits the guard.
   guard?.catch(() => undefined)
-  // Nothing else was sent since the call began: whoever finds the client idle right after an answer has it for himself.
+  // True while nothing else was sent since the call began, as shown by the client being idle right after each response.
   let isAlone = true
   const look = (): void => {
     isAlone &&= statusOf(client) === 'T'
@@ -241,7 +242,7 @@ async function markTransaction(client: PostgresTransaction, mark: Mark, doing: s
   const test = client instanceof LibraryClient ? [] : ['savepoint litebus', 'release savepoint litebus']
   const texts = [...test, `select ${mark.columns}`]
   try {
-    // Clients of pg take several statements as one text; of others with the same query nobody knows.
+    // `pg` clients accept several statements in one query; other clients with the same `query` method may not.
     const sent = (isClientOfPg(client) ? [texts.join('; ')] : texts).map((text) => statement(client, text))
     return guardOf(mark, (await Promise.all(sent)).at(-1)?.rows[0])
   } catch (error) {

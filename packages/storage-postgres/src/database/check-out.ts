@@ -9,7 +9,7 @@ export interface CheckOutOptions {
   readonly doing: string
   /** Time. */
   readonly clock: Clock
-  /** Hears that the first connection is long in coming. */
+  /** Receives a warning when the first connection is slow. */
   readonly logger: Logger
   /** Milliseconds to wait for a free client and for its connection. */
   readonly limitMs: number
@@ -18,8 +18,8 @@ export interface CheckOutOptions {
 }
 
 /**
- * Takes a client from the pool within a limit. The listener is attached in the callback of the pool, not behind a
- * promise: a connection that dies in between would emit an error that nobody hears, which ends the process.
+ * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
+ * promise: a connection lost in between would emit an unhandled error and crash the process.
  *
  * @throws StoreUnavailableError when there is none in time; a client that comes late goes back at once.
  */
@@ -62,8 +62,8 @@ const connected = new WeakSet<PostgresPool>()
 const outside = AsyncLocalStorage.snapshot()
 
 /**
- * Gives a client back to the pool, which hands it at once to whoever waits for one. With an error it is closed instead.
- * The pool runs their callbacks within this call, and what they do has no part in the trace of the store.
+ * Releases a client to the pool; with an error it is closed instead. The pool runs the next waiter's callback
+ * synchronously, so this leaves the async context to keep that work out of the store's trace.
  */
 export function giveBack(client: PostgresPoolClient, error?: Error): void {
   outside(() => {

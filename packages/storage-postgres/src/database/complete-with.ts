@@ -13,8 +13,8 @@ export interface CompletedWork {
   /** The work. */
   readonly work: (transaction: PostgresTransaction) => Promise<void>
   /**
-   * The fenced completion, in the transaction that was begun and in no other (`isMarked`): one that the work has ended
-   * itself holds nothing of it any more, and what comes after it would be committed whatever becomes of the rest.
+   * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
+   * transaction, the completion would commit independently of the handler's work.
    */
   readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
   /** Gives the work up. */
@@ -60,7 +60,7 @@ export async function completeWith(
   }
 }
 
-/** A transaction that an error has aborted answers nothing, and is still there. */
+/** An aborted transaction rejects the query but still counts as open. */
 async function isOpen(run: Run): Promise<boolean> {
   try {
     const [row] = await run(`select ${isMarked}`, [])
@@ -70,7 +70,7 @@ async function isOpen(run: Run): Promise<boolean> {
   }
 }
 
-/** A statement was refused since an earlier one had aborted the transaction: that one tells whether to try again. */
+/** True if a statement failed because an earlier error aborted the transaction. That earlier error decides on a retry. */
 function isOfAborted(error: unknown): boolean {
   return sqlStateOf(error) === '25P02' || sqlStateOf(causeOf(error)) === '25P02'
 }
@@ -80,8 +80,8 @@ function causeOf(error: unknown): unknown {
 }
 
 /**
- * Constraints and conflicts that show at the commit are the handler's failure, and so is a role that it has left set and that may
- * not complete; anything else leaves it unknown.
+ * Constraint violations and conflicts at commit count as the handler's failure, as does a role it left set that lacks
+ * the privilege to complete. After any other error the outcome is unknown.
  */
 function commitFailure(error: unknown): unknown {
   const cause = causeOf(error)

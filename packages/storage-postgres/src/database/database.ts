@@ -16,9 +16,9 @@ export interface Database {
   /** Runs work in one transaction, READ COMMITTED. */
   transaction<T>(doing: string, work: (run: Run) => Promise<T>): Promise<T>
   /**
-   * Runs work of the application in one transaction, READ COMMITTED. Its own statements are not bounded in time; when
-   * the signal aborts, the connection is closed, which rolls back, and the call rejects. As much of it runs at a time as
-   * leaves connections for the rest: without them leases would run out while their handlers work.
+   * Runs application work in one READ COMMITTED transaction. Its own statements have no timeout; if the signal aborts,
+   * the connection is closed, which rolls back, and the call rejects. Concurrency is limited to leave a connection for
+   * the store, or leases would expire while their handlers run.
    */
   transactionOf<T>(
     doing: string,
@@ -28,13 +28,13 @@ export interface Database {
   /** Runs one statement with whatever isolation level is the default: reads that decide nothing. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /**
-   * SQL that is true as long as somebody waits for the statement, and fails it later. `run` gives up alone: what waited for
-   * a lock would take leases for nobody as soon as it gets it.
+   * SQL that is true until the caller's timeout and raises an error after it. `run` times out only on the client, so a
+   * statement blocked on a lock would otherwise go on to take leases that no processor holds.
    */
   readonly isAwaited: string
   /**
-   * SQL of a column for the statement behind the work of {@link Database.transactionOf}. From there on the server ends a
-   * transaction whose machine has vanished: it has locked its message, which nobody else could take.
+   * SQL column for the statement that follows the work of {@link Database.transactionOf}. It sets an idle timeout, so
+   * that the server ends the transaction of a vanished client, whose lock would keep others from leasing the message.
    */
   readonly endsWhenIdle: string
   /** The default isolation level of sessions was found to be another one. */
@@ -42,7 +42,7 @@ export interface Database {
 }
 
 const begin = 'begin isolation level read committed'
-/** Between two statements of its own the store only computes: whoever is silent for longer has vanished. */
+/** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
 const longestIdleMs = 10_000
 /* Ends with the transaction: work of the application may end it and begin another one, and this one is not that. */
 const beginMarked = `${begin}; set local litebus.work = 'open'`
@@ -56,8 +56,8 @@ export function createDatabase(source: ConnectionSource): Database {
   let readCommitted = true
   const limitMs = Math.ceil(source.statementTimeoutMs)
   const idleMs = String(Math.min(limitMs, longestIdleMs))
-  // The server gives up as well, so that no lock outlives what nobody waits for, nor a machine that vanished between two
-  // statements; one round trip, like BEGIN alone.
+  // Sets server-side timeouts too, so that no lock outlives an abandoned statement or a client that vanished between
+  // statements. Takes one round trip, like BEGIN alone.
   const beginBounded = `${begin}; set local statement_timeout = ${String(limitMs)}; set local idle_in_transaction_session_timeout = ${idleMs}`
   const warn = createRareWarning(source)
   const places = createPlaces({ ...source, limitMs: source.connectTimeoutMs })
@@ -68,7 +68,7 @@ export function createDatabase(source: ConnectionSource): Database {
   return {
     read,
     transaction,
-    // The time of the transaction: that of the statement begins anew once it was parsed, which waits for locks of tables.
+    // Uses the transaction timestamp: the statement timestamp resets after parsing, which can wait for table locks.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
@@ -92,7 +92,7 @@ export function createDatabase(source: ConnectionSource): Database {
           signal?.removeEventListener('abort', onAbort)
         })
       }
-      // The place is free once nobody waits any longer, also where the work never ends.
+      // The slot is freed once the caller stops waiting, even if the work never ends.
       const inPlace = (): ReturnType<typeof work> => {
         signal?.throwIfAborted()
         return untilAborted(withConnection(source, doing, inConnection), signal)

@@ -2,15 +2,15 @@ import { noTelemetry, type Telemetry } from '@litebus/core'
 import { unrecorded, unrecordedWhile } from '@litebus/core/adapter'
 import type { Database } from './database.ts'
 
-/** What the storage does for its processors and for itself: nothing that an instrumentation of `pg` should record. */
+/** The storage's background queries, which `pg` instrumentation should not record. */
 export interface Housekeeping {
   /** Where it is measured. */
   readonly telemetry: Telemetry
   /** The access to the pool for it; {@link Database.transactionOf} is work of the application, and recorded. */
   readonly database: Database
-  /** Begins what never ends, on a connection that nobody else gets. */
+  /** Starts long-running work on a dedicated connection, unrecorded. */
   apart<T>(work: () => T): T
-  /** Hears of the telemetry of a processor, which serves where the storage was given none. */
+  /** Adopts a processor's telemetry if the storage was given none. */
   recordedBy(telemetry: Telemetry): void
 }
 

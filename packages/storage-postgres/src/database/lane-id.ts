@@ -1,6 +1,6 @@
 /**
- * Names the lane of an ordering key: keys are scoped to their tenant. The length in front keeps apart what
- * concatenation would make one; it also makes every lane sort below `:`, which the walk over lanes relies on.
+ * Builds the lane id of an ordering key, scoped to its tenant. The length prefix prevents collisions from
+ * concatenation, and makes every lane sort before `:`, which the lane walk relies on.
  */
 export function laneIdOf(tenantId: string | undefined, orderingKey: string): string {
   const tenant = tenantId ?? ''

@@ -17,7 +17,7 @@ interface LateCall<T> {
 /** Decides what becomes of calls whose caller has ended the transaction without waiting for them. */
 export interface LateCalls {
   /**
-   * Does what belongs to a committed transaction, late, and nothing of what belongs to one that was rolled back.
+   * Runs the call late if its transaction committed, and drops it if the transaction rolled back.
    *
    * @throws TransactionEndedError when it was rolled back.
    */
@@ -34,7 +34,7 @@ export interface LateCallParts {
   readonly givenUp: GivenUpLog
 }
 
-/** Tells of the first late write only: each time it is the same line of somebody's code. */
+/** Warns only about the first late write, since repeats usually come from the same line of application code. */
 export function createLateCalls({ database, clock, logger, givenUp }: LateCallParts): LateCalls {
   let told = false
   const isCommitted: LateCalls['isCommitted'] = async ({ transactionId, isEnding }, doing, fields) => {

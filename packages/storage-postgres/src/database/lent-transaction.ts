@@ -24,8 +24,8 @@ export interface LentTransaction {
   /** The last error of a statement other than that an earlier one had aborted the transaction. */
   readonly failure: () => unknown
   /**
-   * Takes the client back. What runs on it is waited for. Where the handler succeeded, what follows on that runs as well:
-   * it belongs to the transaction that is going to be committed.
+   * Revokes the client after waiting for its running statements. If the handler succeeded, statements chained to those
+   * still run, as part of the transaction about to commit.
    */
   takeBack(handler: 'succeeded' | 'failed'): Promise<void>
   /** The transaction was committed or rolled back. */
@@ -33,8 +33,8 @@ export interface LentTransaction {
 }
 
 /**
- * Lends a client that goes back to a pool afterwards. A part of a handler that goes on behind its end would otherwise write
- * outside of the transaction, or into that of whoever has the client next.
+ * Lends a pooled client to a handler. Without revocation, work that outlives the handler would write outside the
+ * transaction, or into that of the client's next user.
  */
 export function lendTransaction(client: PostgresTransaction, onLate: () => void): LentTransaction {
   const underWay = new Set<Promise<unknown>>()
@@ -81,7 +81,7 @@ export function lendTransaction(client: PostgresTransaction, onLate: () => void)
       isOver = handler === 'failed'
       while (underWay.size > 0) {
         await Promise.allSettled(underWay)
-        // Whoever waited for them sends the next one now.
+        // Let code that awaited those statements send its next one.
         await new Promise(setImmediate)
       }
       isOver = true

@@ -90,7 +90,10 @@ function serverErrorOf(error: unknown): unknown {
   return refusesStatements(error) ? new LibraryTransactionOver(error) : error
 }
 
-/** Libraries say so with errors of their own; the loss of a connection has the code of the system, or names it. */
+/**
+ * Libraries refuse statements with their own errors; a lost connection has a system error code or says so in the
+ * message.
+ */
 function refusesStatements(error: unknown): boolean {
   if (!(error instanceof Error)) return false
   const { code, message } = error as Error & { readonly code?: unknown }

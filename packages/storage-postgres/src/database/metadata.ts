@@ -37,7 +37,7 @@ export function decodeMetadata(text: string): Metadata {
   throw new SyntaxError('expected the metadata of a message to be an object')
 }
 
-/** The same for those who look for what cannot be read: they see the rest of it. */
+/** Lenient variant for inspection: unreadable metadata becomes empty, so the rest of the message stays visible. */
 export function decodeMetadataIfAny(text: string): Metadata {
   try {
     return decodeMetadata(text)

@@ -31,8 +31,8 @@ export interface OwnConnection {
 }
 
 /**
- * Takes a client of the pool that is in no transaction. One that the application has forgotten to end would swallow what the
- * store writes, or be committed half done; it is rolled back by closing its connection.
+ * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
+ * writes or be committed half done, so it is rolled back by closing its connection.
  */
 async function checkOutIdle(
   { pool, clock, connectTimeoutMs, statementTimeoutMs, logger }: ConnectionSource,
@@ -42,7 +42,8 @@ async function checkOutIdle(
     const client = await checkOut(pool, { doing, clock, logger, onError, limitMs: connectTimeoutMs })
     let fault: unknown
     try {
-      // The status comes with an answer: with the first one that is followed, or behind a statement that nobody awaited.
+      // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
+      // running.
       if (beginToFollow(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(
@@ -104,7 +105,7 @@ export async function withConnection<T>(
     try {
       return await inTime(statement(client, text, values), { clock, limitMs: statementTimeoutMs, onLate })
     } catch (error) {
-      // Anything but an answer of the server is a matter of the connection, and so are some answers.
+      // Any error that is not a server response means a broken connection, and so do some SQLSTATEs.
       const state = sqlStateOf(error)
       if (state === undefined || endsConnection(state)) broken ??= asError(error)
       throw error

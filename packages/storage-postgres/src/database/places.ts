@@ -1,7 +1,7 @@
 import { StoreUnavailableError, type Clock } from '@litebus/core'
 import type { PostgresPool } from './postgres-client.ts'
 
-/** A number of places for work that would otherwise take every connection. */
+/** A semaphore for work that would otherwise take every connection of the pool. */
 export interface Places {
   /** Whether such work leaves no connection to the rest. */
   readonly takesAll: boolean
@@ -71,7 +71,7 @@ export function createPlaces({ pool, clock, limitMs }: PlacesOptions): Places {
   }
 }
 
-/** A pool that does not tell its size sets no limit. `pg` takes a number that is a text, as of an environment variable. */
+/** No limit if the pool does not report its size. `pg` also accepts a numeric string, as from an environment variable. */
 function placesOf(pool: PostgresPool): number {
   const size = sizeOf(pool)
   return size > 0 ? Math.max(1, size - leftFree) : Infinity

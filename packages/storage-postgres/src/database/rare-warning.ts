@@ -5,7 +5,7 @@ export type RareWarning = (text: string, fields?: LogFields) => void
 
 const pauseMs = 60_000
 
-/** Each text once a minute, with how often it was meant since. */
+/** Logs each text at most once a minute, with its count since the last time. */
 export function createRareWarning({
   logger,
   clock,

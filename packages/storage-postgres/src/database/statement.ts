@@ -30,7 +30,7 @@ export async function statement(
     types: asReceived,
     binary: values.length > 0,
   })
-  // The driver's query outlives its answer until a full garbage collection; the bodies among its values need not.
+  // The driver's query object lives until a full garbage collection; clear its values so that the bodies can be freed.
   sent.length = 0
   const result = Array.isArray(answer) ? (answer as PostgresResult[]).at(-1) : answer
   return { rows: (result?.rows ?? []) as Row[], command: result?.command ?? '' }

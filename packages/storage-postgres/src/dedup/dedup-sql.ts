@@ -2,9 +2,9 @@ import { olderThan } from '../database/older-than.ts'
 import type { Names } from '../schema/names.ts'
 
 /**
- * Claims a key: a new row, or one whose lease has expired. A row that a transaction has locked to complete it is
- * skipped, not waited for. Answers state and generation; nothing when another claim commits meanwhile. Fails where nobody
- * waits for the claim any more, or the key would be held by nobody.
+ * Claims a key by inserting a row or taking over an expired lease. A row locked by a completing transaction is skipped,
+ * not waited for. Returns state and generation, or no row if a concurrent claim commits first. Fails once the caller
+ * has timed out, since the claim would have no holder.
  */
 export function claimSql(names: Names, isAwaited: string): string {
   const expiry = `clock_timestamp() + $2::float8 * interval '1 millisecond'`

@@ -16,15 +16,15 @@ import { claimSql, completeSql, completeWithinSql, releaseSql, retentionSql } fr
 /** What the dedup store is made of. */
 export interface DedupParts {
   readonly database: Database
-  /** The same with more patience, for what operators do. */
+  /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly names: Names
   /** Refuses a schema that this package does not know; asks the database only until it was found to be right. */
   readonly ready: (run: Run) => Promise<void>
-  /** Whether `ready` has nothing to ask any more. */
+  /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
   readonly lateCalls: LateCalls
-  /** The same, and always asks. */
+  /** Like `ready`, but always queries the database. */
   readonly check: (run: Run) => Promise<void>
 }
 

@@ -5,9 +5,9 @@ import type { Mutable } from '@litebus/core/adapter'
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 
 /**
- * Completes a message with its body as the driver brought it. Handlers of JSON read the text; bytes are made when
- * somebody asks for them, since making them costs more than all other fields. A relay asks for all of them, and the
- * getter would be the dearest part.
+ * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created lazily:
+ * that costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids the getter's
+ * cost.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,
@@ -26,7 +26,7 @@ export function withBody(
   return Object.defineProperty(message, 'body', bodyOfText) as typeof message & { body: Uint8Array }
 }
 
-/** One getter for all messages, of their own, so that a copy of a message has its body, too. */
+/** One shared getter, installed as an own enumerable property so that copies of a message include the body. */
 const bodyOfText: PropertyDescriptor & ThisType<Mutable<StoredMessage>> = {
   configurable: true,
   enumerable: true,

@@ -12,7 +12,7 @@ interface LeaseHeader {
   readonly parked?: number
   readonly now?: number
   readonly suspect?: number | null
-  /** The first due row that was left, as far as which suspects were looked for. */
+  /** Due time of the first due row left unleased; the search for suspects stopped there. */
   readonly dueTo?: number | null
   readonly nextDue?: number | null
   readonly xmin?: string
@@ -20,7 +20,7 @@ interface LeaseHeader {
   readonly lanes?: boolean | null
   /** Whether the limit was reached, if only by rows that changed before they were locked. */
   readonly full?: boolean
-  /** Leases of lanes that were over and that the call has ended: it has leased nothing for it. */
+  /** Lapsed lane leases that the call ended. If there are any, it leased nothing. */
   readonly ended?: number
   readonly walked?: number
   readonly heads?: number
@@ -29,7 +29,7 @@ interface LeaseHeader {
   /** Whether there may be more suspects, and whether there is one next in the lane. */
   readonly moreSuspects?: boolean
   readonly laneGoesOn?: boolean
-  /** The last lane that was looked at, when the limit was filled by rows that somebody else had. */
+  /** The last lane examined, if rows locked by other transactions used up the limit. */
   readonly filledBy?: string | null
 }
 

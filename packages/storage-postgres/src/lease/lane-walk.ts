@@ -25,7 +25,7 @@ export class LaneWalk {
   cursor = ''
   /** A search that has found nothing yet, and has not come around. */
   search: LaneSearch | undefined
-  /** Until then other rows are not kept waiting for lanes. */
+  /** Until this time, rows without an ordering key are leased before lanes. */
   restUntilMs: number = Number.NEGATIVE_INFINITY
   /** Lanes whose head was a suspect, until a lease of suspects has tried them. */
   readonly #suspects = new Set<string>()
@@ -33,8 +33,8 @@ export class LaneWalk {
   /** Lanes that were leased lately, with the time; those at the end were leased last. */
   readonly #leased = new Map<string, number>()
   /**
-   * Lanes without a row of their own, in the order of their first leases, in which the walk comes back to them, with the
-   * walk since which each of them is asked for.
+   * Lanes that have no lane row yet, in order of first lease, which is the order in which the walk revisits them. The
+   * value is the walk in which marking was first requested.
    */
   readonly #toMark = new Map<string, number | undefined>()
   #walks = 0
@@ -70,8 +70,8 @@ export class LaneWalk {
   }
 
   /**
-   * Lanes that should get a row of their own, with a position past their dead entries, if they are leased now: with
-   * their second lease. The walk steps over such a row for minutes, so lanes that come once get none.
+   * Lanes that get a lane row, with a position past their dead index entries, if leased now for the second time. The
+   * walk has to step over such a row for minutes, so lanes seen only once get none.
    */
   get toMark(): readonly string[] {
     return [...this.#toMark.keys()].slice(0, mostAsked)
@@ -116,7 +116,7 @@ export class LaneWalk {
     }
   }
 
-  /** What a whole walk did not meet goes behind the others: it may never come again. */
+  /** Moves a lane that a full walk did not encounter to the back, since it may never appear again. */
   #wasAskedFor(lane: string): void {
     if (!this.#toMark.has(lane)) return
     const since = this.#toMark.get(lane)

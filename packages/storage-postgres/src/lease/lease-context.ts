@@ -38,14 +38,14 @@ export interface LeaseCall {
   readonly suspect: boolean
 }
 
-/** Runs a leasing function. Rows that it leased and that cannot be read are given back, or nobody would have them. */
+/** Runs a leasing function. If decoding fails, the leased rows are released; no processor would hold them otherwise. */
 export async function callLease(
   context: LeaseContext,
   { name, values, owner, suspect }: LeaseCall,
 ): Promise<DecodedLease> {
   const { database, axis, unheard } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
-  // The last row has no sequence: asked there, after all that the function has waited for.
+  // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
   const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${axis.fn(name)}(${places}) l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await unheard.watch(owner, () => database.run('lease messages', text, values), generationOf)
   try {

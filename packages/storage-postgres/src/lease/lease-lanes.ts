@@ -23,9 +23,9 @@ export interface LeasedLanes {
 }
 
 /**
- * Leases rows with ordering key. The walk goes on where the last one stopped, by what it looked at and not by what
- * it leased: or keys that only retry would be all it ever sees. With `isBrief` it looks at one portion: other rows are
- * leased already, and wait for the answer.
+ * Leases rows that have an ordering key. The walk resumes after the last lane examined, not the last one leased;
+ * otherwise it could get stuck on keys that only retry. With `isBrief` it examines one batch of lanes, because other
+ * rows are already leased and waiting to be returned.
  */
 export async function leaseLanes(
   context: LeaseContext,
@@ -33,7 +33,8 @@ export async function leaseLanes(
   { request, isBrief }: { readonly request: LeaseRequest; readonly isBrief: boolean },
 ): Promise<LeasedLanes> {
   const startedMs = context.monotonic()
-  // Of its own, since several processors may walk; what comes behind an old one would be missed.
+  // Copy the search state, since several processors may walk. A stale search is dropped: it would miss rows behind its
+  // cursor.
   const resumed = walk.search !== undefined && startedMs - walk.search.seenMs < resumedWithinMs
   const before = resumed ? walk.search : undefined
   const { start } = before ?? { start: walk.cursor }
@@ -86,7 +87,7 @@ interface LanesPortion {
   readonly lanes: number
 }
 
-/** A call that has ended lost leases brings nothing; the next one sees their messages wait. */
+/** A call that ended lost leases returns no rows; a second call finds those messages available. */
 async function leasePortion(context: LeaseContext, portion: LanesPortion): Promise<DecodedLease> {
   const part = await callLanes(context, portion)
   const { ended = 0, parked = 0 } = part.header

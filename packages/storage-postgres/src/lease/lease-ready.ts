@@ -3,7 +3,7 @@ import type { DecodedLease } from './decode-leased.ts'
 import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
 import type { ScanState } from './scan-state.ts'
 
-/** Rows that idle scans may walk again before one of them costs a transaction id. */
+/** Rows that idle scans may rescan before one of them spends a transaction id on advancing the position. */
 const idleLead = 1000
 
 /** Whether a lease also tells if there are rows with ordering key: never, when it leaves room, or in any case. */
@@ -21,7 +21,7 @@ export async function leaseReady(
   request: LeaseRequest & { readonly lanes: LaneLook },
 ): Promise<LeasedReady> {
   const tickets = state.begin(request.limit)
-  // A scan that leases has a transaction id; one that only watches others takes one when there is much to skip.
+  // A scan that leases gets a transaction id anyway; an idle one takes an id only when there are many rows to skip.
   const marks = (tickets.ready.candidate ?? 0) - tickets.ready.start > idleLead
   const values = [
     tickets.ready.start,
@@ -40,7 +40,7 @@ export async function leaseReady(
   const leased = await callLease(context, { name: 'lease_ready', values, owner, suspect: false })
   if (!state.learn(tickets, leased)) context.distrust()
   const { header, envelopes } = leased
-  // Due rows have a limit of their own. Where they were looked for in vain, somebody else has what is left.
+  // Due rows have their own limit. If the scan tried and leased nothing, other transactions hold the remaining ones.
   const leavesDue = header.dueTo != null && (envelopes.length > 0 || tickets.dueLimit === 0)
   return { ...leased, more: header.full === true || leavesDue }
 }

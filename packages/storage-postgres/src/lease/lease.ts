@@ -10,7 +10,7 @@ import { sweepIntervalMs, sweepWhenDue } from './sweep.ts'
 /** Lanes are not looked for again within this time while other rows fill the limit and there were none. */
 const emptyLanesRestMs = 20
 
-/** After a look at lanes that brought nothing, other rows go first for so many times as long as it took. */
+/** After an empty lane walk, rows without a key go first for this multiple of the walk's duration. */
 const vainLookRest = 3
 
 /** What the leasing of one store remembers. */

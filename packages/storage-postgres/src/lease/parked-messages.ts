@@ -3,7 +3,7 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { settle } from '../settle/settle.ts'
 
-/** Dead letters are looked for once in this time: nothing finds them by their time but a walk over all of them. */
+/** Minimum interval between lookups of dead letters: no index covers their time, so each lookup is a full scan. */
 const lookPauseMs = 1000
 /** Most that are named at a time. */
 const mostNamed = 10

@@ -1,4 +1,4 @@
-/** A value that holds after a look that begins when every transaction before `xid` has ended. */
+/** A bound that becomes safe after a scan that starts once every transaction before `xid` has ended. */
 export interface Mark {
   readonly value: number
   readonly xid: number
@@ -18,7 +18,7 @@ export interface ScanReport {
   readonly value: number
   /** Rows that it leased. */
   readonly leased: number
-  /** Transaction of the scan, if it had one: everybody who had begun to write before the scan has a smaller id. */
+  /** The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id. */
   readonly xid: number | undefined
   /** Every transaction before this one had ended when the scan began. */
   readonly xmin: number
@@ -33,13 +33,13 @@ interface Position extends Mark {
 const lookback = 20_000
 
 /**
- * Where a scan starts, so that dead entries below are not walked again. A transaction that commits late puts rows
- * below what scans have passed while it ran. Whoever could do that had its id before the next scan got one, because
- * ids are taken before sequences; so what a scan came to is kept as a position with the id of the next scan. Once
- * everybody before that id has ended, one more scan from below finds what they left, and later ones start there.
- * (The upper end of a snapshot would not do as that id: it is the last transaction that ended, and younger ones may
- * be running.) Where one transaction stays open for long, scans start a bounded number of rows back, and the sweep
- * finds the rest.
+ * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
+ * below the point that scans have passed. Any such transaction got its id before the next scan did, because ids are
+ * assigned before sequence numbers; so the point a scan reached is stored with the next scan's transaction id. Once all
+ * transactions before that id have ended, one more scan from below finds their rows, and later scans start at that
+ * point. (A snapshot's xmax cannot serve as that id: it follows the last transaction that ended, and younger ones may
+ * be running.) If a transaction stays open for long, scans start a bounded number of rows back, and the sweep finds the
+ * rest.
  */
 export class ScanPositions {
   readonly #positions: Position[] = [{ value: 0, xid: 0, leased: 0 }]
@@ -101,8 +101,8 @@ export class ScanPositions {
 }
 
 /**
- * The lowest value that may live, by looks from below. What a look found holds once everybody who was writing then
- * has ended and one more look has seen what they left.
+ * A lower bound on live rows, found by scans from below. A scan's result becomes safe once all transactions that were
+ * writing at the time have ended and one more scan has seen their rows.
  */
 export class SafeMark {
   #safe: number
@@ -118,7 +118,7 @@ export class SafeMark {
     return this.#safe
   }
 
-  /** Learns what a look from {@link SafeMark.value} found, and before whom everybody had ended when it began. */
+  /** Records the result of a scan from {@link SafeMark.value}; all transactions before `xmin` had ended when it began. */
   advance(mark: Mark, xmin: number): void {
     if (this.#pending !== undefined && this.#pending.xid <= xmin) {
       this.#safe = Math.min(this.#pending.value, mark.value)

@@ -5,7 +5,9 @@ import { SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
 
 /** What one lease of ready rows was started with. */
 export interface ScanTickets {
-  /** What was passed when it started; it learns nothing for what came later. */
+  /**
+   * The scan positions at the start of the lease. If they are reset meanwhile, the result does not update the new ones.
+   */
   readonly passed: PassedRows
   readonly ready: ScanTicket
   readonly due: ScanTicket
@@ -70,8 +72,8 @@ export class ScanState {
     const { now = 0, sequence = 0 } = header
     const isOther = heard.server !== '' && server !== heard.server
     if (isOther || now < heard.now || sequence < heard.sequence) {
-      // A standby took over that may not have received everything, or the clock was set back: rows that had ended stand in
-      // the queue again, and new ones come, below all that was passed.
+      // Failover to a standby that may have lagged, or the clock was set back: finished rows may be queued again, and
+      // new rows may appear below all scan positions.
       if (this.passed === passed) this.passed = new PassedRows()
       return false
     }
@@ -85,7 +87,7 @@ export class ScanState {
     // A scan that came to the end has seen everything up to the last sequence that was taken before it began.
     const value = header.full === true ? readyMax : Math.max(readyMax, sequence)
     passed.ready.end(tickets.ready, { ...ends, value, leased: envelopes.length - dueCount })
-    // Due times are taken after the transaction has its id, so what a scan did not see has a smaller one than the next.
+    // Due times are assigned after the transaction id, so a row this scan missed has a smaller id than the next scan.
     const dueEnd = dueCount < tickets.dueLimit ? now : dueMax
     const dueValue = Math.min(dueEnd, header.suspect ?? Infinity, header.dueTo ?? Infinity)
     passed.due.end(tickets.due, { ...ends, value: dueValue, leased: dueCount })
@@ -102,7 +104,7 @@ export class ScanStates {
     const key = tenants === undefined && contracts === undefined ? '' : JSON.stringify([tenants, contracts])
     const known = this.#states.get(key)
     if (known !== undefined) return known
-    // Filters come from configuration, so there are few; whoever builds them at random starts over.
+    // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.
     if (this.#states.size >= 64) this.#states.clear()
     const state = new ScanState()
     this.#states.set(key, state)

@@ -51,7 +51,7 @@ export async function sweepWhenDue(
   // One slow sweep may have waited for a connection or a lock, and must not put off the next one by minutes.
   const costMs = Math.min(tookMs, state.sweptInMs)
   state.sweptInMs = tookMs
-  // A full portion is work that was found, and more of it waits.
+  // A full batch means that more work is waiting.
   if (header.full) state.nextSweepMs = startedMs
   else state.nextSweepMs = Math.max(state.nextSweepMs, startedMs + costMs / maxShare)
 }

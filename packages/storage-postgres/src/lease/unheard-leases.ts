@@ -12,13 +12,13 @@ interface Calls {
   heard: number
   /** The highest one that was answered before a call got no answer. */
   lostAfter: number | undefined
-  /** Calls begin when this has ended: what it gives back must not be theirs. */
+  /** New lease calls wait for this release, so that it cannot release their rows. */
   givingBack: Promise<unknown> | undefined
 }
 
 /**
- * Lease calls without an answer. The database may have leased rows for them all the same, which nobody holds: they would
- * wait for the end of their leases, and then count as suspects.
+ * Tracks lease calls whose response was lost. The database may still have leased rows that no processor holds; they
+ * would wait for lease expiry and then count as lost leases.
  */
 export class UnheardLeases {
   readonly #owners = new Map<string, Calls>()
@@ -41,8 +41,8 @@ export class UnheardLeases {
   }
 
   /**
-   * Gives back what was leased for an owner by calls that got no answer, with the attempts. Looks once a failure: where that
-   * fails too, the leases run out.
+   * Releases rows leased to an owner by calls whose response was lost, and refunds their attempts. Tries once per
+   * failure; if that fails too, the leases expire.
    */
   async giveBack(
     { database, axis }: { readonly database: Database; readonly axis: AxisNames },
@@ -52,7 +52,7 @@ export class UnheardLeases {
     if (calls?.lostAfter === undefined || calls.running > 0) return
     const { lostAfter, heard } = calls
     calls.lostAfter = undefined
-    // What was answered since is held by somebody, and cannot be told from what was not.
+    // Rows from a later successful call are in use, and cannot be told apart from those of the lost call.
     if (heard > lostAfter) return
     const find = `select ${axis.fn('release')}(
         array_agg(q.seq order by q.seq), array_agg(q.generation order by q.seq), $1::text, 0)::text

@@ -31,7 +31,7 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     isOpen: isOpenKysely,
-    // One that is begun by hand may be a savepoint: it does not say.
+    // A manually started transaction may be inside a savepoint, and does not report it.
     isCommittedWhole: (handle) => !('isCommitted' in handle),
     clientOf: runInKysely,
     ...(open === undefined

@@ -19,8 +19,8 @@ const replaced: readonly (readonly [RegExp, string])[] = [
 ]
 
 /**
- * Disguises a client that has an open transaction: what a library takes for its own transaction is a savepoint in that one.
- * It would commit ours otherwise.
+ * Wraps a client with an open transaction so that a library's transaction becomes a savepoint within it. The library
+ * would otherwise commit ours.
  */
 export function lentPool(client: PostgresTransaction): {
   readonly pool: LentPool

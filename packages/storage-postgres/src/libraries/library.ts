@@ -15,8 +15,8 @@ export interface TransactionLibrary<TTransaction> {
   /** How statements are sent in an open transaction; or the client of `pg` behind it, where the library has one. */
   readonly clientOf: (handle: TTransaction) => RunInLibrary | PostgresTransaction
   /**
-   * Whether the commit of the transaction will say that what the handle writes now was committed. Not within a savepoint,
-   * which may be rolled back: a call from there is refused once the library takes no statement any more. Asked with each
+   * Whether a commit of the transaction proves that what the handle writes now was committed. False inside a savepoint,
+   * which may be rolled back: a call made there is refused once the library stops accepting statements. Checked on each
    * call. @defaultValue always
    */
   readonly isCommittedWhole?: (handle: TTransaction) => boolean
@@ -130,7 +130,7 @@ export function storageFor<TTransaction extends object>(
   return wrapped
 }
 
-/** Total: a handle can be anything. */
+/** Never throws, since a handle can be any value. */
 function isOpen<TTransaction>(library: TransactionLibrary<TTransaction>, handle: TTransaction): boolean {
   try {
     return library.isOpen(handle)

@@ -25,7 +25,7 @@ export function mikroOrmStorage<TTransaction extends MikroOrmTransaction = Mikro
     },
     // A context has an index as soon as a savepoint was made in it, and that of a savepoint from the beginning.
     isCommittedWhole: (handle) => !('index' in (handle.getTransactionContext() as object)),
-    // An injected `em` answers with the transaction of whoever asks.
+    // An injected `em` resolves to the transaction of its current caller.
     identityOf: (handle) => handle.getTransactionContext() as object,
     clientOf(handle) {
       const context = handle.getTransactionContext()

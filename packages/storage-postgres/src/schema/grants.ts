@@ -1,6 +1,6 @@
 import { literal } from './names.ts'
 
-/** SQL that gives a new table the rights of another one: roles that only work own nothing, and need them at once. */
+/** SQL that copies another table's grants to a new table. Runtime roles own nothing and need the grants immediately. */
 export function grantLike(model: string, table: string): string {
   return grantsOf(
     `pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a

@@ -168,7 +168,7 @@ function oldestFor(migrations: readonly Migration[], version: number): number {
   return breaking.at(-1)?.version ?? version
 }
 
-/** Keeps for each version what a package of it finds, which looks only for what it knows. */
+/** Stores a manifest per version, since each package version validates only the objects it knows. */
 async function keepManifests(run: Run, names: Names, migrations: readonly Migration[]): Promise<void> {
   for (const [index, migration] of migrations.entries()) {
     const [missing] = await run(

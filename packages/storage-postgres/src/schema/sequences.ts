@@ -43,7 +43,7 @@ function generations({ generation, queue, lane }: AxisNames): Counter {
   return { sequence: generation, highest, table: queue }
 }
 
-/** That of the audit of redrives, where this role could set it: roles that only work need no rights there. */
+/** The redrive audit's sequence, if this role may set it. Runtime roles need no privileges on it. */
 async function auditLines(run: Run, { redrive }: Names): Promise<readonly Counter[]> {
   const rows = await run(
     `select s from pg_catalog.pg_get_serial_sequence(pg_catalog.to_regclass($1::text)::text, 'id') s
@@ -85,7 +85,7 @@ export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[])
   return rows[0]?.[1] ?? ''
 }
 
-/** Sets what is behind; whoever writes meanwhile waits. Has to run in a transaction. */
+/** Advances sequences that are behind, blocking concurrent writers meanwhile. Must run in a transaction. */
 export async function repairSequences(run: Run, names: Names): Promise<void> {
   for (const counter of await allCounters(run, names)) {
     if ((await faultsOf(run, [counter])).length === 0) continue
@@ -103,7 +103,7 @@ async function faultsOf(run: Run, counters: readonly Counter[]): Promise<readonl
   return (await run(behindSql(counters), [])).map(faultOf)
 }
 
-/** The tables are read with a snapshot that is older than what the sequence answers, so writers at work do not matter. */
+/** The table snapshot predates the sequence read, so concurrent writers cannot cause a false positive. */
 function behindSql(counters: readonly Counter[]): string {
   return counters
     .map(

@@ -39,7 +39,7 @@ export async function completeIn(
         const named = { transactionId, isEnding: true, doing }
         const status = await outcomeOfTransaction({ database, clock }, named)
         if (status !== 'committed') return status === 'aborted' ? 'rolledBack' : 'unknown'
-        // The completion stood in a savepoint that was rolled back, if the message is still leased as it was.
+        // If the message still has the same lease, the completion was in a savepoint that was rolled back.
         const [row] = await database.read(
           doing,
           `select exists (select from ${axis.queue} where seq = $1::bigint and generation = $2::bigint)::text`,

@@ -26,7 +26,7 @@ export function leaseKey({ sequence, generation, owner }: Lease): string {
   return `${sequence}:${generation}:${owner}`
 }
 
-/** One group an owner; a processor has one, so there is one statement. */
+/** Groups by owner. A processor is a single owner, so it needs one statement. */
 export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>()
   for (const item of items) {

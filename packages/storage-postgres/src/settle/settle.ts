@@ -12,8 +12,8 @@ import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 
 /**
- * Records outcomes: one statement when all succeeded or all failed. A mixture takes one transaction around two: a call
- * that fails has then recorded nothing, and telling it again does not find half of its leases gone.
+ * Records outcomes in one statement if all succeeded or all failed. A mix takes two statements in one transaction, so
+ * that a failed call records nothing and its retry does not find half of its leases gone.
  */
 export async function settle(
   database: Database,
@@ -58,7 +58,10 @@ export async function settle(
   return answers(outcomes, new Set(stood))
 }
 
-/** Each part locks its rows in the order of all; two in one transaction need all of them in that order first. */
+/**
+ * Each statement locks its rows in sequence order; with several in one transaction, all rows must be locked in that
+ * order first.
+ */
 async function lockInOrder(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<void> {
   await run(`select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[]) order by q.seq for update`, [
     leaseArrays(leases).sequences,
@@ -73,7 +76,7 @@ function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease
     : undefined
 }
 
-/** The first of two slots with one lease has it; deleting leaves nothing for the second. */
+/** If two slots share a lease, only the first counts as applied: it removes the key from the set. */
 function answers(outcomes: readonly SettleOutcome[], stood: Set<string>): readonly SettleResult[] {
   return outcomes.map(({ lease }) => (stood.delete(leaseKey(lease)) ? 'applied' : 'leaseLost'))
 }

@@ -1,7 +1,7 @@
 /**
- * How long a processor that finds nothing waits, step by step. It asks for notifications only when it has been idle
- * for 20 ms, because a notification costs every commit a global lock. After that it looks again soon: a write that
- * began before it asked may commit after it looked.
+ * Backoff steps of an idle processor. It requests notifications only after 20 ms of idleness, because a notification
+ * costs every commit a global lock. It then polls again soon: a write that began before the request may commit after
+ * the poll.
  */
 const idleSteps: readonly { readonly waitMs: number; readonly asksBefore: boolean }[] = Object.freeze([
   { waitMs: 20, asksBefore: false },
@@ -20,7 +20,7 @@ export class IdlePlan {
     this.#step = 0
   }
 
-  /** A wait has run its time: nothing happened. One that was cut short is taken again. */
+  /** Call after a wait timed out with no work. An interrupted wait repeats its step. */
   advance(): void {
     this.#step = Math.min(this.#step + 1, idleSteps.length)
   }

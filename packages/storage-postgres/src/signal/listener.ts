@@ -15,14 +15,14 @@ export interface ListenerClient {
 /** What a listener works with. */
 export interface ListenerOptions {
   readonly open: () => ListenerClient
-  /** Begins all that it does. */
+  /** Runs the listener's work outside any recorded trace. */
   readonly apart: <T>(work: () => T) => T
   readonly channel: string
   readonly clock: Clock
   readonly logger: Logger
   /**
-   * Notifies the channel through another connection. Only that shows whether notifications arrive: a pooler in transaction
-   * mode lets anybody listen, and passes on what is notified in the same breath.
+   * Notifies the channel through another connection. Only that proves that notifications arrive: a pooler in
+   * transaction mode accepts LISTEN, and delivers notifications sent in the same transaction.
    */
   readonly notify: (payload: string) => Promise<unknown>
   /** Hears of connections that are known to be direct. */
@@ -40,13 +40,13 @@ interface Connection {
   readonly client: ListenerClient
   /** Aborts when nothing of it is waited for any more. */
   readonly ended: AbortController
-  /** Whether a notification has come through it, and so no pooler stands in between that lends it to others. */
+  /** Whether a notification has arrived on it, which shows that no pooler shares it with other clients. */
   isDirect: boolean
   /** Called with each notification of a listener to itself. */
   hear: (payload: string) => void
 }
 
-/** Starts what a listener notifies to see whether it arrives. */
+/** Payload prefix of the test notifications that a listener sends to itself. */
 const echoPrefix = 'echo:'
 
 const heartbeatMs = 15_000
@@ -55,8 +55,8 @@ const firstRetryMs = 250
 const longestRetryMs = 30_000
 
 /**
- * Keeps one connection listening. It dies in silence behind firewalls and poolers, so it notifies itself regularly, and
- * is replaced when that does not arrive; after each connect, work may have been missed.
+ * Keeps one connection listening. Connections can die silently behind firewalls and poolers, so the listener notifies
+ * itself regularly and reconnects if that does not arrive. After each connect, work may have been missed.
  */
 export class Listener {
   readonly #options: ListenerOptions
@@ -93,7 +93,7 @@ export class Listener {
     this.#state = 'closed'
     this.#timer?.cancel()
     const ended = this.#end()
-    // One that is not connected may never say that it has ended.
+    // A client that never connected may never report that it has ended.
     if (wasListening) await this.#inTime(ended).catch(() => undefined)
   }
 

@@ -86,7 +86,7 @@ export class OwnerSession {
     await this.#last
   }
 
-  /** One after the other, each with what is true by then. */
+  /** Serializes the writes; each uses the state at the time it runs. */
   #tell(): void {
     this.#last = this.#last.then(async () => {
       while (!(await this.#write()) && !this.#closing.signal.aborted) {

@@ -3,7 +3,9 @@ import type { Database } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 import { Interest } from './interest.ts'
 
-/** A row that is not renewed stops counting after this: a process that died asleep must not cost every commit. */
+/**
+ * A row that is not renewed expires after this time, so that a process that died while idle does not slow every commit.
+ */
 const sleepMs = 30_000
 
 /** The row that asks writers of one axis for notifications. */
@@ -40,7 +42,7 @@ export class Sleeper {
     await this.#enqueue(sleepMs)
   }
 
-  /** A processor looks for this: messages that nobody who sleeps here has looked for notify nobody. */
+  /** Registers a processor's filter. Only messages that match a sleeping processor's filter trigger a notification. */
   seeks(filter: Pick<LeaseRequest, 'contracts' | 'tenants'>): void {
     if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
   }

@@ -5,9 +5,9 @@ const firstWaitMs = 5
 const growth = 4
 
 /**
- * Those who wait for work on one axis, and whether work may have come that nobody has looked for. A look of one
- * processor says nothing about another, whose own look may have begun before the work came, and nobody knows who waits.
- * So after work has come all of them look again soon, and then less and less often: after 5, 20, 80, 320 ms.
+ * The processors waiting for work on one axis, and whether work may have arrived since the last poll. One processor's
+ * poll says nothing about another's, which may have begun before the work arrived, and waiters are anonymous. So after
+ * work arrives, all of them poll again with backoff: after 5, 20, 80, 320 ms.
  */
 export class Wakers {
   readonly #clock: Clock
@@ -27,7 +27,7 @@ export class Wakers {
     for (const wake of [...this.#waiters]) wake()
   }
 
-  /** Somebody looks now. */
+  /** A processor is polling now. */
   seen(): void {
     this.#unseen = false
   }

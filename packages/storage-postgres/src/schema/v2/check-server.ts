@@ -6,8 +6,8 @@ import { micros } from '../v1/function-parts.ts'
 export const serverStart: string = micros('pg_postmaster_start_time()') + '::text'
 
 /**
- * Answers nothing on the given server. On another one it answers its start time and `@`, or raises where its sequence is
- * behind. Only there are tables read: the read would make serializable writers conflict with each other.
+ * Returns empty text on the given server. On any other it returns that server's start time and `@`, or raises if its
+ * sequence is behind. Tables are read only in that case, since the read would make serializable writers conflict.
  */
 export function checkServerFunction(names: AxisNames): readonly string[] {
   const name = names.fn('check_server')

@@ -18,7 +18,9 @@ import { idleLaneMs, laneLockSlots } from '../v1/lease-lanes.ts'
 import { endLostLease, goneOwners, isExhausted, isOver, parkExhausted, trustedLosses } from './lost-leases.ts'
 import { walkLanes } from './walk-lanes.ts'
 
-/** Rows of a lane whose leases end at once when its owner is gone; what a longer run has beyond ends as its head. */
+/**
+ * Rows of a lane whose leases are ended together when their owner is dead. Later rows follow when they become the head.
+ */
 const longestRun = 1000
 
 /**

@@ -13,10 +13,11 @@ import {
 import { isExhausted, parkExhausted, trustedLosses } from './lost-leases.ts'
 
 /**
- * Leases rows without ordering key: due ones by time, then ready ones by position. Those whose lease was lost are due again
- * once a sweep has ended it. The header tells how far the scan came, and under which snapshot, so that the next one need not walk over what is dead. Rows are found again by their
- * place in the table; one that a sweep changed before it was locked has another, and is left to the next scan. It counts
- * towards the limit, so the header says whether that was reached: fewer rows do not mean that nothing is left.
+ * Leases rows without an ordering key: due ones by time, then ready ones by position. A row whose lease was lost is due
+ * again once a sweep has ended that lease. The header reports how far the scan got and under which snapshot, so that
+ * the next scan can skip dead entries. Rows are relocated by `ctid`; one that a sweep updated before it was locked has
+ * a new `ctid` and is left to the next scan. It still counts toward the limit, so the header reports whether the limit
+ * was reached: fewer rows do not mean that none are left.
  */
 export function leaseReadyFunction(names: AxisNames): string {
   const isOrdinary = `q.lease_expires_at is null and q.losses <= v_trusted and not ${isExhausted()}`

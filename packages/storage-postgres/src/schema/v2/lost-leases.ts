@@ -2,15 +2,12 @@ import type { AxisNames, Names } from '../names.ts'
 import { failureRecord, withFailure } from '../v1/function-parts.ts'
 
 /**
- * How long an owner without a connection may be silent before its leases are over, in milliseconds. One that lives has
- * connected again, or said that it has no connection, long before.
+ * How long an owner's session lock may be missing before its leases end, in milliseconds. A live owner has reconnected
+ * or deregistered well before that.
  */
 const silentOwnerMs = 5000
 
-/**
- * The owners that are gone, for `v_gone text[]`: nobody holds the lock of any session of theirs, and that was so at a look
- * some seconds ago as well.
- */
+/** Dead owners, for `v_gone text[]`: the locks of all their sessions have been missing for at least `silentOwnerMs`. */
 export function goneOwners({ owner }: Pick<Names, 'owner'>): string {
   return `array(select o.owner from ${owner} o group by o.owner
     having max(coalesce(o.missed_at, 'infinity')) <= clock_timestamp() - interval '${String(silentOwnerMs)} milliseconds')`
@@ -22,8 +19,8 @@ export function isOver(alias = 'q'): string {
 }
 
 /**
- * Makes a row `q` wait again after its lease is over, and counts the loss. Owner and generation stay: until somebody else
- * leases it, its owner can still settle or renew it. For rows that are not leased nothing changes.
+ * Makes a row `q` available again after its lease has lapsed, and counts the loss. Owner and generation are kept, so
+ * the owner can still settle or renew until another one leases the row. Rows that are not leased are unchanged.
  */
 export const endLostLease: string = `lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
       first_failure_at = case when q.lease_expires_at is null then q.first_failure_at

@@ -5,7 +5,7 @@ import { fencedRows } from '../v1/settle.ts'
 
 const firstArguments = 'bigint[], bigint[], text, double precision[], text[], text[]'
 
-/** A function with another argument is another function: it gets the rights of the first one, which goes. */
+/** Adding an argument creates a new function, so it gets the old one's grants before that is dropped. */
 export function replaceSettleFailed(names: AxisNames): readonly string[] {
   const name = names.fn('settle_failed')
   return [
@@ -67,9 +67,9 @@ end $litebus$`
 }
 
 /**
- * Extends leases. Rows that somebody has locked are skipped, not waited for: a handler whose transaction holds its
- * row must not stall the renewal of the others. A lease that was ended and that nobody has taken since stands again.
- * Answers one letter a lease: renewed, skipped or lost.
+ * Extends leases. Locked rows are skipped, not waited for: a handler whose transaction holds its row must not stall the
+ * renewal of the others. An ended lease is restored if no other owner has taken the row. Returns one letter per lease:
+ * renewed, skipped or lost.
  */
 export function renewFunction({ owner }: Names, names: AxisNames): string {
   return `create or replace function ${names.fn('renew')}(

@@ -6,9 +6,9 @@ import { endLostLease, goneOwners, isOver } from './lost-leases.ts'
 const portion = 1000
 
 /**
- * Finds messages that lease scans no longer reach, and makes them due now, so that they stand after every scan position: their lease expired, their
- * process died, or their transaction committed late. Among the due rows it looks as far as the first one that waits for this processor
- * and has lost no lease: behind an outage there may be a million of them.
+ * Finds messages that lease scans no longer reach because their lease expired, their process died, or their transaction
+ * committed late. Makes them due now, which puts them after every scan position. The search of due rows stops at the
+ * first that is available to this processor and has lost no lease, since an outage can leave a million due rows.
  */
 export function sweepFunction({ owner }: Names, names: AxisNames): string {
   const searched = 'q.lane is null and q.due_at is not null and q.due_at >= v_due_from'

@@ -20,17 +20,17 @@ export function ownerTable(names: Names): readonly string[] {
   ]
 }
 
-/** Counts leases that were lost in a row, where one was enough for a message to run alone. */
+/** Replaces the `suspect` flag, which isolated a message after one lost lease, with a count of consecutive losses. */
 export function lossColumns({ queue }: AxisNames): readonly string[] {
   return [
     `alter table ${queue} add column losses integer not null default 0`,
-    // Those that were to run alone still do.
+    // Existing suspects stay suspects.
     `update ${queue} set losses = 2 where suspect`,
     `alter table ${queue} drop column suspect`,
   ]
 }
 
-/** A line for each step of each dead letter that was redriven. Only whoever redrives needs rights on it. */
+/** One row per step of each redriven dead letter. Only roles that redrive need privileges on it. */
 export function redriveTable(names: Names): readonly string[] {
   return [
     `create table ${names.redrive} (

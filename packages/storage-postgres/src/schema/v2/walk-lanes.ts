@@ -3,10 +3,9 @@ import { filterOf, rowByRow, rowsOfLane } from '../v1/function-parts.ts'
 import { isExhausted, isOver } from './lost-leases.ts'
 
 /**
- * Looks at the next lanes after a cursor by their heads and sorts them by what can be done with them. Each step reads a
- * portion of rows that grows while they are of many lanes, since a descent of the index for each short lane would cost
- * more than leasing it. Where a lane has a row of its own, the step ends before it, and its position spares the dead
- * entries.
+ * Examines the head rows of the next lanes after a cursor and classifies the lanes by what can be done with them. Each
+ * step reads a batch of rows, which grows while it spans many lanes, since an index descent per short lane would cost
+ * more than leasing it. A step stops before a lane that has a lane row, whose position skips the dead entries.
  */
 export function walkLanes(names: AxisNames): string {
   return `with recursive k(lane, from_seq, seq, due_at, lease_expires_at, owner, losses, attempts, heads, n, is_last) as (
