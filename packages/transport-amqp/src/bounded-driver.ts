@@ -19,7 +19,7 @@ const questions = [
   'cancel',
 ] as const
 
-/** The same connection, with a limit on each call. A close has `closeMs`. */
+/** Wraps a connection with a timeout on each call; closes use `closeMs`. */
 export function boundDriver(
   driver: AmqpDriverConnection,
   limits: AnswerLimits,

@@ -22,8 +22,8 @@ export function amqpCapabilities(
   const delays = queue?.delays ?? []
   const kind = queue === undefined ? 'classic' : (queue.kind ?? 'quorum')
   const isKept = deadLetters.areKept(queue)
-  // Without a place for dead letters a subscription warns of it: whether something is refused for a limit must not depend
-  // on whether a server was seen before.
+  // A default limit without a dead-letter target only causes a warning: whether a subscription is refused must not
+  // depend on whether the server version is known yet.
   const deliveryLimit = queue?.deliveryLimit ?? (isKept ? defaultLimit.of(queue) : undefined)
   const atWorst = deliveryLimit ?? defaultLimit.atWorst(queue ?? { name: destination })
   return {
@@ -48,10 +48,10 @@ export function amqpCapabilities(
   }
 }
 
-/** Below the consumer timeout of a server, 30 minutes, after which it closes the channel with all that it holds. */
+/** Below the server's default consumer timeout of 30 minutes, which closes the channel and requeues its deliveries. */
 const defaultHoldMs = 20 * 60_000
 
-/** The same below the timeout that a queue declares for itself; no limit where it declares none. */
+/** Two thirds of the consumer timeout that a queue declares; unlimited if it declares none. */
 export function declaredHoldMs(queue: AmqpQueue | undefined): number {
   const timeoutMs = queue?.arguments?.['x-consumer-timeout']
   return typeof timeoutMs === 'number' && timeoutMs > 0

@@ -1,6 +1,6 @@
 import { readServerClose, type ServerClose } from './server-close.ts'
 
-/** Why a connection is gone. It has no code of its own: what was asked on the connection may have nothing to do with it. */
+/** Why a connection was lost. It has no reply code of its own, since the pending request may be unrelated to the loss. */
 export class ConnectionLossError extends Error {
   /** What the broker said, if it closed the connection. */
   readonly close: ServerClose | undefined
@@ -24,7 +24,7 @@ export class ConnectionLossError extends Error {
 /** Replies to a declaration that the broker cannot follow: command invalid, not allowed, not implemented, internal error. */
 const refusals: ReadonlySet<number | undefined> = new Set([503, 530, 540, 541])
 
-/** What the broker said when it closed the connection because of what it was asked; undefined for any other end. */
+/** The broker's reply if it closed the connection because of a request; undefined for any other loss. */
 export function refusalByLoss(error: unknown): ServerClose | undefined {
   return error instanceof ConnectionLossError && refusals.has(error.close?.code) ? error.close : undefined
 }

@@ -22,9 +22,9 @@ export interface OpenConnection {
   readonly lost: AbortSignal
 }
 
-/** An open connection, as the one who opened it sees it. */
+/** An open connection, with the controls that only its owner uses. */
 interface Watched extends OpenConnection {
-  /** Gives it up: a peer that is silent does not answer a close either. */
+  /** Destroys the socket: an unresponsive peer would not answer a close either. */
   readonly abandon: (reason?: unknown) => void
 }
 
@@ -114,7 +114,7 @@ export function createAmqpConnection(
     })
     const opened = watch(driver)
     try {
-      // One that ended before anybody listened says nothing of it, and opens no channel either.
+      // A connection that closed before listeners were attached emits no event; opening a channel detects that.
       await answerTo(
         onScratchChannel(opened.driver, () => Promise.resolve()),
         limits,

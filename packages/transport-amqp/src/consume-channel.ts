@@ -9,8 +9,8 @@ import { readServerClose, type ServerClose } from './server-close.ts'
 import { createSettledTags } from './settled-tags.ts'
 
 /**
- * What is done with a delivery. Since RabbitMQ 4.3 a quorum queue counts only what is rejected: `requeue` is for what was
- * handled in vain, and `release` for what nobody has begun.
+ * How a delivery is settled. Since RabbitMQ 4.3, a quorum queue counts only rejected deliveries as failures: `requeue`
+ * is for a failed attempt, and `release` for a delivery that no handler has started.
  */
 type ChannelSettlement = 'ack' | 'requeue' | 'release' | 'discard'
 
@@ -38,7 +38,7 @@ interface GatheredAcks {
   readonly sent: Promise<SentAcks>
 }
 
-/** What became of acknowledgements: of those that were not sent nothing left this process. */
+/** Result of a batch of acknowledgements; those in `unsent` never left this process. */
 interface SentAcks {
   readonly unsent: ReadonlySet<AmqpDriverMessage>
   readonly result: SendResult
@@ -56,7 +56,7 @@ interface ConsumeEvents {
 
 /** What a consuming channel is opened with. */
 interface ConsumeChannelSetup extends ConsumeEvents {
-  /** Its deliveries are recorded by whoever subscribes. */
+  /** The subscriber records telemetry for its deliveries, so client instrumentation is bypassed. */
   readonly recorded: boolean | undefined
 }
 
@@ -72,7 +72,7 @@ export async function openConsumeChannel(
   let gathering: GatheredAcks | undefined
   let open = true
   let consumerTags: readonly string[] = []
-  /** How often all consumers were cancelled: one that begins meanwhile is meant as well. */
+  /** Counts cancellations of all consumers, so that a consumer starting during one is cancelled too. */
   let cancels = 0
 
   const end = (close: ServerClose | undefined): void => {
@@ -180,7 +180,7 @@ export async function openConsumeChannel(
     settle: (message, how) => (how === 'ack' ? acknowledge(message) : refuse(message, how)),
     async close() {
       await closeQuietly(driver)
-      // One whose close is not answered is given up as well: the next one takes its place.
+      // Abandon the channel even if the close was not answered; the next channel replaces it.
       end(undefined)
     },
   }

@@ -5,7 +5,7 @@ import type { AmqpDriverMessage } from './driver.ts'
 import { readHeaders, readTimestamp } from './headers.ts'
 import type { AmqpQueue } from './topology/topology.ts'
 
-/** Reads a delivery; total, whatever the publisher put into it. */
+/** Reads a delivery. Never throws, whatever the publisher put into it. */
 export function readDelivery(
   message: AmqpDriverMessage,
   source: string,
@@ -35,9 +35,9 @@ export function readDelivery(
 }
 
 /**
- * Quorum queues count returns in `x-delivery-count`, from the second delivery on; since 4.3 only failures, and all of them
- * in `x-acquired-count`. A first delivery never has it from
- * the broker: what stands there then came with the message from another queue.
+ * Quorum queues count requeues in `x-delivery-count` from the second delivery on; since 4.3 it counts only failures,
+ * and `x-acquired-count` counts all. The broker never sets them on a first delivery, so a value there came from another
+ * queue.
  */
 function countOf(redelivered: boolean, headers: Headers, kind: AmqpQueue['kind']): number | undefined {
   if (kind === 'classic') return undefined

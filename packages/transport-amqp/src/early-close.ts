@@ -11,12 +11,11 @@ interface ClientConnection {
 let isHeard = false
 
 /**
- * Lets an attempt to connect fail when the broker closes the connection in the same read in which it opens it.
+ * Fails a connection attempt when the broker's open-ok and close arrive in the same socket read.
  *
- * amqplib (0.10 to 2.3) handles everything that was read before it hands out the connection. A close among that has no
- * listener yet: an `error` event then ends the process, and where there is none, a connection is handed out that is
- * closed already and never says so. Here somebody listens from the start. Other users of the client in this process
- * see a rejected attempt instead, too.
+ * amqplib (0.10 to 2.3) processes everything it has read before it returns the connection, so such a close has no
+ * listener yet. An `error` event then crashes the process; without one, the caller gets a closed connection that never
+ * reports it. This patch listens from the start. Other amqplib users in this process also see a rejected attempt.
  */
 export function hearEarlyClose(): void {
   if (isHeard) return
@@ -41,7 +40,7 @@ export function hearEarlyClose(): void {
   }
 }
 
-/** Undefined where the client is bundled or built in another way: it then behaves as it does by itself. */
+/** Undefined if amqplib is bundled or structured differently; it is then left unpatched. */
 function findConnection(): ClientConnection | undefined {
   try {
     // Not imported by name: bundles commonly get a banner that declares `createRequire`.

@@ -2,7 +2,7 @@ import { TopologyMismatchError, type TransportClosedError } from '@litebus/core'
 import { transportClosed, withoutSecrets } from '@litebus/core/adapter'
 import { readServerClose } from './server-close.ts'
 
-/** All that the client says when the broker answers the name of a virtual host by closing the connection. */
+/** The client's only error text when the broker refuses a virtual host by closing the connection. */
 const refusedOpen = 'Expected ConnectionOpenOk; got <ConnectionClose'
 const refusedVirtualHost =
   'expected the broker to open the virtual host, found that it refuses: the virtual host does not exist, the user has no permission for it, or it has as many connections as it may have'

@@ -2,8 +2,8 @@ import type { AmqpDriverConnection } from './driver.ts'
 import { socketOf, type SocketLike } from './socket.ts'
 
 /**
- * Has what is published in one turn of the event loop leave together. The client writes each message to the socket by
- * itself, with a system call for each of them.
+ * Coalesces the publishes of one event loop turn into one socket write. The client would otherwise make a system call
+ * per message.
  */
 export interface WriteGathering extends Disposable {
   /** A message was handed to the client. */
@@ -22,7 +22,7 @@ export function gatherWrites(connection: AmqpDriverConnection): WriteGathering {
     gathering = false
     release()
   }
-  // A socket that was full takes the rest from the client at once, in the listener behind this one.
+  // After a drain, the client's own listener, which runs next, writes its whole backlog at once.
   const onDrain = (): void => {
     socket.cork()
     process.nextTick(release)

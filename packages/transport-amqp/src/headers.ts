@@ -44,7 +44,7 @@ export function carriedBytes(message: OutboundMessage): number | undefined {
   return bytes > maxHeaderTableBytes ? undefined : body.byteLength + bytes
 }
 
-/** Header tables up to this are not measured exactly: it is nothing against the size that a message may have. */
+/** Header tables up to this size are only estimated; the error is negligible against the message size limit. */
 const roughlyMeasuredBytes = 1024
 
 /** Bytes of the encoded table; values are checked to be text before. */
@@ -56,7 +56,10 @@ export function headerTableBytes({ headers, typedHeaders }: OutboundMessage): nu
   return bytes
 }
 
-/** Of text that is not well-formed another one would arrive, and a return of it could not be told from others. */
+/**
+ * Ill-formed text is refused: it would be altered in transit, so a returned message could not be matched to its
+ * publish.
+ */
 export function isShortString(text: unknown): boolean {
   if (typeof text !== 'string' || !text.isWellFormed()) return false
   return (

@@ -68,7 +68,7 @@ async function isMissing({ driver }: OpenConnection, exchange: string): Promise<
   } catch (error) {
     const { code } = readServerClose(error)
     if (code === undefined) throw error
-    // Refused for another reason than its absence: the publish itself will tell.
+    // If the check is refused for any reason other than a missing exchange, the publish itself will report it.
     return code === 404
   }
 }

@@ -4,8 +4,8 @@ import { onScratchChannel } from './scratch-channel.ts'
 import type { SubscriptionSetup } from './subscription-setup.ts'
 
 /**
- * Looks at deliveries until the first one with an ordering key, and warns when other consumers share its queue with this
- * one: each of them gets a part of the key, and nobody notices that one overtakes another.
+ * On the first delivery with an ordering key, warns if other consumers share the queue: messages of one key are then
+ * spread across consumers and can be reordered unnoticed.
  */
 export function createOrderCheck({
   connection,
@@ -28,7 +28,7 @@ export function createOrderCheck({
   return ({ properties }) => {
     if (isDone || properties.headers?.[wireHeaders.orderingKey] === undefined) return
     isDone = true
-    // A question that is not answered is no reason to warn.
+    // A failed check is no reason to warn.
     check().catch(() => undefined)
   }
 }

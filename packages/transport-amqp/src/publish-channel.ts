@@ -10,7 +10,7 @@ import { closeQuietly } from './scratch-channel.ts'
 import { readServerClose, type ServerClose } from './server-close.ts'
 import { frameMaxOf } from './socket.ts'
 
-/** A publish on its way, with the one who waits for it. */
+/** A pending publish and the callback for its outcome. */
 export interface OutstandingPublish extends PublishIdentity {
   /** The message. */
   readonly message: OutboundMessage
@@ -18,7 +18,7 @@ export interface OutstandingPublish extends PublishIdentity {
   state: 'waiting' | 'sent' | 'done'
   /** Receives the outcome; later calls change nothing. */
   settle(outcome: PublishOutcome): void
-  /** Runs work where the caller was: by that, instrumentations of the client know to which trace it belongs. */
+  /** Runs work in the caller's async context, so that client instrumentation attributes it to the right trace. */
   readonly within: <T>(work: () => T) => T
 }
 
@@ -26,13 +26,13 @@ export interface OutstandingPublish extends PublishIdentity {
 export interface PublishChannel {
   /** False once it closed. */
   readonly open: boolean
-  /** Publishes that someone waits for. */
+  /** Unconfirmed publishes that have not been abandoned. */
   readonly active: number
   /** Bytes of their bodies. */
   readonly activeBytes: number
   /** Sends; false when the channel closed before anything was sent. */
   send(publish: OutstandingPublish): boolean
-  /** Nobody waits for it any more. */
+  /** Abandons a publish whose caller has stopped waiting. */
   abandon(publish: OutstandingPublish): void
   /** Closes it. */
   close(): Promise<void>

@@ -46,7 +46,7 @@ export function publishProperties(
       message.typedHeaders === undefined
         ? message.headers
         : { ...message.headers, ...writeTable(message.typedHeaders) },
-    // A copy is still the message that it was, whatever is said of those that begin here.
+    // A copy keeps its original properties, overriding those configured for new messages.
     ...(message.brokerProperties === undefined ? {} : writeCarriedProperties(message.brokerProperties)),
   }
   return fitsInFrame(message, all, frameMax) ? all : undefined
@@ -69,7 +69,7 @@ function ownProperties(
   }
 }
 
-/** A dead letter waits for an operator, and in the queue of its delay a message that expires would come early. */
+/** Dead letters must not expire, since they wait for an operator; a delayed message that expired would arrive early. */
 function mayExpire({ headers, delayMs = 0 }: OutboundMessage): boolean {
   return delayMs <= 0 && headers[hopHeaders.deadLetter] !== 'true'
 }
@@ -78,13 +78,13 @@ function isExpiration(ms: unknown): boolean {
   return Number.isInteger(ms) && Number(ms) >= 0 && Number(ms) <= maxExpirationMs
 }
 
-/** A body is sent in parts, its properties are not. */
+/** The body can span several frames, but the properties must fit in one. */
 function fitsInFrame(
   message: OutboundMessage,
   properties: Readonly<Record<string, unknown>>,
   frameMax: number,
 ): boolean {
-  // Most often nothing that is admitted could be too large.
+  // Fast path: with the usual frame size, no valid message can exceed it.
   if (maxHeaderTableBytes + fixedBytes + maxTexts * 256 <= frameMax) return true
   let bytes = fixedBytes + headerTableBytes(message)
   for (const text of Object.values(properties))

@@ -9,7 +9,7 @@ import type { ServerClose } from './server-close.ts'
 export interface PublishQueue {
   /** Sends it as soon as there is a channel with room. */
   add(publish: OutstandingPublish): void
-  /** Nobody waits for it any more: it is not sent, or its place in the window is free. */
+  /** Abandons a publish whose caller has stopped waiting: it is not sent, or its slot in the window is freed. */
   abandon(publish: OutstandingPublish): void
   /** Resolves when nothing is waiting and nothing is unconfirmed. */
   idle(): Promise<void>
@@ -60,7 +60,7 @@ export function createPublishQueue(
       open = await connection.ready()
       channel = await openPublishChannel(open, options, { onAnswers: pump, onClosed: closed })
     } catch (error) {
-      // A connection lost in between is no answer: the next one, or the failure to open it, is.
+      // If the connection was lost meanwhile, wait for the result of the reconnect instead of failing the queue.
       if (open?.lost.aborted !== true) refuseAll(unavailability(error))
     }
     opening = false

@@ -31,15 +31,15 @@ export interface Answered<T> {
  * go in, outcomes come out.
  */
 export interface PublishWindow<T extends PublishIdentity> {
-  /** Publishes that someone still waits for. */
+  /** Unconfirmed publishes that have not been abandoned. */
   readonly active: number
   /** Bytes of their bodies. */
   readonly activeBytes: number
   /** A publish was sent. */
   sent(entry: T): void
-  /** Nobody waits for it any more; it keeps its number, since its answer still comes. */
+  /** Abandons a publish. It keeps its delivery tag, since its confirm will still arrive. */
   abandon(entry: T): void
-  /** The broker returned a message; its confirm follows and means nothing. */
+  /** The broker returned a message; the confirm that follows does not mean that it was routed. */
   returned(identity: PublishIdentity): void
   /** The broker confirmed one, or all up to it. */
   acked(tag: number, multiple: boolean): readonly Answered<T>[]
@@ -53,7 +53,7 @@ interface Slot<T> {
   readonly entry: T
   returned: boolean
   abandoned: boolean
-  /** A return came that belongs to none: it may be meant. */
+  /** A return matched no publish exactly, and may belong to this one. */
   doubted: boolean
 }
 
@@ -122,8 +122,8 @@ export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<
       const candidates = [...slots.values()].filter(
         (slot) => !slot.returned && sameAddress(slot.entry, identity),
       )
-      // Two publishes under one id may be outstanding. If they differ, only the equal one is meant; if they do not,
-      // they are the same message, and it does not matter which of the two is called rejected.
+      // Several outstanding publishes may share an id. If their content differs, the return belongs to the matching
+      // one; if not, they are the same message and it does not matter which is reported as rejected.
       const slot =
         candidates.length < 2 ? candidates[0] : candidates.find(({ entry }) => sameContent(entry, identity))
       if (slot !== undefined) slot.returned = true

@@ -3,8 +3,8 @@ import type { PublishIdentity } from './publish-window.ts'
 import type { ServerClose } from './server-close.ts'
 
 /**
- * Exchanges, and topics of them, that the user may not publish to. The broker says so by closing the channel, which makes
- * every other publish on it ambiguous: it must not happen with each new attempt.
+ * Caches the exchanges and routing keys that the user may not publish to. The broker refuses by closing the channel,
+ * which makes every other publish on it ambiguous, so that must not recur on each retry.
  */
 export interface RefusedPlaces {
   /** The broker closed the channel. */

@@ -23,8 +23,8 @@ export interface ServerClose {
 }
 
 /**
- * Whether the user may not even look at something. RabbitMQ 4.2.6 and 4.3.0 ask for the right to configure it, all others
- * for none: it says nothing about whether the thing is there, or may be used.
+ * Whether a passive declare was forbidden. RabbitMQ 4.2.6 and 4.3.0 require the configure permission for it, other
+ * versions none, so the refusal says nothing about whether the resource exists or may be used.
  */
 export function mayNotLook({ code }: Pick<ServerClose, 'code'>): boolean {
   return code === 403

@@ -7,8 +7,8 @@ interface AckPlan<T> {
 }
 
 /**
- * Numbers of the deliveries of one channel that are settled, beginning with 1. What is acknowledged together is one
- * frame as long as nothing unsettled is before it: for client and broker alike a frame costs more than a delivery.
+ * Tracks the settled delivery tags of one channel, starting at 1. Acknowledgements with no unsettled tag before them
+ * are sent as one frame, since a frame costs both client and broker more than a delivery does.
  */
 export interface SettledTags {
   /** It was given back or discarded. */

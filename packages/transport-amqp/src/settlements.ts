@@ -17,7 +17,7 @@ export interface Held {
 export interface SettlementsOptions extends SubscriptionSetup {
   /** The source, if it is declared. */
   readonly declared: AmqpQueue | undefined
-  /** One consumer at a time has the source, so that what it holds has to go back together. */
+  /** The queue has a single active consumer, so its unsettled deliveries must be requeued together. */
   readonly keepsOrder: boolean
   /** Whether the subscription is ending. */
   readonly isOver: () => boolean
@@ -32,17 +32,18 @@ export function createSettlements(options: SettlementsOptions): SettlementDriver
     accept: ({ channel, message }) => channel.settle(message, 'ack'),
     async returnToQueue({ channel, message }) {
       if (keepsOrder) {
-        // A stop that is asked for together with it counts as before it.
+        // Wait one turn, so that a stop requested at the same time takes effect first.
         await new Promise((resolve) => setImmediate(resolve))
-        // Returned alone it would come back here, and go back a second time behind all others. The end of the channel
-        // returns it with them, and nothing can keep it from doing so.
+        // Requeued alone, it would be redelivered here and then requeued again behind all others. Closing the channel
+        // requeues it together with them, and cannot fail to do so.
         if (isOver()) return 'settled'
       }
       return channel.settle(message, 'requeue')
     },
     async discard({ channel, message }): Promise<SendResult> {
       try {
-        // Its place may be gone since the consumer started: then all goes back, until there is one again.
+        // The dead-letter target may have been deleted since the consumer started; then everything is requeued until it
+        // exists.
         if (connection.current !== undefined) await deadLetters.look(connection.current.driver, declared)
       } catch (error) {
         logger.error('a delivery cannot be discarded and goes back', { source, reason: safeText(error) })

@@ -22,7 +22,7 @@ export async function checkSource(
   try {
     await onScratchChannel(driver, (channel) => channel.checkQueue(source))
   } catch (error) {
-    // To read from it needs less, and consuming tells the rest.
+    // Consuming needs fewer permissions than the check, and reports any remaining problem itself.
     if (!mayNotLook(readServerClose(error))) throw error
   }
 }

@@ -13,14 +13,14 @@ export interface SpareRoomOptions {
 }
 
 /**
- * Makes room at the broker for other messages while deliveries wait here until they go back: they count as unacknowledged,
- * and the broker would send nothing else. The limit of a consumer cannot change, so there are more consumers on the same
- * channel, until nothing waits any more. The result is called whenever the number of those that wait has changed.
+ * Keeps other messages flowing while deliveries are held for a delayed requeue: those count as unacknowledged and would
+ * use up the prefetch. A consumer's prefetch cannot change, so extra consumers are started on the same channel until
+ * none are held. Call the result whenever the number of held deliveries changes.
  */
 export function createSpareRoom({ source, prefetch, waiting, consuming }: SpareRoomOptions): () => void {
   let isAdjusting = false
   const step = async (on: ConsumeChannel): Promise<boolean> => {
-    // From half of a prefetch on: a few that wait leave enough of it, and no consumer begins for each return.
+    // Round to the nearest prefetch: a few held deliveries leave enough room, and should not each start a consumer.
     const wanted = Math.round(waiting() / prefetch)
     if (on.consumers - 1 < wanted) return on.consume(source, prefetch)
     if (waiting() > 0 || on.consumers < 2) return false
@@ -34,7 +34,7 @@ export function createSpareRoom({ source, prefetch, waiting, consuming }: SpareR
       try {
         if (!(await step(on))) break
       } catch {
-        // What was not answered may have happened. The next channel begins with one consumer.
+        // The unanswered call may have taken effect. The next channel starts with one consumer.
         await on.close()
       }
     }

@@ -6,7 +6,7 @@ import { mayNotLook, readServerClose, type ServerClose } from '../server-close.t
 import { allQueues } from './delay-queues.ts'
 import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
-/** What of the topology the broker did not agree to, by queue or exchange. */
+/** Declarations that the broker refused, by queue or exchange. */
 export type TopologyProblems = ReadonlyMap<string, TopologyMismatchError>
 
 /** What of a topology is asked for. */
@@ -79,7 +79,7 @@ export async function applyTopology(
 export function waysTo({ exchanges = [], bindings = [] }: AmqpTopology, queue: string): AmqpTopology {
   const ways = new Set(bindings.filter((binding) => binding.queue === queue))
   const passed = new Set([...ways].map(({ exchange }) => exchange))
-  // A set visits what is added while it is walked through, and nothing twice.
+  // Set iteration also visits entries added meanwhile, each only once.
   for (const target of passed) {
     for (const binding of bindings.filter(({ toExchange }) => toExchange === target)) {
       ways.add(binding)

@@ -7,9 +7,12 @@ import { applyTopology, waysTo, type TopologyProblems } from './apply-topology.t
 import { deadLetterTargets } from './dead-letter-targets.ts'
 import { queueArguments, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
-/** Whether queues that discard a message lose it: the broker drops what it cannot route, and tells nobody. */
+/** Tracks whether a queue's discarded messages are lost: the broker silently drops dead letters that it cannot route. */
 export interface DeadLetters {
-  /** Whether something takes what the queue discards: as declared until the broker was asked, then as seen last. */
+  /**
+   * Whether the queue's dead letters have a target: by the declaration until the broker was checked, then by the last
+   * check.
+   */
   areKept(queue: AmqpQueue | undefined): boolean
   /**
    * Looks for the queues that take what this one discards, and declares or verifies what leads to them.
@@ -17,7 +20,7 @@ export interface DeadLetters {
    * @throws TopologyMismatchError when none of them exists, or their exchange does not.
    */
   look(driver: AmqpDriverConnection, queue: AmqpQueue | undefined): Promise<void>
-  /** The same for those who only want {@link DeadLetters.areKept} to be up to date: none is no failure. */
+  /** Like `look`, but only refreshes {@link DeadLetters.areKept}; a missing target is not an error. */
   lookAgain(driver: AmqpDriverConnection, queue: AmqpQueue | undefined): Promise<void>
 }
 
@@ -37,7 +40,7 @@ type Sight = 'there' | 'exclusive' | 'missing' | 'unseen'
 /** Starts without having looked. */
 export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOptions): DeadLetters {
   const seen = new Map<string, Sight>()
-  /** Under way: many deliveries may be discarded at a time. */
+  /** Checks in progress, shared because many deliveries may be discarded at once. */
   const looks = new Map<string, Promise<void>>()
 
   const lookFor = async (driver: AmqpDriverConnection, target: string): Promise<Sight> => {
@@ -57,7 +60,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       return 'unseen'
     }
   }
-  /** Bindings go with a queue or an exchange that is deleted, and do not come back when it is made again. */
+  /** Bindings are deleted with their queue or exchange, and are not restored when it is recreated. */
   const renewWaysTo = (driver: AmqpDriverConnection, target: string): Promise<TopologyProblems> => {
     const ways = { ...topology, ...waysTo(topology, target), queues: [] }
     const passed = (ways.bindings ?? []).map(({ exchange }) => exchange)
@@ -117,7 +120,10 @@ function isThere(sight: Sight = 'there'): boolean {
   return sight === 'there' || sight === 'exclusive'
 }
 
-/** Nobody hears the refusal of a dead letter: it is dropped. Seen on 3.10: a quorum queue takes them beyond its limit. */
+/**
+ * A dead letter refused by a full queue is silently dropped. Observed on 3.10: a quorum queue accepts them beyond its
+ * limit.
+ */
 function refusesWhenFull({ queues = [] }: AmqpTopology, target: string): boolean {
   const queue = queues.find(({ name }) => name === target)
   if (queue?.kind !== 'classic' || queue.overflow !== 'reject-publish') return false

@@ -1,6 +1,8 @@
 import type { Clock, TopologyMismatchError } from '@litebus/core'
 
-/** Declarations that the broker answered by closing the connection. Made again and again, they would keep it from opening. */
+/**
+ * Declarations that made the broker close the connection. Repeating them on each reconnect would keep it from opening.
+ */
 export interface HarmfulDeclarations {
   /** What is left out for now, by queue or exchange. */
   current(): ReadonlyMap<string, TopologyMismatchError>
@@ -8,9 +10,9 @@ export interface HarmfulDeclarations {
   ended(name: string, problem: TopologyMismatchError): void
 }
 
-/** A broker that is just starting or stopping may answer the same way, once. */
+/** Closes needed to blame a declaration: a broker that is starting or stopping may give the same reply once. */
 const endsToBlame = 2
-/** How long one is left out, in milliseconds: the broker may have been put right since. */
+/** How long a declaration is skipped, in milliseconds; the broker may have been fixed by then. */
 const leftOutMs = 5 * 60_000
 
 /** Starts without any. */

@@ -4,8 +4,8 @@ const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Numb
 const isText = (value: unknown): boolean => typeof value === 'string'
 
 /**
- * Arguments that something here depends on, and the options that they have. A value of another kind stays an argument: only
- * the broker knows what it makes of it, such as of the limit -1.
+ * Queue arguments that the adapter depends on, with their equivalent options. A value outside the option's range stays
+ * an argument, since only the broker knows its meaning (for example a limit of -1).
  */
 const options: Readonly<
   Record<string, readonly [option: keyof AmqpQueue, fits: (value: unknown) => boolean]>

@@ -52,7 +52,10 @@ const bindingShape: OptionShape<AmqpBinding> = {
   arguments: 'object?',
 }
 
-/** Names that do not exist, and lists and groups that are none: a misspelt limit would silently not be declared. */
+/**
+ * Reports unknown option names, and lists or objects of the wrong type: a misspelt limit would silently not be
+ * declared.
+ */
 export function misnamed(topology: AmqpTopology): readonly string[] {
   const faults = optionFaults('topology.', topology, { shape: topologyShape })
   if (faults.length > 0) return faults

@@ -10,17 +10,17 @@ import type { AmqpTopology } from './topology.ts'
 export interface TopologyState {
   /** Declares or verifies everything, on a new connection. */
   apply(driver: AmqpDriverConnection, role: AmqpConnectionRole): Promise<void>
-  /** Declares what leads to a queue once more, since all of that goes with the queue when somebody deletes it. */
+  /** Redeclares the exchanges and bindings that lead to a queue, since deleting the queue can remove them. */
   declareWaysTo(driver: AmqpDriverConnection, queue: string): Promise<void>
-  /** What is not asked for at present, since the broker closes the connection over it. */
+  /** The error of a declaration that is currently skipped because it makes the broker close the connection. */
   harmOf(name: string): TopologyMismatchError | undefined
-  /** Whether there is anything that it did not agree to. */
+  /** Whether the broker has refused any declaration. */
   readonly hasProblems: boolean
-  /** What the broker did not agree to for one of these names, when it was asked last. */
+  /** The broker's refusal for one of these names at the last check, if any. */
   readonly problemOf: (names: Iterable<string>) => TopologyMismatchError | undefined
-  /** Asks again for what of these names it did not agree to: it may have been created since. */
+  /** Rechecks those of these names that were refused, since they may have been created meanwhile. */
   ask(driver: AmqpDriverConnection, names: readonly string[]): Promise<void>
-  /** The same without waiting, and not again and again. */
+  /** Like `ask`, but in the background and rate-limited. */
   askSoon(driver: AmqpDriverConnection | undefined, names: readonly string[]): void
 }
 
@@ -36,7 +36,7 @@ export interface TopologyStateOptions {
   readonly clock: Clock
 }
 
-/** Least time between two questions that publishes lead to, in milliseconds. */
+/** Minimum interval between rechecks triggered by publishes, in milliseconds. */
 const askAgainMs = 1000
 
 /** Starts without having asked. */
@@ -100,7 +100,7 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
       const now = clock.monotonic()
       if (driver === undefined || now - askedAt < askAgainMs) return
       askedAt = now
-      // A connection that fails meanwhile asks everything again when it is back.
+      // If the connection fails meanwhile, the whole topology is rechecked on reconnect.
       void ask(driver, names).catch(() => undefined)
     },
   }

@@ -144,7 +144,7 @@ export function isSingleActiveConsumer(queue: AmqpQueue): boolean {
   return queueArguments(queue)['x-single-active-consumer'] === true
 }
 
-/** Whether the broker deletes a queue, with all that waits in it, because nobody consumes from it. */
+/** Whether the broker deletes the queue, with its messages, when it has no consumer. */
 export function needsConsumer(queue: AmqpQueue): boolean {
   return queue.autoDelete === true || queueArguments(queue)['x-expires'] !== undefined
 }
