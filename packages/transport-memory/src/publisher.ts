@@ -13,7 +13,7 @@ import type { MemoryConnection } from './connection.ts'
 import { headersAreCarried, messageBytes } from './headers.ts'
 import type { ResolvedMemoryOptions } from './options.ts'
 
-/** Where a publish may go on to, or why it ends here. */
+/** The queues that a publish is routed to, or the outcome that refuses it. */
 type Admission =
   | { readonly queues: readonly MemoryQueue[]; readonly lost: AbortSignal }
   | { readonly refused: PublishOutcome }
@@ -30,7 +30,7 @@ export function createMemoryPublisher(
   connection: MemoryConnection,
 ): TransportPublisher {
   const { internals } = options.broker
-  /** The last admission of each destination: what waits for room must not be overtaken. */
+  /** The last admission per destination, so that a publish waiting for capacity is not overtaken. */
   const tails = new Map<string, Promise<unknown>>()
 
   const locallyRefused = (message: OutboundMessage): PublishOutcome | undefined => {

@@ -38,7 +38,7 @@ export interface MemoryFaults {
   cancelConsumers(queue: string): void
 }
 
-/** A fault that hits the next so many calls. */
+/** A fault injected into a given number of upcoming calls. */
 export interface Countdown<T> {
   /** The fault of this call, if one is left. */
   next(): T | undefined

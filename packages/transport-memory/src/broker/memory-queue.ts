@@ -15,7 +15,7 @@ export interface QueueReader {
   cancelled(): void
 }
 
-/** A queue: ready messages in order of their sequence, readers in turn. */
+/** A queue: ready messages in sequence order, delivered to readers round-robin. */
 export interface MemoryQueue {
   /** What it was declared with. */
   readonly options: MemoryQueueOptions
@@ -52,11 +52,13 @@ export function createMemoryQueue(
   const delayed = new Map<StoredMessage, Timer>()
   const readers: QueueReader[] = []
   let held: Timer | undefined
-  /** Who got the latest message. */
+  /** Owner of the reader that received the last message. */
   let latest: object | undefined
   let offering = false
 
-  /** Readers in turn; an ordered queue serves its first one only, and the next when nobody holds anything before it. */
+  /**
+   * Round-robin. An ordered queue serves only its first reader, and switches owner only once no delivery is unsettled.
+   */
   const nextReader = (): QueueReader | undefined => {
     if (options.ordered === true) {
       const [first] = readers
@@ -70,7 +72,7 @@ export function createMemoryQueue(
     return reader
   }
 
-  // In a microtask: a publish must not run consumers inside of itself.
+  // Delivers in a microtask, so that a publish never runs consumers synchronously.
   const offer = (): void => {
     if (offering) return
     offering = true
