@@ -41,7 +41,7 @@ export function query(
   }
 }
 
-/** Makes dead letters pending again; those that lost their leases run alone. */
+/** Requeues dead letters; those parked for lost leases run in isolation. */
 export function requeue(
   state: AxisState,
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },

@@ -29,7 +29,7 @@ export interface AppendContext {
   readonly maxPendingRows: number
 }
 
-/** Waits until the producers of the same ordering keys that came first have ended. */
+/** Waits for earlier transactions that write the same ordering keys to end. */
 export async function takeTurns(context: AppendContext, messages: readonly NewMessage[]): Promise<void> {
   const lanes = new Set(messages.map(laneIdOf).filter((id) => id !== undefined))
   for (const lane of [...lanes].sort()) {
@@ -123,7 +123,7 @@ function scopeOf(message: NewMessage): string | undefined {
 
 function newRow({ state, now }: AppendContext, message: NewMessage): Row {
   const { idempotency, visibility, ...metadata } = message
-  // How it is written is nothing of what is stored.
+  // `idIsNew` is a hint for the write and is not stored.
   const written: Mutable<NewMessage> = metadata
   delete written.idIsNew
   const stored: StoredMessage = {

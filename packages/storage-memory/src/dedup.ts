@@ -61,7 +61,7 @@ export function createMemoryDedup(parts: DedupParts): DedupStore<MemoryTransacti
       const transaction = transactions.begin()
       try {
         await untilAborted(work(transaction), options?.signal)
-        // Refuses one that the work has ended itself.
+        // `use` throws if the handler has ended the transaction itself.
         const result = completeIn(parts, held, transactions.use(transaction))
         if (result === 'applied') transaction.commit()
         return result
@@ -96,7 +96,7 @@ function claim({ state, clock }: DedupParts, key: string, leaseMs: number): Dedu
   return { state: 'claimed', generation }
 }
 
-/** Marks the key as being completed; what the transaction comes to decides. */
+/** Marks the key as being completed; the transaction's outcome decides whether it is. */
 function completeIn(
   { state, clock }: DedupParts,
   { key, generation }: DedupHold,

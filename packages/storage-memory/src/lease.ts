@@ -22,7 +22,10 @@ interface Pass {
   readonly parked: ParkedMessage[]
 }
 
-/** Leases due messages that are no suspects. `lanesFirst` takes turns, so that neither kind starves the other. */
+/**
+ * Leases due messages that are not suspects. `lanesFirst` alternates, so keyed and unkeyed rows cannot starve each
+ * other.
+ */
 export function leaseOrdinary(
   state: AxisState,
   request: LeaseRequest,

@@ -124,7 +124,7 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         const row = fenced(state, lease)
         if (row?.lease === undefined) return undefined
         const { expiresAt } = row.lease
-        // Nobody else gets it until the transaction has ended.
+        // Keep the lease from expiring until the transaction ends.
         row.lease.expiresAt = Number.POSITIVE_INFINITY
         open.ends.push((isCommitted) => {
           if (isCommitted && fenced(state, lease) === row) succeed(state, row, clock.now())
@@ -160,7 +160,7 @@ async function appendIn(
     if (options?.ordering === 'commit') await untilAborted(takeTurns(context(), messages), options.signal)
     if (transaction.end === 'rolledBack') throw new TransactionEndedError()
     if (transaction.end === 'committed') {
-      // The caller has not waited: what belongs to a committed transaction is written all the same.
+      // The caller did not await the append, but its transaction committed, so the messages are still written.
       return await appendIn(parts, messages, { ordering: options?.ordering ?? 'happensBefore' })
     }
     const results = append(context(), messages)

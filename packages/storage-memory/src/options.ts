@@ -8,8 +8,8 @@ export interface MemoryStorageOptions {
   /** Rows that may wait on one axis before writes are refused with `STORE_UNAVAILABLE`. @defaultValue no limit */
   readonly maxPendingRows?: number
   /**
-   * Longest time that others wait for suspects in one go, in milliseconds; then they have as long for themselves. A
-   * suspect waits half of it for what is held, then it runs beside that. @defaultValue 5000
+   * Longest continuous time that other messages wait for suspects, in milliseconds; they then get an equal time without
+   * suspects. A suspect waits half of it for held messages to finish, then runs alongside them. @defaultValue 5000
    */
   readonly suspectPatienceMs?: number
 }

@@ -16,9 +16,9 @@ export interface Row {
   dueAt: number
   attempts: number
   lease: RowLease | undefined
-  /** A lease that was lost, as long as nobody else has taken the row: its owner can still settle or renew it. */
+  /** A lost lease, kept until the row is leased again: its owner can still settle or renew it. */
   lostLease: RowLease | undefined
-  /** Leases that were lost in a row. */
+  /** Consecutive lost leases. */
   losses: number
   firstFailureAt: number | undefined
   failures: readonly FailureRecord[]
@@ -51,8 +51,9 @@ export function isHeld(row: Row, now: number): boolean {
 }
 
 /**
- * Whether a waiting row may have ended its process. One lost lease says little: mostly the process was stopped or lost. With two
- * attempts or fewer the second one has to be apart.
+ * Whether a waiting message may have crashed its process. One lost lease is weak evidence, since the process was
+ * usually stopped or lost for other reasons. With `maxAttempts` of 2 or less, the second attempt must already run in
+ * isolation.
  */
 export function isSuspect(row: Row, maxAttempts: number): boolean {
   return row.losses > (maxAttempts > 2 ? 1 : 0)

@@ -41,7 +41,7 @@ export function succeed(state: AxisState, row: Row, now: number): void {
   row.endedAt = now
 }
 
-/** Extends a lease; one that was lost, and that nobody has taken since, stands again. */
+/** Extends a lease. A lost lease is restored if the row has not been leased since. */
 export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewResult {
   const row = fenced(state, lease)
   if (row === undefined) return 'lost'
@@ -56,7 +56,7 @@ export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewR
   return 'renewed'
 }
 
-/** Gives a lease back together with its attempt. A suspect stays one: it has not run to an end. */
+/** Releases a lease and refunds its attempt. A suspect stays a suspect, since it has not run to completion. */
 export function release(state: AxisState, lease: Lease, dueAt: number): void {
   const row = fenced(state, lease)
   if (row === undefined) return
@@ -75,7 +75,7 @@ function wait(state: AxisState, row: Row, dueAt: number): void {
   else state.due.push(row)
 }
 
-/** The leased rows among which this one stands when it is leased. */
+/** The set that holds this row while it is leased: its lane's, or the one for rows without an ordering key. */
 export function leasedLike(state: AxisState, row: Row): Set<Row> {
   return state.laneOf(row)?.leased ?? state.leased
 }

@@ -17,7 +17,7 @@ interface Pending {
   readonly row: Row
 }
 
-/** The transactions of one storage, and what they keep from each other. */
+/** The transactions of one storage, and the locks that they hold. */
 export class Transactions {
   readonly #reserved = new Map<string, OpenTransaction>()
   readonly #turns = new Map<string, { holder: OpenTransaction; readonly queue: (() => void)[] }>()
@@ -61,8 +61,8 @@ export class Transactions {
   }
 
   /**
-   * Waits for the turn of a transaction at a lane and keeps it until the transaction ends; returns if that happens while it
-   * waits.
+   * Acquires a lane's lock for a transaction and holds it until the transaction ends; returns early if it ends while
+   * waiting.
    */
   async takeTurn(name: string, transaction: OpenTransaction): Promise<void> {
     while (transaction.isOpen) {

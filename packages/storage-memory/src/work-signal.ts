@@ -5,9 +5,9 @@ const firstWaitMs = 5
 const growth = 4
 
 /**
- * Wakes processors of one axis. A look of one
- * processor says nothing about another, whose own look may have begun before the work came, and nobody knows who waits.
- * So after work has come all of them look again soon, and then less and less often: after 5, 20, 80, 320 ms.
+ * Wakes the processors of one axis. One processor's poll says nothing about another's, which may have begun before the
+ * work arrived, and waiters are anonymous. So after work arrives, all of them poll again with backoff: after 5, 20, 80,
+ * 320 ms.
  */
 export class MemoryWorkSignal {
   readonly #waiters = new Set<() => void>()
