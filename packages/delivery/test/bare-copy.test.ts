@@ -4,7 +4,7 @@ import { bareCopy } from '../src/handoff.ts'
 const contractHeaders = { 'litebus-contract-name': 'order-placed', 'litebus-contract-version': '1' }
 
 describe('the stripped copy of a message that brokers reject', () => {
-  it('has the body, the hop and the contract, under an id that fits', () => {
+  it('keeps the body and the hop and contract headers, and replaces an id that is too long', () => {
     const copy = {
       destination: 'dead',
       messageId: 'x'.repeat(300),

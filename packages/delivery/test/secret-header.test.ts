@@ -120,7 +120,7 @@ describe('headers that carry credentials', () => {
       'User-Agent',
       'MT-Host',
     ],
-  ])('leave alone %s', (name) => {
+  ])('do not include %s', (name) => {
     expect(isSecretHeader(name)).toBe(false)
   })
 })

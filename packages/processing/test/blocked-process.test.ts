@@ -26,7 +26,7 @@ describe('a handler that blocks its process for longer than its lease', () => {
   })
 })
 
-describe('a handler that outlives its lease while the store is out of reach', () => {
+describe('a handler that outlives its lease while the store is unreachable', () => {
   it('is not started a second time when the store recovers, and its success counts', async () => {
     const { add, clock, processor, seen, stateOf, storage } = bench()
     const [id = ''] = await add(undefined)
@@ -98,8 +98,8 @@ describe('a message leased again by the process that still runs it', () => {
   })
 })
 
-describe('a message with the position of one that still runs, and that a failover has lost', () => {
-  it('runs itself, and is not completed by the other one', async () => {
+describe('a message that reuses the sequence number of a running message lost in a failover', () => {
+  it('is dispatched, and is not completed by the running handler', async () => {
     const { add, clock, processor, seen, storage } = bench()
     const [lost = ''] = await add(undefined)
     const store: typeof storage.inbox = {

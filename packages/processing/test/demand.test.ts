@@ -8,10 +8,13 @@ describe('the demand for another batch', () => {
     ['more wait than slow handlers take in a while', [9, 8, 0], false],
     ['everything that ended is yet to be settled', [0, 0, 299], true],
     ['three batches that ended are yet to be settled', [0, 0, 300], false],
-  ] as const)('where %s', (_name, [startable, running, settling], expected) => {
-    const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 100 })
-    expect(demand.hasRoom(startable, running, settling)).toBe(expected)
-  })
+  ] as const)(
+    'depends on the buffered and unsettled rows: %s',
+    (_name, [startable, running, settling], expected) => {
+      const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 100 })
+      expect(demand.hasRoom(startable, running, settling)).toBe(expected)
+    },
+  )
 
   it('keeps as many rows as there are workers running, and one batch waiting', () => {
     const demand = createDemand({ concurrency: 1000, batchSize: 100, maxPerKey: 100 })

@@ -27,7 +27,7 @@ it('reports each error with its message context and the next action', async () =
 it.each([
   ['throws', fail],
   ['rejects', () => Promise.reject(fault)],
-])('settles a message all the same when the listener %s', async (_, onError) => {
+])('still settles the message when the listener %s', async (_, onError) => {
   const { add, processor, storage } = bench()
   const [id = ''] = await add(undefined)
   const subject = processor(fail, { maxAttempts: 1, onError })

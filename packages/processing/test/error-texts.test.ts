@@ -5,7 +5,7 @@ const fail = (): never => {
   throw new RangeError('the warehouse is closed')
 }
 
-it('keeps the text of what a handler throws with the message, for each attempt', async () => {
+it('stores the error text of each failed attempt with the message', async () => {
   const { add, clock, processor, storage } = bench()
   const [id = ''] = await add(undefined)
   const subject = processor(fail, { maxAttempts: 2 })

@@ -42,7 +42,7 @@ describe('the execution budget', () => {
     ])
   })
 
-  it('gives up a dispatch that never ends: its slot is free, its attempt has failed, its lease is gone', async () => {
+  it('abandons a hung dispatch: frees its slot, fails its attempt and ends its lease', async () => {
     const { add, clock, processor, seen, storage, logged } = bench()
     const [endless = '', other = ''] = await add(undefined, undefined)
     let givenUp = false
@@ -117,7 +117,7 @@ describe('the execution budget', () => {
     await subject.stop()
   })
 
-  it('frees the slot of a dispatch that goes on although its lease is lost', async () => {
+  it('frees the slot of a dispatch that keeps running after its lease is lost', async () => {
     const { add, clock, processor, storage } = bench()
     await add(undefined, undefined)
     const store: typeof storage.inbox = {

@@ -16,7 +16,7 @@ const telemetries: readonly (readonly [string, Telemetry])[] = [refuse, reject].
   { count: broken, record: broken, observe: broken, startSpan: broken },
 ])
 
-describe('code of the application around a dispatch', () => {
+describe('application callbacks around a dispatch', () => {
   let warned: unknown[][]
   beforeEach(() => {
     warned = []
@@ -29,7 +29,7 @@ describe('code of the application around a dispatch', () => {
   })
 
   it.each(telemetries)(
-    'a telemetry that %s costs no slot, no loop and no message',
+    'telemetry that %s does not affect message processing, and causes one warning',
     async (_how, telemetry) => {
       const { add, clock, processor, stateOf } = bench()
       const ids = await add(undefined, undefined, undefined)
@@ -42,24 +42,27 @@ describe('code of the application around a dispatch', () => {
     },
   )
 
-  it.each(loggers)('a logger that %s stops no loop; the process is warned once', async (_how, logger) => {
-    const { add, clock, processor, stateOf, storage } = bench()
-    const [id = ''] = await add(undefined)
-    let faults = 2
-    const store: typeof storage.inbox = {
-      ...storage.inbox,
-      lease: (request) =>
-        faults-- > 0 ? Promise.reject(new StoreUnavailableError('down')) : storage.inbox.lease(request),
-    }
-    const subject = processor(succeed, { logger, store, pollMs: 100 })
-    subject.start()
-    await clock.advance(2000)
-    expect(await stateOf(id)).toBe('succeeded')
-    await subject.stop()
-    expect(warned.map(([text]) => text)).toEqual([
-      'the logger given to LiteBus failed (Error); further failures of it are not reported',
-    ])
-  })
+  it.each(loggers)(
+    'a logger that %s does not stop the loop, and causes one process warning',
+    async (_how, logger) => {
+      const { add, clock, processor, stateOf, storage } = bench()
+      const [id = ''] = await add(undefined)
+      let faults = 2
+      const store: typeof storage.inbox = {
+        ...storage.inbox,
+        lease: (request) =>
+          faults-- > 0 ? Promise.reject(new StoreUnavailableError('down')) : storage.inbox.lease(request),
+      }
+      const subject = processor(succeed, { logger, store, pollMs: 100 })
+      subject.start()
+      await clock.advance(2000)
+      expect(await stateOf(id)).toBe('succeeded')
+      await subject.stop()
+      expect(warned.map(([text]) => text)).toEqual([
+        'the logger given to LiteBus failed (Error); further failures of it are not reported',
+      ])
+    },
+  )
 
   it.each<readonly [string, FailureClassifier]>([
     ['throws', refuse],
@@ -67,7 +70,7 @@ describe('code of the application around a dispatch', () => {
     ['answers an unknown category', () => ({ category: 'WEATHER', code: 'RAIN' }) as never],
     ['answers a code that is no text', () => ({ category: 'TIMEOUT', code: 7 }) as never],
     ['answers later', () => Promise.reject(new Error('later')) as never],
-  ])('a classifier that %s leaves the failure to the default one', async (_how, classifier) => {
+  ])('a classifier that %s is replaced by the default classifier', async (_how, classifier) => {
     const { add, clock, processor, storage, logged } = bench()
     const [id = ''] = await add(undefined)
     const fault = Object.assign(new Error('x'), { code: 'ECONNRESET' })
@@ -98,7 +101,7 @@ describe('code of the application around a dispatch', () => {
     expect(await pass).toMatchObject({ ...expected, succeeded: 2, persistFailed: 0 })
   })
 
-  it('a dispatcher whose close throws does not keep a stop from ending', async () => {
+  it('a dispatcher whose close throws does not prevent a graceful stop', async () => {
     const { storage } = bench()
     const subject = createProcessor({
       store: storage.inbox,

@@ -4,11 +4,11 @@ import { bench, succeed } from './arrange.ts'
 
 const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value)
 
-describe('messages behind a running one of their ordering key', () => {
+describe('messages queued behind a running message with the same ordering key', () => {
   it.each([
     ['one key', 1, 10],
     ['several keys with long backlogs', 5, 250],
-  ])('leave free workers to others: %s', async (_what, keys, backlog) => {
+  ])('do not starve other keys of workers: %s', async (_what, keys, backlog) => {
     const { add, clock, processor, seen } = bench()
     for (let key = 0; key < keys; key += 1) await add(...times(backlog, `hot-${String(key)}`))
     const subject = processor(({ message }) =>
@@ -25,7 +25,7 @@ describe('messages behind a running one of their ordering key', () => {
     await stopped
   })
 
-  it('do not pile up: once a batch of them is held, only one per key is leased', async () => {
+  it('do not accumulate: once a batch is buffered, only one message per key is leased', async () => {
     const { add, clock, processor, storage } = bench()
     for (let key = 0; key < 30; key += 1) await add(...times(50, `key-${String(key)}`))
     const subject = processor(
@@ -64,7 +64,7 @@ describe('messages behind a running one of their ordering key', () => {
       { store, maxPerKey: 1, pollMs: 10_000 },
     )
     subject.start()
-    // The end of the message without a key brings a look in vain, and that of the first one comes while the loop rests.
+    // The unkeyed message finishes and causes an empty poll; the first keyed message finishes while the loop sleeps.
     for (let round = 0; round < 100; round += 1) await clock.advance(10)
     expect(seen).toHaveLength(3)
     const stopped = subject.stop()

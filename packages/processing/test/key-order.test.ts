@@ -4,13 +4,13 @@ import { bench, succeed } from './arrange.ts'
 
 const timedOut: DispatchOutcome = { kind: 'failed', failure: { category: 'TIMEOUT', code: 'TIMEOUT' } }
 
-describe('the messages behind one of their key wait for it', () => {
+describe('later messages of an ordering key wait for the head message', () => {
   it.each<[string, DispatchOutcome]>([
     ['is given back', { kind: 'unavailable', delayMs: 1000 }],
     ['has an outcome that is unknown', { kind: 'persistFailed' }],
     ['has lost its lease', { kind: 'leaseLost' }],
     ['is spared by the timeout budget', timedOut],
-  ])('where it %s', async (_, outcome) => {
+  ])('when the head message %s', async (_, outcome) => {
     const { add, processor, seen, stateOf } = bench()
     // The first one uses up the timeout budget.
     const [parked, head, behind = ''] = await add('other', 'key', 'key')
@@ -21,7 +21,7 @@ describe('the messages behind one of their key wait for it', () => {
     expect(await stateOf(behind)).toBe('awaiting')
   })
 
-  it('where it has timed out before, and such messages have their share of the slots', async () => {
+  it('when the head message timed out before and the slots for such messages are full', async () => {
     const { add, clock, processor, seen } = bench()
     const [first, head, behind] = await add('other', 'key', 'key')
     const subject = processor(

@@ -3,8 +3,8 @@ import { StoreUnavailableError } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { bench, succeed } from './arrange.ts'
 
-describe('messages of which a whole batch does not arrive in time', () => {
-  it('are leased in smaller ones, and those after them in whole ones again', async () => {
+describe('messages whose full batch cannot be leased in time', () => {
+  it('are leased in smaller batches, and the batch size recovers afterwards', async () => {
     const { add, clock, processor, seen, storage } = bench()
     const limits: number[] = []
     let mostInTime = 10
@@ -26,7 +26,7 @@ describe('messages of which a whole batch does not arrive in time', () => {
     expect(limits.at(-1)).toBe(100)
   })
 
-  it('are leased in smaller ones where their leases have run out on the way, which is logged', async () => {
+  it('are leased in smaller batches if the leases expire in transit, which is logged', async () => {
     const { add, clock, logged, processor, seen, storage } = bench()
     const store: typeof storage.inbox = {
       ...storage.inbox,

@@ -3,7 +3,7 @@ import { StoreUnavailableError } from '@litebus/core'
 import { bench, gate, succeed } from './arrange.ts'
 
 describe('a lease that cannot be renewed', () => {
-  it('has its handler aborted when it expires, and not at the next heartbeat', async () => {
+  it('aborts its handler at local lease expiry, not at the next heartbeat', async () => {
     const { add, clock, processor, storage } = bench()
     await add('key')
     const store: typeof storage.inbox = {
@@ -31,11 +31,11 @@ describe('a lease that cannot be renewed', () => {
   })
 })
 
-describe('a lease that has expired, and that nobody has taken,', () => {
+describe('an expired lease that no other worker has taken', () => {
   const terms = { leaseMs: 1000, heartbeatMs: 400 }
 
   it.each(['the next heartbeat', 'the next lease call'])(
-    'is renewed by %s after the process stood still',
+    'is renewed by %s after a process stall',
     async (by) => {
       const { add, clock, processor, storage } = bench()
       const [id = ''] = await add(undefined)

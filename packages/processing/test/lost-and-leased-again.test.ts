@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { bench, gate, succeed } from './arrange.ts'
 
 describe('a queued message whose lease was lost, and that this processor has leased again', () => {
-  it('is given back, and does not stay leased for nobody', async () => {
+  it('is released for a retry instead of staying leased without a handler', async () => {
     const { add, clock, processor, stateOf, storage } = bench()
     const [, queued = ''] = await add(undefined, undefined)
     let calls = 0

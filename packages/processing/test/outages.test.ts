@@ -5,7 +5,7 @@ import { bench, succeed } from './arrange.ts'
 const away = { kind: 'failed', failure: { category: 'DEPENDENCY', code: 'ECONNREFUSED' } } as const
 
 describe('during an outage of a handler dependency', () => {
-  it('no more than ten messages are parked, and all others run once it is back', async () => {
+  it('at most ten messages are parked, and the rest run after the dependency recovers', async () => {
     const { add, clock, logged, processor, storage } = bench()
     await add(...Array.from({ length: 100 }, () => undefined))
     let isAway = true
@@ -20,7 +20,7 @@ describe('during an outage of a handler dependency', () => {
     expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, retryScheduled: 0, parked: 10 })
   })
 
-  it('a message that is put off again and again is counted as skipped, since its age begins anew each time', async () => {
+  it('a repeatedly deferred message is counted as skipped, because each deferral resets its age', async () => {
     const { add, clock, processor } = bench()
     await add(...Array.from({ length: 11 }, () => undefined))
     let skipped = 0

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createOverdueShare } from '../src/overdue-share.ts'
 
-it('frees the slot of a message that had timed out, also where it was forgotten while it ran again', () => {
+it('frees the slot of a timed-out message even if its record was evicted during the retry', () => {
   const share = createOverdueShare(4)
   const timeOut = (id: string): void => {
     share.enter(id)

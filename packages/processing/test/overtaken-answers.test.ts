@@ -12,7 +12,7 @@ it.each<[string, DispatchOutcome]>([
   ['retry', retry],
   ['release', { kind: 'unavailable', delayMs: 0 }],
 ])(
-  'runs a message, in the order of its key, whose next lease overtakes the answer to its %s',
+  'keeps key order when a message is leased again before the response to its %s arrives',
   async (_, outcome) => {
     const { add, clock, processor, seen, storage } = bench()
     const [first] = await add('k')

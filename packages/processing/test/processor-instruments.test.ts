@@ -28,7 +28,7 @@ const changed = ({ storage }: Bench, change: Change): Bench['storage']['inbox'] 
 }
 
 describe('the instruments of a processor', () => {
-  it('count a settle that the store refuses since the lease is lost as skipped and rejected, not as failed', async () => {
+  it('count a settle refused for a lost lease as skipped and rejected, not as failed', async () => {
     const subject = bench()
     await subject.add(undefined)
     const { telemetry, counted } = counting()
@@ -71,7 +71,7 @@ describe('the instruments of a processor', () => {
     expect(counted).toEqual({ passes: 1, leases_acquired: 1, persist_failed: 1 })
   })
 
-  it('count a dead letter whose settle was applied though its answer was lost', async () => {
+  it('count a dead letter whose settle was applied but whose response was lost', async () => {
     const subject = bench()
     await subject.add(undefined)
     const { telemetry, counted } = counting()
@@ -95,7 +95,7 @@ describe('the instruments of a processor', () => {
   })
 
   it.each([succeed(), { kind: 'failed', failure: refusal }, { kind: 'rejected', failure: refusal }] as const)(
-    'count a settle without an answer as a lost lease where another worker has taken over: $kind',
+    'count an unconfirmed settle as a lost lease if another worker has taken over: $kind',
     async (outcome) => {
       const subject = bench()
       await subject.add(undefined)
@@ -119,24 +119,27 @@ describe('the instruments of a processor', () => {
   it.each([
     [succeed(), { succeeded: 1 }],
     [{ kind: 'failed', failure: refusal }, { failed: 1 }],
-  ] as const)('count %j whose settle was applied though its answer was lost', async (outcome, counts) => {
-    const subject = bench()
-    await subject.add(undefined)
-    let isFirst = true
-    const store = changed(subject, (inner) => ({
-      async settle(outcomes) {
-        const results = await inner.settle(outcomes)
-        if (!isFirst) return results
-        isFirst = false
-        throw new StoreUnavailableError('the connection was lost')
-      },
-    }))
-    const pass = subject.processor(() => outcome, { store }).processPending()
-    await subject.clock.advance(1000)
-    expect(await pass).toMatchObject({ ...counts, leaseLost: 0 })
-  })
+  ] as const)(
+    'count the outcome %j if its settle was applied but the response was lost',
+    async (outcome, counts) => {
+      const subject = bench()
+      await subject.add(undefined)
+      let isFirst = true
+      const store = changed(subject, (inner) => ({
+        async settle(outcomes) {
+          const results = await inner.settle(outcomes)
+          if (!isFirst) return results
+          isFirst = false
+          throw new StoreUnavailableError('the connection was lost')
+        },
+      }))
+      const pass = subject.processor(() => outcome, { store }).processPending()
+      await subject.clock.advance(1000)
+      expect(await pass).toMatchObject({ ...counts, leaseLost: 0 })
+    },
+  )
 
-  it('count nothing as failed to persist where a handler does not end before a stop', async () => {
+  it('count no persist failure for a handler that is still running after a stop', async () => {
     const subject = bench()
     await subject.add(undefined)
     const { telemetry, counted } = counting()
@@ -149,7 +152,7 @@ describe('the instruments of a processor', () => {
     expect(counted).toEqual({ passes: 1, leases_acquired: 1 })
   })
 
-  it('count failures, dead letters and faults of the loop under names of their own', async () => {
+  it('count failures, dead letters and loop errors separately', async () => {
     const subject = bench()
     const ids = await subject.add(undefined, undefined)
     const { telemetry, counted } = counting()

@@ -12,7 +12,7 @@ async function drained(subject: Processor, clock: ManualClock): Promise<boolean>
 }
 
 describe('leases', () => {
-  it('renews what is held, queued rows included, so that a long handler keeps its row', async () => {
+  it('renews the leases of running and queued rows, so that a slow handler keeps its row', async () => {
     const { add, clock, processor, storage } = bench()
     await add(undefined, undefined)
     const done = gate()
@@ -31,7 +31,7 @@ describe('leases', () => {
     expect((await pass).succeeded).toBe(2)
   })
 
-  it('aborts the dispatch of a row whose lease another owner took, and leaves the row to it', async () => {
+  it('aborts the dispatch of a row whose lease another owner took, and does not settle the row', async () => {
     const { add, clock, processor, storage } = bench()
     await add(undefined)
     const store = storage.inbox

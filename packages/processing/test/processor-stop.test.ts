@@ -80,31 +80,34 @@ describe('stop', () => {
   it.each([
     ['refuses the outcome', false],
     ['is cancelled by the stop', true],
-  ])('reports what is still leased because the settle %s', async (_name, honorShutdownTokenOnPersist) => {
-    const { add, clock, processor, storage, stateOf } = bench()
-    const [id = ''] = await add(undefined)
-    const end = gate()
-    const store: typeof storage.inbox = {
-      ...storage.inbox,
-      settle: (outcomes, { signal } = {}) =>
-        honorShutdownTokenOnPersist && signal?.aborted !== true
-          ? storage.inbox.settle(outcomes)
-          : Promise.reject(new Error('not stored')),
-    }
-    const subject = processor(() => end.promise.then(succeed), { store, honorShutdownTokenOnPersist })
-    subject.start()
-    await clock.advance(1)
-    const stopped = subject.stop()
-    end.open()
-    await clock.advance(1)
-    expect(await stopped).toMatchObject({
-      graceful: false,
-      unresolved: [{ messageId: id, contractName: 'order-placed' }],
-    })
-    expect(await stateOf(id)).toBe('leased')
-  })
+  ])(
+    'reports a message as unresolved if it is still leased because the settle %s',
+    async (_name, honorShutdownTokenOnPersist) => {
+      const { add, clock, processor, storage, stateOf } = bench()
+      const [id = ''] = await add(undefined)
+      const end = gate()
+      const store: typeof storage.inbox = {
+        ...storage.inbox,
+        settle: (outcomes, { signal } = {}) =>
+          honorShutdownTokenOnPersist && signal?.aborted !== true
+            ? storage.inbox.settle(outcomes)
+            : Promise.reject(new Error('not stored')),
+      }
+      const subject = processor(() => end.promise.then(succeed), { store, honorShutdownTokenOnPersist })
+      subject.start()
+      await clock.advance(1)
+      const stopped = subject.stop()
+      end.open()
+      await clock.advance(1)
+      expect(await stopped).toMatchObject({
+        graceful: false,
+        unresolved: [{ messageId: id, contractName: 'order-placed' }],
+      })
+      expect(await stateOf(id)).toBe('leased')
+    },
+  )
 
-  it('reports a message whose lease runs out meanwhile, since the store cannot be reached', async () => {
+  it('reports a message as unresolved if its lease expires during the stop because the store is unreachable', async () => {
     const { add, clock, processor, storage } = bench()
     const [id] = await add(undefined)
     const store: typeof storage.inbox = {

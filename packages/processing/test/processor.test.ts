@@ -8,7 +8,7 @@ import { bench, gate, succeed } from './arrange.ts'
 const failed = { kind: 'failed', failure: { category: 'DEPENDENCY', code: 'DOWN' } } as const
 
 describe('a pass', () => {
-  it('completes what succeeds, schedules what fails and parks what is rejected', async () => {
+  it('completes successful messages, schedules retries for failed ones and parks rejected ones', async () => {
     const { add, processor, stateOf } = bench()
     const [good = '', bad = '', poison = ''] = await add(undefined, undefined, undefined)
     const outcomes = new Map<string, DispatchOutcome>([
@@ -170,7 +170,7 @@ describe('hooks', () => {
     expect(await stateOf(id)).toBe(state)
   })
 
-  it('call abandon for what failed and not for what succeeded', async () => {
+  it('call abandon for failed messages only', async () => {
     const { add, processor } = bench()
     const ids = await add(undefined, undefined)
     const abandoned: string[] = []

@@ -60,7 +60,7 @@ describe('the retention loop', () => {
     expect(calls).toHaveLength(4)
   })
 
-  it('goes on after a failure, a minute later', async () => {
+  it('runs again a minute after a failure', async () => {
     const fault = new Error('out of reach')
     const { clock, calls, errors, stop } = loopOver([fault, 5])
     await clock.advance(30_000)

@@ -70,7 +70,7 @@ describe('background retention of a processor', () => {
   })
 })
 
-it('takes ages of months, and works off more than one batch without a pause', async () => {
+it('accepts retention periods of months, and deletes several batches without a pause', async () => {
   const dayMs = 86_400_000
   const { add, clock, processor, storage } = benchOn(manualClock())
   await add(...Array.from({ length: 1100 }, () => undefined))

@@ -31,7 +31,7 @@ async function stop({ clock }: Bench, ...processors: readonly Processor[]): Prom
 }
 
 describe('a message of a dead worker', () => {
-  it('is run by a process that makes one pass and ends, while new messages keep coming', async () => {
+  it('is processed within a single pass, even when new messages are pending', async () => {
     const subject = bench()
     const id = await ofDeadWorker(subject)
     await subject.add(...none(3))
@@ -41,7 +41,7 @@ describe('a message of a dead worker', () => {
     expect(await subject.stateOf(id)).toBe('succeeded')
   })
 
-  it('is not run after a pause that was asked for during that pass', async () => {
+  it('is not processed if a pause is requested during the pass', async () => {
     const subject = bench()
     await ofDeadWorker(subject)
     await subject.add(undefined)
@@ -59,7 +59,7 @@ describe('a message of a dead worker', () => {
     // Longer than others wait at first.
     { handlerMs: 25_000, withinSeconds: 120 },
   ])(
-    'waits for handlers of $handlerMs ms, and not for a batch of them',
+    'waits only for running handlers of $handlerMs ms, not for their whole batch',
     async ({ handlerMs, withinSeconds }) => {
       const subject = bench()
       const { add, clock, processor, seen, stateOf } = subject

@@ -7,7 +7,7 @@ it.each<[string, Dispatcher['dispatch']]>([
   ['LEASE_LOST', () => ({ kind: 'leaseLost' })],
   ['PERSIST_FAILED', () => ({ kind: 'persistFailed' })],
   ['UNFINISHED_AT_STOP', () => new Promise(() => undefined)],
-])('names the first of the messages that are left unsettled with %s', async (code, dispatch) => {
+])('logs the id of the first message left unsettled with %s', async (code, dispatch) => {
   const { add, clock, processor } = bench()
   const [messageId] = await add(undefined, undefined)
   const lines: LogFields[] = []
