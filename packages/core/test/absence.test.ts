@@ -22,8 +22,8 @@ function arrange() {
   }
 }
 
-describe('something that is missing at the start', () => {
-  it('is news once a minute for all its parts, however the network fails', () => {
+describe('a dependency that is unavailable at startup', () => {
+  it('is reported once a minute across all components, whatever the network error', () => {
     const { time, worker, relay } = arrange()
     expect(worker.isNews(refused)).toBe(true)
     expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
@@ -33,7 +33,7 @@ describe('something that is missing at the start', () => {
     expect(relay.isNews(refused)).toBe(true)
   })
 
-  it('hides no other cause, no other error and no other thing', () => {
+  it('does not suppress reports of other causes, errors or dependencies', () => {
     const { reporter, worker, relay } = arrange()
     worker.isNews(refused)
     expect(relay.isNews(failed('lease', 'wrong password'))).toBe(true)
@@ -42,7 +42,7 @@ describe('something that is missing at the start', () => {
     expect(absenceOf({}, reporter).isNews(refused)).toBe(true)
   })
 
-  it('counts as reported for a minute, or until any part has worked', () => {
+  it('counts as reported for a minute, or until any component succeeds', () => {
     const { time, worker, relay } = arrange()
     expect(relay.isReported()).toBe(false)
     worker.isNews(refused)
@@ -54,20 +54,20 @@ describe('something that is missing at the start', () => {
     expect(relay.isReported()).toBe(false)
   })
 
-  it('hides no later outage', () => {
+  it('does not suppress the report of a later outage', () => {
     const { worker } = arrange()
     worker.isNews(refused)
     worker.end()
     expect(worker.isNews(refused)).toBe(true)
   })
 
-  it('is not left to a part that logs nothing', () => {
+  it('does not count as reported by a component with a silent logger', () => {
     const { clock, inbox, worker } = arrange()
     absenceOf(inbox, { clock, logger: silentLogger }).isNews(refused)
     expect(worker.isNews(refused)).toBe(true)
   })
 
-  it('is not left to a part that waits for it and logs nothing', async () => {
+  it('does not count as reported by a retrying component with a silent logger', async () => {
     const { clock, inbox, worker } = arrange()
     const stopping = new AbortController()
     const waiting = absenceOf(inbox, { clock, logger: silentLogger }).retry(() => Promise.reject(refused), {

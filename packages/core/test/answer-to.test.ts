@@ -7,14 +7,14 @@ const patient = { clock: systemClock, limitMs: 600_000 }
 const hasty = { clock: systemClock, limitMs: 1 }
 
 describe("a wait for a client's answer", () => {
-  it('ends with the reason of a lost connection', async () => {
+  it('rejects with the abort reason when the connection is lost', async () => {
     const lost = new AbortController()
     const waiting = answerTo(never(), { ...patient, lost: lost.signal })
     lost.abort(new Error('the socket closed'))
     await expect(waiting).rejects.toThrow('the socket closed')
   })
 
-  it('ends with the timeout error, also where that ends the connection', async () => {
+  it('rejects with the timeout error even if the timeout closes the connection', async () => {
     const lost = new AbortController()
     const onLate = (): Error => {
       lost.abort()
@@ -24,7 +24,7 @@ describe("a wait for a client's answer", () => {
     expect(await answerIfAny<string>(never(), hasty)).toBeUndefined()
   })
 
-  it('releases what comes too late, and nothing that came in time', async () => {
+  it('releases a result that arrives after the timeout, but not a timely result', async () => {
     const released = Promise.withResolvers<string>()
     const late = Promise.withResolvers<string>()
     expect(await answerTo(Promise.resolve('in time'), patient, released.resolve)).toBe('in time')

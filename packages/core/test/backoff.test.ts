@@ -89,7 +89,7 @@ describe('clampTimerMs', () => {
     [1.5, 1.5],
     [Infinity, maxTimerMs],
     [2 ** 31, maxTimerMs],
-  ])('makes %p a delay of %p', (given, expected) => {
+  ])('clamps %p to a delay of %p', (given, expected) => {
     expect(clampTimerMs(given)).toBe(expected)
   })
 })

@@ -48,17 +48,17 @@ describe('classifyFailure', () => {
     ['a bug', new TypeError('x of undefined'), { category: 'UNKNOWN', code: 'TYPEERROR' }],
     ['undefined', undefined, { category: 'UNKNOWN', code: 'THROWN_VALUE' }],
     ['text', 'secret', { category: 'UNKNOWN', code: 'THROWN_VALUE' }],
-  ])('names %s', (_name, error, expected) => {
+  ])('classifies %s', (_name, error, expected) => {
     expect(classifyFailure(error)).toEqual(expected)
   })
-  it('asks the classifier of the user first and cleans its code', () => {
+  it('tries the custom classifier first and sanitizes its code', () => {
     expect(classifyFailure(new Error('x'), () => ({ category: 'THROTTLED', code: 'rate limit!' }))).toEqual({
       category: 'THROTTLED',
       code: 'RATE_LIMIT_',
     })
     expect(classifyFailure(new PayloadError('x'), () => undefined).category).toBe('DESERIALIZATION')
   })
-  it('takes nothing from text, name or unknown codes of an error', () => {
+  it('copies no message, name or unknown code from an error', () => {
     const planted = Object.assign(coded('hunter2'), { name: 'hunter2' })
     expect(JSON.stringify(classifyFailure(planted))).not.toMatch(/hunter2/i)
   })
@@ -80,7 +80,7 @@ describe('classifyFailure', () => {
   })
 
   it.each([null, 'TIMEOUT', { category: 'WEATHER', code: 'X' }, { category: 'TIMEOUT' }, Promise.resolve()])(
-    'leaves the failure to the default rules when the classifier answers %p',
+    'falls back to the default rules when the classifier returns %p',
     (answer) => {
       expect(classifyFailure(new RangeError('x'), () => answer as never)).toEqual({
         category: 'UNKNOWN',
@@ -93,7 +93,7 @@ describe('classifyFailure', () => {
     ['NOT_YET_KNOWN', { category: 'UNKNOWN', code: 'NOT_YET_KNOWN' }],
     ['toString', { category: 'UNKNOWN', code: 'TOSTRING' }],
     [undefined, { category: 'UNKNOWN', code: 'UNKNOWN' }],
-  ])('knows an error of another copy of this package whose code is %p', (code, failure) => {
+  ])('recognizes an error from another copy of this package with code %p', (code, failure) => {
     const foreign = Object.assign(new Error('x'), { [Symbol.for('@litebus/error')]: true, code })
     expect(classifyFailure(foreign)).toEqual(failure)
   })
@@ -105,7 +105,7 @@ describe('failureCode', () => {
     ['', 'UNKNOWN'],
     ['ä\n', '__'],
     ['x'.repeat(100), 'X'.repeat(64)],
-  ])('makes %p the code %p', (text, code) => {
+  ])('converts %p to the code %p', (text, code) => {
     expect(failureCode(text)).toBe(code)
   })
 })

@@ -29,8 +29,8 @@ function stoppedClock() {
 
 const never = (): Promise<never> => Promise.withResolvers<never>().promise
 
-describe('a limit for many waits', () => {
-  it('answers as the work does, otherwise for work that fails, and leaves no timer', async () => {
+describe('a timeout shared by many waits', () => {
+  it('resolves with the result, or with the fallback on rejection, and leaves no timer', async () => {
     const { clock, timers } = stoppedClock()
     const limit = createCommonLimit(clock, 5, 'late')
     const values = [limit.within(Promise.resolve('a')), limit.within(Promise.reject(new Error('fails')))]
@@ -39,13 +39,13 @@ describe('a limit for many waits', () => {
     expect(timers.size).toBe(0)
   })
 
-  it('takes what is no promise, from code without types', async () => {
+  it('accepts a non-promise value from untyped code', async () => {
     const { clock, timers } = stoppedClock()
     expect(await createCommonLimit(clock, 5, 'late').within('value' as never)).toBe('value')
     expect(timers.size).toBe(0)
   })
 
-  it('gives each wait its whole time and no more, whatever began and ended before it', async () => {
+  it('times out each wait exactly at its own deadline, regardless of earlier waits', async () => {
     const { clock, timers, moveTo } = stoppedClock()
     const limit = createCommonLimit(clock, 5, 'late')
     const ended: string[] = []
@@ -71,7 +71,7 @@ describe('a limit for many waits', () => {
     expect(timers.size).toBe(0)
   })
 
-  it('ignores what comes late, and starts anew after it was idle', async () => {
+  it('ignores late results, and restarts its timer after being idle', async () => {
     const { clock, timers, moveTo } = stoppedClock()
     const limit = createCommonLimit(clock, 5, 'late')
     const late = Promise.withResolvers<string>()

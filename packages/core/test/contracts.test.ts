@@ -37,7 +37,7 @@ describe('defineContract', () => {
       expect(() => defineContract({ name: 'a', version })).toThrow(ArgumentError)
     },
   )
-  it('refuses an upcaster that lifts from the version itself', () => {
+  it('refuses an upcaster from the current version', () => {
     expect(() => defineContract({ name: 'a', version: 2, upcast: { 2: (x) => x } })).toThrow(
       /versions 1 to 1/,
     )
@@ -56,7 +56,7 @@ describe('createContractRegistry', () => {
   })
   const registry = createContractRegistry([v3])
 
-  it('lifts an older version step by step and validates the result', async () => {
+  it('upcasts an older version step by step and validates the result', async () => {
     const { message, contract } = await registry.decode('order-placed', 2, bytes({ id: 'o', total: 2 }))
     expect(message).toEqual({ id: 'o', total: 200 })
     expect(contract.version).toBe(3)
@@ -91,7 +91,7 @@ describe('createContractRegistry', () => {
     expect(error).toBeInstanceOf(PayloadError)
     expect((error as Error).message).not.toMatch(/secret|a@b/)
   })
-  it('reads a body that is text already as it reads its bytes, a byte order mark included', async () => {
+  it('decodes a string body like its bytes, including a byte order mark', async () => {
     const plain = createContractRegistry([defineContract({ name: 'plain', version: 1 })])
     const text = '\uFEFF{"name":"Žluťoučký 🐎"}'
     const fromText = await plain.decode('plain', 1, text)
@@ -99,7 +99,7 @@ describe('createContractRegistry', () => {
     expect(fromText).toEqual(await plain.decode('plain', 1, new TextEncoder().encode(text)))
     await expect(plain.decode('plain', 1, '{"name":')).rejects.toThrow(PayloadError)
   })
-  it('gives a serializer that reads bytes only the bytes of a text', async () => {
+  it('encodes a string body for a serializer that reads only bytes', async () => {
     const serializer = {
       contentType: 'text/plain',
       serialize: (message: unknown) => new TextEncoder().encode(String(message)),
@@ -108,7 +108,7 @@ describe('createContractRegistry', () => {
     const plain = createContractRegistry([defineContract({ name: 'plain', version: 1, serializer })])
     expect((await plain.decode('plain', 1, 'žluť')).message).toBe('žluť')
   })
-  it('passes on a fault of what a schema asks, which says nothing about the message', async () => {
+  it('rethrows a network error from a schema instead of reporting an invalid payload', async () => {
     const away = Object.assign(new TypeError('fetch failed'), {
       cause: Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }),
     })

@@ -28,13 +28,16 @@ describe('a contract as untyped code may write it', () => {
     expect(() => createContractRegistry([contract as MessageContract<unknown>])).toThrow(OptionsError)
   })
 
-  it.each([undefined, null, 5, 'ok', {}])('whose schema answers %p lets nothing pass', async (answer) => {
-    const contract = { ...named, schema: schemaThat(() => answer) } as unknown as MessageContract<unknown>
-    const registry = createContractRegistry([contract])
-    await expect(registry.decode('a', 1, '{}')).rejects.toThrow(PayloadError)
-  })
+  it.each([undefined, null, 5, 'ok', {}])(
+    'whose schema returns %p fails decoding with a payload error',
+    async (answer) => {
+      const contract = { ...named, schema: schemaThat(() => answer) } as unknown as MessageContract<unknown>
+      const registry = createContractRegistry([contract])
+      await expect(registry.decode('a', 1, '{}')).rejects.toThrow(PayloadError)
+    },
+  )
 
-  it('takes a function that is a schema, as some libraries make them', async () => {
+  it('accepts a schema that is a function, as in some libraries', async () => {
     const schema = Object.assign(
       () => undefined,
       schemaThat(() => ({ value: 7 })),

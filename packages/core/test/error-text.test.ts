@@ -11,7 +11,7 @@ const thrownBy = (work: () => unknown): unknown => {
 
 const coded = (code: unknown) => Object.assign(new Error('no'), { code })
 
-describe('the text of an error that is kept', () => {
+describe('the stored error text', () => {
   it.each([
     ['its message', new TypeError('no such file'), 'no such file'],
     ['that of the only error of an aggregate', new AggregateError([new Error('inner')], 'outer'), 'inner'],
@@ -31,7 +31,7 @@ describe('the text of an error that is kept', () => {
     expect(errorText(error)).toBe(text)
   })
 
-  it('is undefined for what throws when it is looked at', () => {
+  it('is undefined for an error whose properties throw on access', () => {
     const error = new Proxy(new Error('a'), {
       get() {
         throw new Error('no')

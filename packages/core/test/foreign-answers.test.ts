@@ -22,7 +22,7 @@ it('reads a packet of NestJS whose pattern is a number, as a member of an enum i
   expect(headers).toMatchObject({ 'litebus-contract-name': 'order-placed' })
 })
 
-it('goes by our attributes of a notification of SNS, whatever its payload looks like to the inner reader', () => {
+it('prefers the LiteBus attributes of an SNS notification to the inner reader', () => {
   const Message = '{"pattern":"striped","data":1}'
   const MessageAttributes = { 'litebus-contract-name': { Value: 'order-placed' } }
   const notification = sent({ Type: 'Notification', Message, MessageAttributes })
@@ -30,15 +30,15 @@ it('goes by our attributes of a notification of SNS, whatever its payload looks 
   expect([headers['litebus-contract-name'], Buffer.from(body).toString()]).toEqual(['order-placed', Message])
 })
 
-describe('what a function of the application takes out of parsed JSON', () => {
-  it('is an id or a key also where it is a number', () => {
+describe('a value that contractOf extracts from parsed JSON', () => {
+  it('may be a number for the id or the ordering key', () => {
     expect(answered({ contract, messageId: 7, orderingKey: 8 })).toMatchObject({
       messageId: '7',
       orderingKey: '8',
     })
   })
 
-  it('is absent where it is null or empty', () => {
+  it('is treated as absent if null or empty', () => {
     for (const none of [null, '']) {
       const { messageId, orderingKey } = answered({ contract, messageId: none, orderingKey: none })
       expect([messageId, orderingKey]).toEqual(['of the broker', undefined])
@@ -51,7 +51,7 @@ describe('what a function of the application takes out of parsed JSON', () => {
     ['contract', Promise.resolve({ contract })],
     ['messageId', { contract, messageId: { id: 7 } }],
     ['body', { contract, body: { id: 7 } }],
-  ])('is a fault of that function, and none of the message, where %s is of another kind', (part, answer) => {
+  ])('is reported as a contractOf error, not a message error, if %s has the wrong type', (part, answer) => {
     expect(() => answered(answer)).toThrow(new RegExp(`expected ${part} of contractOf`, 'u'))
   })
 })

@@ -33,7 +33,7 @@ const readAs = (message: InboundMessage, contractOf: ContractOf): object => {
 /** What JavaScript would round, and an order that it would keep. */
 const order = '{"id": 12345678901234567890, "total": 1.10, "2": "ž\\"}", "1": [{}, "]"]}'
 
-describe('a message of somebody who does not know LiteBus', () => {
+describe('a message from a non-LiteBus producer', () => {
   it.each(['ce-', 'ce_', 'cloudEvents_', 'cloudEvents:'])(
     'is read as a CloudEvent with attributes in headers that begin with %s',
     (prefix) => {
@@ -66,7 +66,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     expect(body(`${begin}}`)).toBe('')
   })
 
-  it('is read as a packet of NestJS, by a pattern that is text or an object', () => {
+  it('is read as a NestJS packet with a string or object pattern', () => {
     const contracts = { '{"cmd":"place"}': { name: 'order-placed', version: 2 } }
     expect(
       readAs(sent(`{"pattern":{"cmd":"place"},"data":${order}}`), fromNestJs({ contracts })),
@@ -81,7 +81,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     })
   })
 
-  it('is read out of a notification of SNS: by our attributes, by its subject, or by what is in it', () => {
+  it('is read from an SNS notification by its LiteBus attributes, its subject or its payload', () => {
     const notification = (more: object): InboundMessage =>
       sent(JSON.stringify({ Type: 'Notification', MessageId: 'sns-1', Message: order, ...more }))
     const attribute = (Value: string): object => ({ Type: 'String', Value })
@@ -108,7 +108,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     })
   })
 
-  it('keeps of a notification of SNS what the inner reader leaves open', () => {
+  it('keeps the SNS message id and body unless the inner reader supplies them', () => {
     const notification = (Message: string): InboundMessage =>
       sent(JSON.stringify({ Type: 'Notification', MessageId: 'sns-1', Message }))
     const packet = notification('{"pattern":"placed","data":1}')
@@ -117,7 +117,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     expect(readAs(notification(change), fromSns({ inner: fromDebezium() }))).toMatchObject({ body: change })
   })
 
-  it('is read as an event of EventBridge, and as an envelope of MassTransit', () => {
+  it('is read as an EventBridge event or a MassTransit envelope', () => {
     expect(
       readAs(
         sent(`{"version":"0","id":"e-1","detail-type":"Order Placed","detail":${order}}`),
@@ -132,7 +132,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     })
   })
 
-  it('is read as a change that Debezium saw, and as a row of an outbox that it sent', () => {
+  it('is read as a Debezium change event or outbox row', () => {
     const change = '{"before":null,"after":{"id":1},"source":{"table":"orders"},"op":"c"}'
     for (const body of [change, `{"schema":{},"payload":${change}}`]) {
       expect(readAs(sent(body), fromDebezium())).toMatchObject({ name: 'orders.created', body: change })
@@ -147,7 +147,7 @@ describe('a message of somebody who does not know LiteBus', () => {
     }
   })
 
-  it('stays as it is where nobody knows it, or where it has headers of ours', () => {
+  it('is unchanged if no reader recognizes it or it has LiteBus headers', () => {
     const any = firstOf(
       fromCloudEvents(),
       fromNestJs(),

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { gateSuspects, leaseExpired, SuspectGate, type SeparateLeaser } from '../src/adapter.ts'
 import { StoreUnavailableError, systemClock } from '../src/index.ts'
 
-describe('a lease whose second call of the store fails', () => {
+describe('a lease whose second store call fails', () => {
   const request = { owner: 'w', limit: 1, leaseMs: 1000, maxAttempts: 1 }
   const leaserThatParks = (parked: number) => {
     const parkedMessages = Array.from({ length: parked }, () => ({
@@ -22,12 +22,12 @@ describe('a lease whose second call of the store fails', () => {
     return gateSuspects(store as SeparateLeaser<never>, gating)
   }
 
-  it('still tells what the first one has parked', async () => {
+  it('still reports the messages that the first call parked', async () => {
     const batch = await leaserThatParks(1).lease(request)
     expect(batch).toMatchObject({ parked: 1, parkedMessages: [{ id: 'a' }], withheld: true })
   })
 
-  it('fails where there is nothing to tell', async () => {
+  it('rejects if the first call parked nothing', async () => {
     await expect(leaserThatParks(0).lease(request)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
   })
 })

@@ -45,8 +45,8 @@ const refused: GivenUpMessage = {
   code: 'PAYLOAD_INVALID',
 }
 
-describe('what is given up', () => {
-  it('leaves a line with id, place, category and code, and a count', () => {
+describe('the log of given-up messages', () => {
+  it('logs id, place, category, code and count, and increments the counter', () => {
     const { log, lines, counted } = openLog()
     log.report({ ...refused, messageId: 'a', fields: { eventId: 3005 } })
     expect(lines).toEqual([
@@ -65,7 +65,7 @@ describe('what is given up', () => {
     expect(counted()).toBe(1)
   })
 
-  it('is told in ten lines and one for the rest, which add up, and then in lines of its own again', () => {
+  it('logs ten messages individually, summarizes the rest, then logs individually again', () => {
     const { log, lines, counted, moveTo } = openLog()
     for (let index = 0; index < 1000; index++) log.report({ ...refused, messageId: String(index) })
     expect(lines).toHaveLength(10)
@@ -77,14 +77,14 @@ describe('what is given up', () => {
     expect(lines.at(-1)?.fields).toMatchObject({ messageId: 'later', count: 1 })
   })
 
-  it('of another kind is told beside a flood', () => {
+  it('still logs a different failure code during a flood', () => {
     const { log, lines } = openLog()
     for (let index = 0; index < 100; index++) log.report(refused)
     log.report({ ...refused, code: 'CONTRACT_UNKNOWN', messageId: 'other' })
     expect(lines.at(-1)?.fields).toMatchObject({ code: 'CONTRACT_UNKNOWN', messageId: 'other' })
   })
 
-  it('stays bounded however many kinds there are, and a close tells the rest and leaves no timer', () => {
+  it('bounds its timers for any number of codes, and flushes and clears them on close', () => {
     const { log, lines, timers, counted } = openLog()
     for (let index = 0; index < 12 * 250; index++) {
       log.report({ ...refused, code: `CODE_${String(Math.floor(index / 12))}` })

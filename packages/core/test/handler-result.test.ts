@@ -3,7 +3,7 @@ import { reject, retry, type HandlerResult } from '../src/index.ts'
 import { failureOfResult, storeLimits } from '../src/adapter.ts'
 
 describe('failureOfResult', () => {
-  it('takes nothing for success', () => {
+  it('treats undefined as success', () => {
     expect(failureOfResult(undefined)).toBeUndefined()
   })
 
@@ -20,7 +20,7 @@ describe('failureOfResult', () => {
       { kind: 'reject', code: 'free text!' },
       { failure: { category: 'REJECTED', code: 'FREE_TEXT_' } },
     ],
-  ])('knows %s', (_name, result, expected) => {
+  ])('maps %s to a failure', (_name, result, expected) => {
     expect(failureOfResult(result)).toEqual(expected)
   })
 
@@ -28,12 +28,12 @@ describe('failureOfResult', () => {
     [Number.NaN, undefined],
     [-1, 0],
     [Number.POSITIVE_INFINITY, storeLimits.delayMs],
-  ])('makes a delay of %p ms one that stores keep, or none', (afterMs, expected) => {
+  ])('clamps a delay of %p ms to the store limits, or drops it', (afterMs, expected) => {
     expect(failureOfResult(retry({ code: 'X', afterMs }))?.retryAfterMs).toBe(expected)
   })
 
   it.each([null, 7, 'retry', {}, { kind: 'ok' }, []])(
-    'takes %p for a mistake and not for success',
+    'treats %p as an invalid result, not as success',
     (value) => {
       expect(failureOfResult(value as unknown as HandlerResult)).toEqual({
         failure: { category: 'CONFIGURATION', code: 'HANDLER_RESULT_INVALID' },

@@ -18,7 +18,7 @@ function stoppedClock(): { readonly clock: Clock; readonly pending: Set<() => vo
 
 const never = (): Promise<never> => Promise.withResolvers<never>().promise
 
-describe('a wait with a limit', () => {
+describe('a wait with a timeout', () => {
   const { clock, pending } = stoppedClock()
   const waits = {
     inTime: <T>(work: Promise<T>) => inTime(work, { clock, limitMs: 5, onLate: () => new Error('late') }),
@@ -26,14 +26,17 @@ describe('a wait with a limit', () => {
     withinOr: <T>(work: Promise<T>) => withinOr(work, { clock, limitMs: 5, otherwise: 'otherwise' }),
   }
 
-  it.each(Object.entries(waits))('by %s ends with the work and leaves no timer', async (_name, wait) => {
-    expect(await wait(Promise.resolve('value'))).toBe('value')
-    await wait(Promise.reject(new Error('fails'))).catch(() => undefined)
-    expect(pending.size).toBe(0)
-  })
+  it.each(Object.entries(waits))(
+    'using %s settles with the work and leaves no timer',
+    async (_name, wait) => {
+      expect(await wait(Promise.resolve('value'))).toBe('value')
+      await wait(Promise.reject(new Error('fails'))).catch(() => undefined)
+      expect(pending.size).toBe(0)
+    },
+  )
 
   it.each(Object.entries(waits))(
-    'by %s takes what is no promise, from code without types',
+    'using %s accepts a non-promise value from untyped code',
     async (_name, wait) => {
       expect(await wait('value' as never)).toBe('value')
       expect(pending.size).toBe(0)
@@ -43,7 +46,7 @@ describe('a wait with a limit', () => {
   it.each([
     { work: 'work that fails', of: () => Promise.reject(new Error('fails')), rejects: 'fails' },
     { work: 'work that is late', of: never, rejects: 'late' },
-  ])('rejects, or answers otherwise, for $work', async ({ of, rejects }) => {
+  ])('rejects or returns the fallback for $work', async ({ of, rejects }) => {
     const ended = Promise.allSettled([waits.inTime(of()), waits.withinOr(of())])
     await new Promise(setImmediate)
     for (const ring of pending) ring()

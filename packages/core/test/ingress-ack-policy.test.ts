@@ -104,7 +104,7 @@ describe('IngressAckPolicy.shouldRequeue', () => {
 })
 
 describe('IngressAckPolicy.unwrapException', () => {
-  it('returns an error that leads back to itself as it is', () => {
+  it('returns a self-referencing error unchanged', () => {
     const first = new InvocationError('first', { cause: undefined })
     const second = new AggregateError([first])
     Object.defineProperty(first, 'cause', { value: second })
@@ -112,7 +112,7 @@ describe('IngressAckPolicy.unwrapException', () => {
     expect(unwrapException(second)).toBe(second)
   })
 
-  it('peels no other cause', () => {
+  it('unwraps no other cause', () => {
     const error = new Error('outer', { cause: new FormatError('inner') })
     expect(unwrapException(error)).toBe(error)
   })
@@ -122,7 +122,7 @@ describe('IngressAckPolicy.unwrapException', () => {
     expect(unwrapException(new InvocationError('x', { cause: error }))).toBe(error)
   })
 
-  it('peels ten thousand layers', () => {
+  it('unwraps ten thousand layers', () => {
     const core = new FormatError('core')
     let error: unknown = core
     for (let layer = 0; layer < 10_000; layer++) error = new InvocationError('x', { cause: error })

@@ -8,14 +8,14 @@ it.each([
   ['max_attempts', 'maxAttempts'],
   ['batchsize', 'batchSize'],
   ['leasMs', 'leaseMs'],
-])('an option %s is refused with the one that was meant', (found, meant) => {
+])('a misspelled option %s is refused with a suggestion', (found, meant) => {
   expect(() => readOptions('worker', { [found]: 1 }, { shape })).toThrow(
     `worker: expected no option ${found}: did you mean ${meant}?`,
   )
 })
 
 it.each(['retries', 'x', 'no', 'a'.repeat(100_000)])(
-  'one like no other is refused with all names',
+  'an unknown option with no close match is refused with the list of all options',
   (found) => {
     expect(() => readOptions('worker', { [found]: 1 }, { shape })).toThrow(
       'there are: maxAttempts, batchSize',

@@ -88,11 +88,11 @@ describe('retryProfileFaults', () => {
     ['pause and keep order', { mode: 'pausePartition', ordering: 'preserve', destinationOrdered: true }],
     ['retry destination', { mode: 'retryDestination', ordering: 'allowReorder', retryDestination: 'r' }],
     ['broker delayed', { mode: 'brokerDelayed' }],
-  ])('takes %s', (_name, profile) => {
+  ])('accepts %s', (_name, profile) => {
     expect(retryProfileFaults(profile, able)).toEqual([])
   })
 
-  it('takes a backoff that the delay of the broker is long enough for', () => {
+  it('accepts a backoff within the maximum delay of the broker', () => {
     const faults = (profile: RetryProfile): unknown =>
       retryProfileFaults(profile, { ...able, maxDelayMs: 4000 })
     expect(faults({ mode: 'brokerDelayed', maxAttempts: 4 })).toEqual([])
@@ -100,7 +100,7 @@ describe('retryProfileFaults', () => {
     expect(faults({ mode: 'brokerDelayed', maxAttempts: 1 })).toEqual([])
   })
 
-  it('judges delays by the place that retry copies go to', () => {
+  it('checks delays against the capabilities of the retry destination', () => {
     const profile = { mode: 'brokerDelayed', retryDestination: 'later' } as const
     const plain = { delayedDelivery: false, maxDelayMs: 0 }
     const [fault, ...others] = retryProfileFaults(profile, able, plain)
@@ -109,7 +109,7 @@ describe('retryProfileFaults', () => {
     expect(retryProfileFaults(profile, { ...able, ...plain }, able)).toEqual([])
   })
 
-  it('takes preserve on an ordered stream that cannot pause: what failed is held where it is', () => {
+  it('accepts preserve with inline retries on an ordered stream that cannot pause', () => {
     const profile = { mode: 'inline', ordering: 'preserve', destinationOrdered: true } as const
     expect(retryProfileFaults(profile, { ...able, pausable: false })).toEqual([])
   })
@@ -118,7 +118,7 @@ describe('retryProfileFaults', () => {
     expect(retryProfileFaults({ mode: 'inline', maxAttempts }, able)).toHaveLength(1)
   })
 
-  it('never lets a profile that it takes reach a reordering path under preserve', () => {
+  it('never accepts a preserve profile that can lead to a reordering retry', () => {
     fc.assert(
       fc.property(
         fc.record({

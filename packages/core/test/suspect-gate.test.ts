@@ -3,14 +3,14 @@ import { SuspectGate } from '../src/adapter.ts'
 import { call, hours, lease } from './arrange-suspects.ts'
 
 describe('the gate for suspects', () => {
-  it('lets ordinary leases through while nobody has seen a suspect', () => {
+  it('allows ordinary leases while no processor has seen a suspect', () => {
     const gate = new SuspectGate()
     expect(call(gate, { claimant: 'a', leases: [lease(1)] }, 0)).toBe('shared')
     expect(call(gate, { claimant: 'b', leases: [lease(2)] }, 0)).toBe('shared')
     expect(gate.heldCount).toBe(2)
   })
 
-  it('closes for everybody once a suspect waits, until the held leases of both axes have ended', () => {
+  it('closes for all processors once a suspect waits, until inbox and outbox leases have ended', () => {
     const gate = new SuspectGate()
     call(gate, { claimant: 'b', axis: 'outbox', leases: [lease(7)] }, 0)
     call(gate, { claimant: 'a', suspects: true }, 0)
@@ -21,7 +21,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'a', leases: [lease(1)] }, 2)).toBe('suspect')
   })
 
-  it('gives nothing while a suspect runs, and opens when it has ended and was the last', () => {
+  it('grants no lease while a suspect runs, and reopens after the last suspect ends', () => {
     const gate = new SuspectGate()
     call(gate, { claimant: 'a', suspects: true }, 0)
     expect(call(gate, { claimant: 'a', leases: [lease(1)], suspects: true }, 1)).toBe('suspect')
@@ -32,7 +32,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'b' }, 3)).toBe('shared')
   })
 
-  it('waits for lease calls that are under way, not only for leases', () => {
+  it('waits for in-flight lease calls as well as held leases', () => {
     const gate = new SuspectGate()
     expect(gate.ask('b', 0)).toBe('shared')
     call(gate, { claimant: 'a', suspects: true }, 0)
@@ -44,7 +44,7 @@ describe('the gate for suspects', () => {
     expect(gate.ask('a', 2)).toBe('suspect')
   })
 
-  it('counts a lease as ended when it has expired here, and not when another generation ends', () => {
+  it('treats a lease as ended at local lease expiry, but not when another generation ends', () => {
     const gate = new SuspectGate()
     call(gate, { claimant: 'b', leases: [lease(1, 5)] }, 0)
     call(gate, { claimant: 'a', suspects: true }, 0)
@@ -55,7 +55,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'a' }, 1500)).toBe('suspect')
   })
 
-  it('lets others wait for work that takes hours no longer than half of its patience', () => {
+  it('waits at most half of patienceMs for long-running work before it admits a suspect', () => {
     const gate = new SuspectGate({ patienceMs: 1000 })
     call(gate, { claimant: 'b', leases: [lease(1)], untilMs: hours }, 0)
     call(gate, { claimant: 'a', suspects: true }, 0)
@@ -67,7 +67,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'b' }, 515)).toBe('shared')
   })
 
-  it('lets others run beside a suspect that takes hours, but no second suspect', () => {
+  it('admits ordinary messages, but no second suspect, alongside a long-running suspect', () => {
     const gate = new SuspectGate({ patienceMs: 1000 })
     call(gate, { claimant: 'a', suspects: true }, 0)
     const suspect = { claimant: 'a', leases: [lease(1)], untilMs: hours, suspects: true }
@@ -82,7 +82,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'b' }, 500_001)).toBe('suspect')
   })
 
-  it('says when who was refused should ask again', () => {
+  it('calls onChange when a refused processor should ask again', () => {
     let changes = 0
     const gate = new SuspectGate({ onChange: () => (changes += 1) })
     const changesIn = (work: () => unknown): number => {
@@ -115,7 +115,7 @@ describe('the gate for suspects', () => {
     expect(changesIn(() => call(gate, { claimant: 'a' }, 4))).toBe(1)
   })
 
-  it('lets others go on although a call for a suspect never ends', () => {
+  it('reopens for ordinary leases if a lease call for a suspect hangs', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     call(gate, { claimant: 'a', suspects: true }, 0)
     expect(gate.ask('a', 1)).toBe('suspect')
@@ -126,7 +126,7 @@ describe('the gate for suspects', () => {
     ])
   })
 
-  it('tells who found nothing to ask again where a suspect, or the others, may come at once', () => {
+  it('requests another poll after an empty lease if a suspect or ordinary messages can be leased immediately', () => {
     const gate = new SuspectGate()
     const grant = { claimant: 'a', axis: 'inbox', leases: [], untilMs: 0 } as const
     gate.ask('a', 0)

@@ -3,8 +3,8 @@ import fc from 'fast-check'
 import { SuspectGate, type Lease } from '../src/adapter.ts'
 import { call, hours, lease } from './arrange-suspects.ts'
 
-describe('suspects and the others', () => {
-  it('gives others as long as they have waited when there are more suspects than its patience is long', () => {
+describe('turns of suspects and ordinary messages', () => {
+  it('alternate when the suspects take longer than patienceMs', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     const decisions: string[] = []
     for (let nowMs = 0; nowMs < 2500; nowMs += 50) {
@@ -16,7 +16,7 @@ describe('suspects and the others', () => {
     expect(turns).toEqual(['shared', 'suspect', 'shared', 'suspect', 'shared', 'suspect'])
   })
 
-  it('ends the turn of the others when none of them has anything to do', () => {
+  it('switch back to suspects when no processor has ordinary work', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     call(gate, { claimant: 'a', suspects: true }, 0)
     call(gate, { claimant: 'a', suspects: true, leases: [lease(1)], untilMs: hours }, 1)
@@ -30,7 +30,7 @@ describe('suspects and the others', () => {
     expect(call(gate, { claimant: 'a' }, 505)).toBe('suspect')
   })
 
-  it('lets a processor that asks seldom have its suspect, although the turn of suspects has passed', () => {
+  it('let a rarely polling processor lease its suspect after the suspect turn has passed', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     call(gate, { claimant: 'b', leases: [lease(1)], untilMs: hours }, 0)
     call(gate, { claimant: 'a', suspects: true }, 0)
@@ -39,7 +39,7 @@ describe('suspects and the others', () => {
     expect(call(gate, { claimant: 'a' }, 120_000)).toBe('suspect')
   })
 
-  it('does not wait for a processor that was stopped, whatever it had seen', () => {
+  it('do not wait for a stopped processor that had seen suspects', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     call(gate, { claimant: 'gone', suspects: true, leases: [lease(1)], untilMs: hours }, 0)
     expect(call(gate, { claimant: 'b' }, 1)).toBe('shared')
@@ -49,7 +49,7 @@ describe('suspects and the others', () => {
     expect(call(gate, { claimant: 'b' }, 10_000)).toBe('shared')
   })
 
-  it('lets those who see suspects take turns, and does not wait for one that is gone', () => {
+  it('rotate among the processors that see suspects, and skip a processor that is gone', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     const runs = (claimants: readonly string[], suspectMs: number): string => {
       let ran = ''
@@ -81,11 +81,11 @@ describe('suspects and the others', () => {
     expect(runs(['a'], 20).length).toBeGreaterThan(200)
   })
 
-  it('rest when one is seen again and again that cannot be leased', () => {
+  it('do not spin on a suspect that is seen repeatedly but cannot be leased', () => {
     let changes = 0
     const gate = new SuspectGate({ onChange: () => (changes += 1) })
     let solo = 0
-    // Whoever has nothing to do asks again whenever that is said to help.
+    // An idle processor asks again whenever the gate signals a change.
     for (let nowMs = 0; nowMs < 10_000; nowMs += 1) {
       if (nowMs % 1000 !== 0 && changes === 0) continue
       changes = 0
@@ -101,17 +101,17 @@ describe('suspects and the others', () => {
     expect(solo).toBeGreaterThan(4)
   })
 
-  it('do not wake each other in turns while a suspect waits for what is held', () => {
+  it('cause no wake-up loop between processors while a suspect waits for held leases', () => {
     let wakes = 0
     const gate = new SuspectGate({ onChange: () => (wakes += 1) })
     call(gate, { claimant: 'busy', leases: [lease(1)], untilMs: hours }, 0)
     for (const claimant of ['a', 'b', 'c']) call(gate, { claimant, suspects: true }, 0)
-    // Whoever is woken asks at once; time does not pass meanwhile.
+    // A woken processor asks immediately; the clock does not advance.
     for (let asks = 0; asks < 100; asks += 1) call(gate, { claimant: ['a', 'b', 'c'][asks % 3] ?? '' }, 1)
     expect(wakes).toBeLessThanOrEqual(1)
   })
 
-  it('go on as soon as the lease of the last suspect has run out, whoever held it', () => {
+  it('switch to ordinary messages as soon as the lease of the last suspect expires', () => {
     const gate = new SuspectGate()
     call(gate, { claimant: 'a', suspects: true }, 0)
     expect(call(gate, { claimant: 'a', leases: [lease(1)], untilMs: 400 }, 1)).toBe('suspect')
@@ -121,7 +121,7 @@ describe('suspects and the others', () => {
     ])
   })
 
-  it('waits for who has seen more suspects and does not ask no longer than its patience, and once', () => {
+  it('wait once, for at most patienceMs, for a processor that saw more suspects but stopped polling', () => {
     const gate = new SuspectGate({ patienceMs: 500 })
     call(gate, { claimant: 'a', suspects: true }, 0)
     expect(call(gate, { claimant: 'a', suspects: true, leases: [lease(1)] }, 1)).toBe('suspect')
@@ -130,7 +130,7 @@ describe('suspects and the others', () => {
     for (const nowMs of [501, 1002, 5000]) expect(call(gate, { claimant: 'b' }, nowMs)).toBe('shared')
   })
 
-  it('runs one suspect at a time, alone or after a wait, and keeps nobody out for more than half of the time', () => {
+  it('run one suspect at a time, and never keep the gate closed longer than one suspect turn', () => {
     const patienceMs = 1000
     const step = fc.record({
       claimant: fc.constantFrom('a', 'b', 'c'),

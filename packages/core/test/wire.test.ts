@@ -105,7 +105,7 @@ describe('readHeaders', () => {
     ['an empty duration', { 'litebus-visible-after-delay': 'P' }, undefined],
   ])('reads visibility from %s', (_name, headers, expected) => {
     expect(read(headers).visibility).toEqual(expected)
-    // What cannot be read is counted, so that somebody hears of it.
+    // Unreadable headers are counted, so that the omission is reported.
     expect(read(headers).omittedHeaders).toBe(expected === undefined ? 1 : undefined)
   })
   it('reads the trace context from our header, as text or JSON, and falls back to the native headers', () => {
@@ -134,7 +134,7 @@ describe('readHeaders', () => {
     }).headers
     expect(headers).toEqual({ shop: 'ž', count: '7', flag: 'true', raw: 'ok', list: '[1,"AQ=="]' })
   })
-  it('answers or refuses with an ingress error for any headers within the bounds', () => {
+  it('either reads any headers within the bounds or throws an ingress error', () => {
     const name = fc.oneof(
       fc.string({ maxLength: 20 }),
       fc.constantFrom(
@@ -199,7 +199,7 @@ describe('writeHeaders', () => {
       messageId: id,
     })
   })
-  it('lets no application header pass for one of ours', () => {
+  it('lets no application header override a LiteBus header', () => {
     const headers = writeHeaders({
       id: 'i',
       contractName: 'n',

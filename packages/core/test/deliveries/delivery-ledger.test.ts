@@ -65,7 +65,7 @@ function open(maxInFlight: number, onDelivery?: (delivery: Delivery) => void, ma
 }
 
 describe('the delivery ledger', () => {
-  it('hands out in order, up to the cap, and makes room as soon as a settlement is sent', async () => {
+  it('dispatches in order up to the in-flight limit, and frees a slot as soon as a settlement is sent', async () => {
     const { add, handed, deliveries, ledger } = open(2)
     add('1', '2', '3', '4')
     expect(handed()).toEqual(['1', '2'])
@@ -75,7 +75,7 @@ describe('the delivery ledger', () => {
     expect(await settling).toBe('settled')
   })
 
-  it('gives the authority back after notSent and never after unknown or a driver that throws', async () => {
+  it('allows another settlement after notSent, but not after unknown or a driver error', async () => {
     const { add, deliveries, calls, ledger } = open(3)
     add('1', '2', '3')
     calls.result = 'notSent'
@@ -94,7 +94,7 @@ describe('the delivery ledger', () => {
     ['settled', 0, 'revoked'],
     ['notSent', 3, 'settled'],
   ] as const)(
-    'tells all that one request settles the same answer, %s, and one that comes after it too',
+    'reports the same result, %s, to all deliveries settled by one request, including a late one',
     async (result, heldAgain, second) => {
       const deliveries: Delivery[] = []
       const { promise: request, resolve: answer } = Promise.withResolvers<SendResult>()
@@ -122,7 +122,7 @@ describe('the delivery ledger', () => {
     },
   )
 
-  it('sends nothing for a revoked delivery, tells of it, and forgets what it did not hand out', async () => {
+  it('sends no settlement for a revoked delivery, reports the revocation and drops buffered deliveries', async () => {
     const { add, deliveries, calls, ledger, handed, revocations } = open(2)
     add('1', '2', '3')
     expect(ledger.revokeAll()).toBe(2)
@@ -134,7 +134,7 @@ describe('the delivery ledger', () => {
     expect(handed()).toEqual(['1', '2', '4'])
   })
 
-  it('holds a return for its delay, and revokes it where the delivery is revoked meanwhile', async () => {
+  it('delays a return, and cancels it if the delivery is revoked during the delay', async () => {
     const { add, deliveries, calls, ledger, clock } = open(2)
     add('1', '2')
     const first = deliveries[0]?.returnToQueue({ delayMs: 1000 })
@@ -148,7 +148,7 @@ describe('the delivery ledger', () => {
     expect(calls.sent).toEqual(['return 1'])
   })
 
-  it('hands out others while a return waits, up to a bound of its own', async () => {
+  it('dispatches other deliveries while returns are delayed, up to a separate limit', async () => {
     const { add, handed, deliveries, clock, ledger, calls, waits } = open(1, undefined, 2)
     add('1', '2', '3', '4')
     const first = deliveries[0]?.returnToQueue({ delayMs: 1000 })
@@ -166,7 +166,7 @@ describe('the delivery ledger', () => {
     expect(waits).toEqual([1, 2, 1, 0])
   })
 
-  it('counts a return that waits as unsettled, and revokes it with the others', async () => {
+  it('counts a delayed return as unsettled, and revokes it in revokeAll', async () => {
     const { add, deliveries, ledger, handed } = open(1, undefined, 1)
     add('1', '2')
     const returning = deliveries[0]?.returnToQueue({ delayMs: 1000 })
@@ -177,7 +177,7 @@ describe('the delivery ledger', () => {
     expect(handed()).toEqual(['1', '2', '3'])
   })
 
-  it('does not hand out what is settled as notSent after it was revoked', async () => {
+  it('does not restore a delivery whose settlement reports notSent after revocation', async () => {
     const { add, deliveries, calls, ledger } = open(1)
     add('1')
     calls.result = 'notSent'
@@ -187,7 +187,7 @@ describe('the delivery ledger', () => {
     expect(ledger.inFlight).toBe(0)
   })
 
-  it('hands out nothing while paused or closed, and gives back what nobody started', () => {
+  it('dispatches nothing while paused or closed, and returns unstarted deliveries from close', () => {
     const { add, handed, ledger } = open(2)
     ledger.pause()
     add('1', '2', '3')
@@ -199,7 +199,7 @@ describe('the delivery ledger', () => {
     expect(handed()).toEqual(['1', '2'])
   })
 
-  it('sends held returns at once when it closes', async () => {
+  it('sends delayed returns immediately on close', async () => {
     const { add, deliveries, calls, ledger } = open(1)
     add('1')
     const returning = deliveries[0]?.returnToQueue({ delayMs: 60_000 })
@@ -208,7 +208,7 @@ describe('the delivery ledger', () => {
     expect(calls.sent).toEqual(['return 1'])
   })
 
-  it('is settled when nothing is in flight and nothing on its way, or when told to give up', async () => {
+  it('resolves settled() when no delivery or settlement is in flight, or on abort', async () => {
     const { add, deliveries, ledger } = open(2)
     await ledger.settled(new AbortController().signal)
     add('1')
@@ -225,7 +225,7 @@ describe('the delivery ledger', () => {
     await waiting
   })
 
-  it('reports what a receiver threw and gives the delivery back after a pause', async () => {
+  it('reports a receiver error and returns the delivery after a delay', async () => {
     const { add, faults, calls, clock } = open(1, () => {
       throw new Error('a receiver must not throw')
     })
@@ -237,7 +237,7 @@ describe('the delivery ledger', () => {
     expect(calls.sent).toEqual(['return 1'])
   })
 
-  it('goes on when the report of what a receiver threw throws as well', async () => {
+  it('keeps dispatching when both the receiver and onFault throw', async () => {
     const broken = (): never => {
       throw new Error('broken')
     }

@@ -19,7 +19,7 @@ function outcomeOf(
 }
 
 describe('publishing in key order', () => {
-  it('has at most one unconfirmed message of a key, and does not wait for anything else', async () => {
+  it('keeps at most one unconfirmed message per key, without delaying other messages', async () => {
     const sent: string[] = []
     const answers = new Map<string, (outcome: PublishOutcome) => void>()
     const publishing = publishInKeyOrder(
@@ -48,7 +48,7 @@ describe('publishing in key order', () => {
       { status, answered: 'later' },
     ]),
   )(
-    'holds everything of a key behind a message that is $status, answered $answered',
+    'withholds later messages of a key after an outcome of $status, reported $answered',
     async ({ status, answered }) => {
       const sent: string[] = []
       const outcomes = await publishInKeyOrder(
@@ -69,7 +69,7 @@ describe('publishing in key order', () => {
     },
   )
 
-  it('answers an empty batch', async () => {
+  it('resolves with no outcomes for an empty batch', async () => {
     await expect(publishInKeyOrder([], () => undefined)).resolves.toEqual([])
   })
 })

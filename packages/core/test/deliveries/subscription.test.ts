@@ -93,7 +93,7 @@ function open(
 }
 
 describe('a subscription', () => {
-  it('gives up an attempt to attach that is not answered, tells its signal, and tries again', async () => {
+  it('aborts an attach attempt that times out, and retries', async () => {
     const signals: AbortSignal[] = []
     const { subscription, clock, states, warnings } = open({
       attach: (signal) => (signals.push(signal) === 2 ? never : undefined),
@@ -112,7 +112,7 @@ describe('a subscription', () => {
     expect(subscription.state).toBe('consuming')
   })
 
-  it('does not start where the first attempt is not answered, and says what it waited for', async () => {
+  it('fails to start if the first attach times out, naming the source and the timeout', async () => {
     const { subscription, clock, calls } = open({ attach: () => never }, { attachTimeoutMs: 700 })
     const starting = subscription.start()
     await idle()
@@ -123,7 +123,7 @@ describe('a subscription', () => {
     expect(subscription.ended.aborted).toBe(true)
   })
 
-  it('ends an attempt with its connection and attaches on the next one', async () => {
+  it('abandons an attach attempt when its connection is lost, and attaches on the next connection', async () => {
     const connections = [new AbortController(), new AbortController(), new AbortController()]
     let connected = 0
     let attached = 0
@@ -143,7 +143,7 @@ describe('a subscription', () => {
   })
 
   it.each(['lost', 'cancelled'] as const)(
-    'attaches again when it was %s before the answer, and never twice at once',
+    'reattaches if it was %s during an attach, and never attaches concurrently',
     async (event) => {
       const answers: (() => void)[] = []
       const { subscription, clock } = open({
@@ -168,7 +168,7 @@ describe('a subscription', () => {
     },
   )
 
-  it('closes what is attached only after the end', async () => {
+  it('closes an attachment that completes after the stop', async () => {
     const late = Promise.withResolvers<undefined>()
     let attempts = 0
     const { subscription, calls } = open({ attach: () => ((attempts += 1) === 2 ? late.promise : undefined) })
@@ -182,7 +182,7 @@ describe('a subscription', () => {
     expect(calls).toEqual(['detach', 'close'])
   })
 
-  it('hands out nothing more once it is told to stop, and gives it back', async () => {
+  it('dispatches nothing after a stop request, and returns buffered deliveries', async () => {
     const detaching = Promise.withResolvers<undefined>()
     const { subscription, calls, deliveries, add } = open({ detach: () => detaching.promise })
     await subscription.start()
@@ -195,7 +195,7 @@ describe('a subscription', () => {
     expect(calls).toEqual(['attach', 'detach', 'give back 2', 'close'])
   })
 
-  it('stays attached during a pause and a stop where that is asked for', async () => {
+  it('stays attached during a pause and a stop with keepsAttachedWhilePaused', async () => {
     const { subscription, calls, states } = open({}, { keepsAttachedWhilePaused: true })
     await subscription.start()
     await subscription.pause()
@@ -205,7 +205,7 @@ describe('a subscription', () => {
     expect(states).toEqual(['consuming', 'paused', 'consuming', 'stopped'])
   })
 
-  it('leaves a client that recovers by itself to do so', async () => {
+  it('does not reattach a client that recovers by itself', async () => {
     const { subscription, calls, states } = open(
       {},
       { recoversByItself: true, keepsAttachedWhilePaused: true },
@@ -221,7 +221,7 @@ describe('a subscription', () => {
     expect(states).toEqual(['consuming', 'recovering', 'consuming', 'paused', 'recovering', 'consuming'])
   })
 
-  it('tries again, or fails, as its adapter explains a failure', async () => {
+  it('retries or fails depending on whether the adapter classifies the error as final', async () => {
     const refused = new TopologyMismatchError('no permission')
     let final = false
     let isRefused = false
