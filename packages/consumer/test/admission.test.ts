@@ -21,7 +21,7 @@ describe('a body over the limit', () => {
     await subject.stop()
   })
 
-  it('is copied as it came where the broker cannot', async () => {
+  it('is copied unchanged if the broker cannot park it', async () => {
     const { clock, consumer, put, waiting } = bench()
     const subject = consumer(done, { maxMessageBytes: 100 })
     put(big)
@@ -31,7 +31,7 @@ describe('a body over the limit', () => {
     await subject.stop()
   })
 
-  it('keeps the headers that say what it is, and is not shown to contractOf', async () => {
+  it('keeps its type headers in the dead letter, and is not passed to contractOf', async () => {
     const { clock, consumer, put, waiting } = bench()
     const contractOf = jest.fn(() => undefined)
     const subject = consumer(done, { maxMessageBytes: 100, contractOf })
@@ -44,7 +44,7 @@ describe('a body over the limit', () => {
     await subject.stop()
   })
 
-  it('loses those headers where they are beyond their bounds too', async () => {
+  it('is parked without headers that also exceed their limits', async () => {
     const { clock, consumer, put, waiting } = bench()
     const subject = consumer(done, { maxMessageBytes: 100 })
     put({ ...big, headers: { 'ce-type': 'order-placed', long: 'x'.repeat(100_000) } })
@@ -54,7 +54,7 @@ describe('a body over the limit', () => {
     await subject.stop()
   })
 
-  it('is no body of exactly the limit, and no body at all with the limit 0', async () => {
+  it('excludes a body of exactly the limit, and any body when the limit is 0', async () => {
     const { clock, consumer, put, seen } = bench()
     const body = new TextEncoder().encode('{"id":"1"}'.padEnd(100))
     const subject = consumer(done, { maxMessageBytes: 100 })
@@ -71,8 +71,8 @@ describe('a body over the limit', () => {
   })
 })
 
-describe('a message that is delivered again and again', () => {
-  it('is parked beyond maxDeliveries without being handled, so that one that kills its process ends', async () => {
+describe('a repeatedly redelivered message', () => {
+  it('is parked unhandled beyond maxDeliveries, which ends a crash loop', async () => {
     const { broker, clock, consumer, order, seen, waiting } = bench()
     const subject = consumer(
       () => {
@@ -92,28 +92,25 @@ describe('a message that is delivered again and again', () => {
     await subject.stop()
   })
 
-  it.each(['a', 'c', 'e'])(
-    'takes none of its neighbours with it when it kills its process: %s',
-    async (poison) => {
-      const { broker, clock, consumer, order, waiting } = bench()
-      const subject = consumer(
-        async ({ id }, { signal }) => {
-          await sleep(clock, id === poison ? 10 : 50, signal)
-          if (id === poison && !signal.aborted) broker.faults.redeliver('orders')
-          signal.throwIfAborted()
-        },
-        { concurrency: 5 },
-      )
-      order('a', 'b', 'c', 'd', 'e')
-      await subject.start()
-      await clock.advance(60_000)
-      expect(waiting('orders.dead').map(({ messageId }) => messageId)).toEqual([poison])
-      expect(subject.counts().acked).toBe(4)
-      await subject.stop()
-    },
-  )
+  it.each(['a', 'c', 'e'])('is the only one parked when it crashes its process: %s', async (poison) => {
+    const { broker, clock, consumer, order, waiting } = bench()
+    const subject = consumer(
+      async ({ id }, { signal }) => {
+        await sleep(clock, id === poison ? 10 : 50, signal)
+        if (id === poison && !signal.aborted) broker.faults.redeliver('orders')
+        signal.throwIfAborted()
+      },
+      { concurrency: 5 },
+    )
+    order('a', 'b', 'c', 'd', 'e')
+    await subject.start()
+    await clock.advance(60_000)
+    expect(waiting('orders.dead').map(({ messageId }) => messageId)).toEqual([poison])
+    expect(subject.counts().acked).toBe(4)
+    await subject.stop()
+  })
 
-  it('does not start beside other suspects when a stop ends their wait', async () => {
+  it('does not start alongside other suspects when a stop ends their wait', async () => {
     const { broker, clock, consumer, order } = bench()
     let runs = 0
     const subject = consumer(
@@ -138,7 +135,7 @@ describe('a message that is delivered again and again', () => {
     expect(runs).toBe(1)
   })
 
-  it('is parked beyond maxDeliveries also where contractOf throws for it', async () => {
+  it('is parked beyond maxDeliveries even if contractOf throws', async () => {
     const { clock, consumer, put, waiting } = bench()
     const contractOf = (): never => {
       throw new SyntaxError('no JSON')
@@ -155,7 +152,7 @@ describe('a message that is delivered again and again', () => {
   })
 
   it.each([['a'], [undefined]])(
-    'is parked where contractOf throws and the broker does not count, with the id %p',
+    'is parked if contractOf throws and the broker has no delivery count, with the id %p',
     async (messageId) => {
       const { clock, consumer, logged, put, transport } = bench()
       const subscribe: Transport['consumer']['subscribe'] = (request, take) =>

@@ -4,7 +4,7 @@ import { gate, orderPlaced } from './arrange.ts'
 import { counting, dedupBench } from './dedup-arrange.ts'
 
 describe('the scope of deduplication', () => {
-  it('keeps readers apart that share a store, and together what reads the same, also after a restart', async () => {
+  it('separates readers that share a store, and is stable for one reader across restarts', async () => {
     const { clock, create, order, storage, transport } = dedupBench()
     const { handlers, runs } = counting()
     const store = storage.dedup
@@ -31,8 +31,8 @@ describe('the scope of deduplication', () => {
   })
 })
 
-describe('a dedup store whose claims fail for a reason of its own', () => {
-  it('is out of reach: the delivery is held, however long, and not spent on redeliveries', async () => {
+describe('a dedup store whose claims fail with an unexpected error', () => {
+  it('is treated as unavailable: the delivery is held without redeliveries', async () => {
     const { broker, clock, create, faulty, logged, order, storage } = dedupBench()
     const { handlers, runs } = counting()
     let broken = true
@@ -59,8 +59,8 @@ describe('a dedup store whose claims fail for a reason of its own', () => {
   })
 })
 
-describe('a dedup store that does not answer', () => {
-  it('and fails late, after another claim was given up, stops nothing that was subscribed since', async () => {
+describe('a dedup store that does not respond', () => {
+  it('does not pause a newer subscription when an old claim fails late', async () => {
     const { clock, create, order, faulty, storage } = dedupBench()
     const { handlers, runs } = counting()
     const late = gate()
@@ -98,7 +98,7 @@ describe('a dedup store that does not answer', () => {
     await subject.stop()
   })
 
-  it('is out of reach for a claim, and gives back what it grants too late', async () => {
+  it('is treated as unavailable when a claim times out, and a late claim is released', async () => {
     const { clock, create, order, faulty, storage } = dedupBench()
     const { handlers, runs } = counting()
     const late = gate()
@@ -127,7 +127,7 @@ describe('a dedup store that does not answer', () => {
     await subject.stop()
   })
 
-  it('holds up neither the accept of finished work nor the handoff of what failed', async () => {
+  it('blocks neither the ack of a success nor the handoff of a failure', async () => {
     const { clock, create, order, faulty, waiting } = dedupBench()
     const silent = (): Promise<never> => new Promise(() => undefined)
     const store = faulty({ complete: silent, release: silent })
@@ -151,7 +151,7 @@ describe('a dedup store that does not answer', () => {
     await subject.stop()
   })
 
-  it('leaves its lease longer than handlers may take, however late a claim is answered', async () => {
+  it('has its claim timed out early enough for the lease to outlast the execution budget', async () => {
     const { clock, create, order, faulty } = dedupBench()
     const store = faulty({ claim: () => new Promise(() => undefined) })
     const subject = create({ handlers: counting().handlers, dedup: { store, leaseMs: 31_000 } })
@@ -163,7 +163,7 @@ describe('a dedup store that does not answer', () => {
   })
 })
 
-it('a duplicate in progress does not loop where nothing may be held', async () => {
+it('an in-progress duplicate causes no tight redelivery loop with a hold limit of 0', async () => {
   const { clock, create, order, storage } = dedupBench()
   const { handlers, runs } = counting()
   await storage.dedup.claim(idOfDelivery('billing', JSON.stringify(['a', 'order-placed'])), 5000)

@@ -10,7 +10,7 @@ import {
 import { bench, done, gate, orderPlaced } from './arrange.ts'
 import { counting, dedupBench } from './dedup-arrange.ts'
 
-it('takes messages of two contracts for two, though they name the same thing by their id', async () => {
+it('does not deduplicate messages of different contracts that share an id', async () => {
   const { clock, create, put } = dedupBench()
   const handled: string[] = []
   const handlers = ['order-placed', 'order-cancelled'].map((name) =>
@@ -44,7 +44,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('holds a duplicate while the first one is at work, without spending an attempt, and accepts it then', async () => {
+  it('holds a duplicate while the original runs, without using an attempt, then accepts it', async () => {
     const { clock, create, order, waiting } = dedupBench()
     const end = gate()
     const { handlers, runs } = counting(() => end.promise)
@@ -61,7 +61,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('runs a duplicate once the lease of one that died has expired', async () => {
+  it('runs a duplicate once the claim of a dead worker has expired', async () => {
     const { clock, create, order, storage } = dedupBench()
     const { handlers, runs } = counting()
     await storage.dedup.claim(idOfDelivery('billing', JSON.stringify(['a', 'order-placed'])), 45_000)
@@ -76,7 +76,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('gives a deferred duplicate back when it may be held no longer', async () => {
+  it('returns a deferred duplicate at the hold limit', async () => {
     const { broker, clock, create, order, storage } = dedupBench()
     const { handlers, runs } = counting()
     const other = create({
@@ -98,7 +98,7 @@ describe('a consumer with deduplication', () => {
     await stopped
   })
 
-  it('frees the message when its handler fails, so that the next attempt runs at once', async () => {
+  it('releases the claim when the handler fails, so that the next attempt runs at once', async () => {
     const { clock, create, order, storage } = dedupBench()
     let failures = 2
     const { handlers, runs } = counting(() => {
@@ -123,7 +123,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('parks what its handler rejects, and lets what is redriven from there run', async () => {
+  it('parks a rejected message, and runs it again after a redrive', async () => {
     const { clock, create, order, waiting } = dedupBench()
     let refuses = true
     let runs = 0
@@ -149,7 +149,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('holds everything with intake standing still while the store is out of reach, and spends no attempt', async () => {
+  it('pauses intake and holds deliveries while the store is unavailable, without using an attempt', async () => {
     const { clock, create, order, faulty, storage, waiting } = dedupBench()
     let out = true
     const store = faulty({
@@ -172,7 +172,7 @@ describe('a consumer with deduplication', () => {
     await subject.stop()
   })
 
-  it('accepts finished work that could not be recorded, and says that a duplicate would run again', async () => {
+  it('accepts a success that could not be recorded, and logs that a duplicate would run again', async () => {
     const { clock, create, order, faulty, logged } = dedupBench()
     const store = faulty({
       complete: () =>
@@ -206,7 +206,7 @@ describe('deduplication at construction', () => {
     expect(() => create({ handlers, dedup: {} as never })).toThrow(/dedup\.store/)
   })
 
-  it('is what transactional handlers need', () => {
+  it('is required by transactional handlers', () => {
     const { consumer } = bench()
     const handlers = [defineTransactionalHandler({ contract: orderPlaced, handle: done })]
     expect(() => consumer(done, { handlers })).toThrow(/give the consumer dedup/)

@@ -34,7 +34,7 @@ function sumOf(counts: SettlementCounts): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0) - counts.deliveries
 }
 
-describe('whatever goes wrong', () => {
+describe('under any fault', () => {
   it('the ledger adds up and no message is settled away without a success or a confirmed copy', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, inline) => {

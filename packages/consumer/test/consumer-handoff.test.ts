@@ -25,7 +25,7 @@ describe('a handoff that fails', () => {
     },
   )
 
-  it('to a place that is missing is not lost: at the hold limit it goes back once, and nothing is subscribed until the place can be reached', async () => {
+  it('to a missing destination returns the delivery once at the hold limit, and resubscribes only when the destination exists', async () => {
     const { broker, clock, consumer, order, seen, waiting } = bench()
     broker.deleteQueue('orders.dead')
     const subject = consumer(never, { holdLimitMs: 60_000 })
@@ -50,7 +50,7 @@ describe('a handoff that fails', () => {
     { allows: 90_000, goesBackAfter: 90_000 },
     { allows: Number.POSITIVE_INFINITY, goesBackAfter: 20 * 60_000 },
   ])(
-    'is held by default for as long as its source allows, here $allows ms, but no longer than 20 minutes',
+    'is held by default for the maxHoldMs of its source, here $allows ms, but at most 20 minutes',
     async ({ allows, goesBackAfter }) => {
       const { broker, clock, consumer, order, transport } = bench()
       broker.deleteQueue('orders.dead')
@@ -66,7 +66,7 @@ describe('a handoff that fails', () => {
     },
   )
 
-  it('late, after another one was given up, does not end what was subscribed since', async () => {
+  it('late, after another handoff was abandoned, does not end the newer subscription', async () => {
     const { clock, consumer, order, transport } = bench()
     const unavailable: PublishOutcome = {
       status: 'unavailable',
@@ -100,7 +100,7 @@ describe('a handoff that fails', () => {
     await subject.stop({ budgetMs: 0 })
   })
 
-  it('of a copy with a delay asks for the place where that waits before anything is subscribed again', async () => {
+  it('for a delayed copy probes the destination with that delay before resubscribing', async () => {
     const { broker, clock, consumer, order, transport } = bench()
     const asked: unknown[] = []
     const subject = consumer(() => retry({ code: 'LATER' }), {
@@ -128,7 +128,7 @@ describe('a handoff that fails', () => {
     await subject.stop()
   })
 
-  it('takes everything that is held back together at the hold limit, each once', async () => {
+  it('returns all held deliveries together at the hold limit, each once', async () => {
     const { broker, clock, consumer, order } = bench()
     broker.deleteQueue('orders.dead')
     const subject = consumer(never, { holdLimitMs: 60_000, concurrency: 5 })
@@ -140,7 +140,7 @@ describe('a handoff that fails', () => {
     await subject.stop()
   })
 
-  it('counts the hold from the delivery, the time of the handler included', async () => {
+  it('measures the hold time from the delivery, including handler time', async () => {
     const { broker, clock, consumer, order } = bench()
     broker.deleteQueue('orders.dead')
     const subject = consumer(
@@ -159,7 +159,7 @@ describe('a handoff that fails', () => {
     await subject.stop()
   })
 
-  it('a confirm that does not come in time leaves the original alone and repeats the same hop', async () => {
+  it('on a confirm timeout leaves the original unsettled and republishes the same hop', async () => {
     const { broker, clock, consumer, order, waiting } = bench([{ name: 'orders.dead', deduplicate: true }])
     const subject = consumer(never, { publishTimeoutMs: 1000 })
     const confirm = broker.faults.holdConfirms()
@@ -174,7 +174,7 @@ describe('a handoff that fails', () => {
     await subject.stop()
   })
 
-  it('measures how long handoffs take and why intake stands still', async () => {
+  it('records the handoff duration and the reason for the intake pause', async () => {
     const { broker, clock, consumer, order } = bench()
     const recorded: (readonly [string, boolean, unknown])[] = []
     const gauges = new Map<unknown, () => number | undefined>()
@@ -200,7 +200,7 @@ describe('a handoff that fails', () => {
   })
 })
 
-it('a publish that is never answered is ambiguous after its time, and is repeated', async () => {
+it('on a hung publish treats it as ambiguous after the timeout and republishes', async () => {
   const { clock, consumer, order, transport, waiting } = bench()
   let published = 0
   const subject = consumer(never, {

@@ -39,7 +39,7 @@ describe('deliveries of one ordering key', () => {
       'the group of the broker',
       (id: string): Sent => ({ ...keyed(id, 'k'), headers: contractHeaders, orderingKey: 'k' }),
     ],
-  ])('come one after another, by %s, and others beside them', async (_name, message) => {
+  ])('run sequentially, keyed by %s, while other keys run concurrently', async (_name, message) => {
     const { clock, consumer, put, seen } = bench()
     const first = gate()
     const subject = consumer(({ id }) => (id === 'a1' ? first.promise : undefined), { concurrency: 10 })
@@ -76,7 +76,7 @@ describe('deliveries of one ordering key', () => {
     await subject.stop()
   })
 
-  it('without a key run beside each other', async () => {
+  it('run concurrently if they have no key', async () => {
     const { clock, consumer, put, seen } = bench()
     const first = gate()
     const subject = consumer(() => first.promise, { concurrency: 3 })
@@ -88,7 +88,7 @@ describe('deliveries of one ordering key', () => {
     await subject.stop()
   })
 
-  it('go back unhandled behind one that went back, and come again in order', async () => {
+  it('are returned unhandled after an earlier one is returned, and are redelivered in order', async () => {
     const { broker, clock, consumer, put, seen } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(
       ({ id }) => (id === 'a1' && seen.length === 1 ? retry({ code: 'LATER', afterMs: 1000 }) : undefined),
@@ -113,7 +113,7 @@ describe('deliveries of one ordering key', () => {
     await subject.stop()
   })
 
-  it('go on behind one that was parked, because it will not come again', async () => {
+  it('continue after an earlier one is parked', async () => {
     const { clock, consumer, put, seen, waiting } = bench()
     const subject = consumer(
       ({ id }) => {
@@ -157,11 +157,11 @@ const preserve = {
   deadLetterDestination: 'orders.dead',
 } as const
 
-describe('where order is to be preserved', () => {
+describe('with ordering preserve', () => {
   it.each([
     ['pushed ahead and handled side by side', { concurrency: 10 }],
     ['pushed ahead further than it is handled', { concurrency: 1, prefetch: 10 }],
-  ])('nothing without a key that is %s overtakes what goes back', async (_name, flow) => {
+  ])('no unkeyed message that is %s overtakes a returned message', async (_name, flow) => {
     const { clock, consumer, order, seen } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(
       ({ id }, { attempt }) => (id === 'a' && attempt < 3 ? retry({ code: 'LATER' }) : undefined),
@@ -175,7 +175,7 @@ describe('where order is to be preserved', () => {
     await subject.stop()
   })
 
-  it('a partition is handled in sequence whatever the keys, and others beside it', async () => {
+  it('each partition is handled sequentially regardless of keys, and partitions run concurrently', async () => {
     const { clock, consumer, put, seen, transport } = bench([{ name: 'orders', ordered: true }])
     const first = gate()
     const subject = consumer(({ id }) => (id === 'a1' ? first.promise : undefined), {
@@ -197,7 +197,7 @@ describe('where order is to be preserved', () => {
     await subject.stop()
   })
 
-  it('and nothing can be paused, nothing may be pushed ahead', () => {
+  it('a source that cannot pause refuses concurrency and prefetch above 1', () => {
     const { consumer, transport } = bench([{ name: 'orders', ordered: true }])
     const unpausable = unable(transport)
     const retried = { transport: unpausable, retry: preserve }
@@ -207,7 +207,7 @@ describe('where order is to be preserved', () => {
     expect(() => consumer(() => undefined, { ...retried, prefetch: 3 })).toThrow(/contradicts prefetch 3/)
   })
 
-  it('and nothing can be paused, what failed is held where it is, and its attempts are counted', async () => {
+  it('a source that cannot pause has a failed delivery held and its attempts counted', async () => {
     const { broker, clock, consumer, order, seen, transport, waiting } = bench([
       { name: 'orders', ordered: true },
     ])
@@ -255,7 +255,7 @@ function unable(transport: Transport): Transport {
   }
 }
 
-it('handles no more at a time than it may', async () => {
+it('never exceeds the concurrency limit', async () => {
   const { broker, clock, consumer, order, seen } = bench()
   const end = gate()
   const subject = consumer(() => end.promise, { concurrency: 2 })

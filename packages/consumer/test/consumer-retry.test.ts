@@ -6,7 +6,7 @@ const park = { deadLetterDestination: 'orders.dead' } as const
 const later = () => retry({ code: 'LATER' })
 
 describe('inline retry', () => {
-  it('runs the handler again here after the backoff, counting attempts, and then parks', async () => {
+  it('reruns the handler in process after the backoff, counts attempts, and then parks', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
     const subject = consumer(later, {
       retry: { ...park, mode: 'inline', maxAttempts: 3, backoff: { jitter: 'none' } },
@@ -41,7 +41,7 @@ describe('inline retry', () => {
     await subject.stop()
   })
 
-  it('longer than a delivery may be held goes back once, keeps its attempts, and does not loop', async () => {
+  it('with a delay beyond the hold limit returns the delivery once, keeps its attempts, and does not loop', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(() => retry({ code: 'LATER', afterMs: 3_600_000 }), {
       retry: { ...park, mode: 'inline' },
@@ -57,7 +57,7 @@ describe('inline retry', () => {
     await subject.stop()
   })
 
-  it('with a hold limit of 0 goes back with a pause', async () => {
+  it('with a hold limit of 0 returns the delivery with a delay', async () => {
     const { clock, consumer, order, seen } = bench()
     const subject = consumer(later, { retry: { ...park, mode: 'inline' }, holdLimitMs: 0 })
     order('a')
@@ -67,7 +67,7 @@ describe('inline retry', () => {
     await subject.stop()
   })
 
-  it('gives the delivery back when a stop comes during the wait', async () => {
+  it('returns the delivery on a stop during the backoff', async () => {
     const { broker, clock, consumer, order } = bench()
     const subject = consumer(later, { retry: { ...park, mode: 'inline' } })
     order('a')
@@ -81,7 +81,7 @@ describe('inline retry', () => {
 })
 
 describe('retry copies', () => {
-  it('count on from what the headers say, replace the headers of the hop before, and keep the first failure', async () => {
+  it('continue the attempt count from the headers, replace the previous hop headers, and keep the first failure time', async () => {
     const { clock, consumer, put, seen, waiting } = bench()
     const subject = consumer(later, {
       retry: {
@@ -130,7 +130,7 @@ describe('retry copies', () => {
     await subject.stop()
   })
 
-  it('are delayed by the broker, for as long as it can and no longer', async () => {
+  it('are delayed by the broker', async () => {
     const { broker, clock, consumer, order } = bench()
     const subject = consumer(() => retry({ code: 'LATER', afterMs: 5000 }), {
       retry: { ...park, mode: 'brokerDelayed' },
@@ -142,7 +142,7 @@ describe('retry copies', () => {
     await subject.stop()
   })
 
-  it('are no earlier than a handler asks for, where that is more than the broker can delay', async () => {
+  it('honor a requested delay that exceeds the maximum delay of the broker', async () => {
     const { clock, consumer, order, seen, transport } = bench()
     const capabilitiesOf = (name: string) => ({ ...transport.capabilitiesOf(name), maxDelayMs: 5000 })
     const subject = consumer(
@@ -161,7 +161,7 @@ describe('retry copies', () => {
     await subject.stop()
   })
 
-  it('are never swallowed by a place that deduplicates', async () => {
+  it('are not dropped by a deduplicating destination', async () => {
     const { clock, consumer, order, seen, waiting } = bench([{ name: 'orders', deduplicate: true }])
     const subject = consumer(later, {
       retry: { ...park, mode: 'brokerDelayed', maxAttempts: 4, backoff: { kind: 'fixed', jitter: 'none' } },
@@ -176,7 +176,7 @@ describe('retry copies', () => {
 })
 
 describe('pause and retry on an ordered source', () => {
-  it('holds back what comes behind and counts attempts across returns', async () => {
+  it('blocks later messages and counts attempts across returns', async () => {
     const { clock, consumer, order, seen, waiting } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(({ id }) => (id === 'a' ? retry({ code: 'LATER', afterMs: 1000 }) : undefined), {
       retry: {
@@ -202,7 +202,7 @@ describe('pause and retry on an ordered source', () => {
     await subject.stop()
   })
 
-  it('does not count attempts twice that copies have made before', async () => {
+  it('counts the attempts of earlier retry copies only once', async () => {
     const { clock, consumer, put, seen } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(() => retry({ code: 'LATER', afterMs: 100 }), {
       retry: {
@@ -222,7 +222,7 @@ describe('pause and retry on an ordered source', () => {
 })
 
 describe('the execution budget', () => {
-  it('aborts the signal of a handler that takes too long and meets it as a timeout', async () => {
+  it('aborts an overdue handler and records a timeout', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
     const subject = consumer(() => new Promise<never>(() => undefined), { executionBudgetMs: 1000 })
     order('a')
@@ -238,7 +238,7 @@ describe('the execution budget', () => {
     await subject.stop()
   })
 
-  it('does not care how a handler ends that was given up', async () => {
+  it('parks a timed-out message once even if its handler rejects after the abort', async () => {
     const { clock, consumer, order, waiting } = bench()
     const subject = consumer(
       (_order, { signal }) =>

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { bench, gate } from './arrange.ts'
 
 describe('stopping a consumer', () => {
-  it('again with a smaller budget tells handlers to end while they may still settle', async () => {
+  it('again with a smaller budget aborts handlers in time for them to settle', async () => {
     const { clock, consumer, order } = bench()
     const subject = consumer(
       (_order, { signal }) =>
@@ -23,7 +23,7 @@ describe('stopping a consumer', () => {
     expect(await stopped).toMatchObject({ outcome: 'forced', unsettled: 0, settlements: { acked: 1 } })
   })
 
-  it('keeps the default budget where it is given as undefined', async () => {
+  it('uses the default budget if budgetMs is undefined', async () => {
     const { clock, consumer, order } = bench()
     const end = gate()
     const subject = consumer(() => end.promise)

@@ -12,7 +12,7 @@ const retryByCopy = {
   backoff: { initialDelayMs: 0 },
 } as const
 
-describe('what becomes of a delivery', () => {
+describe('the settlement of a delivery', () => {
   it('success accepts the original', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(done)
@@ -82,7 +82,7 @@ describe('what becomes of a delivery', () => {
     },
   )
 
-  it('handlers have nothing to settle with: what they answer decides', async () => {
+  it('handlers get no settlement methods: their result decides', async () => {
     const { clock, consumer, order, seen } = bench()
     const subject = consumer(({ id }) => (id === 'bad' ? reject({ code: 'NO' }) : undefined))
     order('good', 'bad')
@@ -110,7 +110,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('an accept that was not sent gives the delivery back once', async () => {
+  it('an unsent accept returns the delivery once', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(done)
     broker.faults.failNextSettlement({ result: 'notSent' })
@@ -122,7 +122,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('an accept without an answer is unresolved, and redelivery decides', async () => {
+  it('an accept with an unknown result is unresolved and left to redelivery', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(done)
     broker.faults.failNextSettlement({ result: 'unknown' })
@@ -134,7 +134,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('a return that was not sent is sent again, so that no delivery keeps its place for ever', async () => {
+  it('an unsent return is retried, so that no delivery holds its slot forever', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(done)
     broker.faults.failNextSettlement({ result: 'notSent', times: 4 })
@@ -146,7 +146,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('a confirmed copy whose original is uncertain is unresolved, without a second copy or accept', async () => {
+  it('an unknown accept result after a confirmed copy is unresolved, without a second copy or accept', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     const subject = consumer(() => reject({ code: 'NEVER' }))
     broker.faults.failNextSettlement({ result: 'unknown', arrived: true })
@@ -158,7 +158,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('a confirmed copy whose original accept was not sent is accepted at the next try', async () => {
+  it('an unsent accept after a confirmed copy is retried', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     const subject = consumer(() => reject({ code: 'NEVER' }))
     broker.faults.failNextSettlement({ result: 'notSent', times: 2 })
@@ -170,7 +170,7 @@ describe('what becomes of a delivery', () => {
     await subject.stop()
   })
 
-  it('a delivery whose channel goes away settles nothing; the next one is settled by the run that was under way', async () => {
+  it('a delivery whose channel is lost is not settled; the running handler settles its redelivery', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(() => {
       if (seen.length === 1) broker.faults.redeliver('orders')
@@ -187,7 +187,7 @@ describe('what becomes of a delivery', () => {
     ['a plain value', { ok: true }],
     ['null', null],
     ['a number', 7],
-  ])('a handler that returns %s has made a mistake, which is parked', async (_name, value) => {
+  ])('a handler that returns %s has its message parked as an invalid result', async (_name, value) => {
     const { clock, consumer, order, waiting } = bench()
     const subject = consumer(() => value as never)
     order('a')

@@ -39,7 +39,7 @@ describe('stopping a consumer', () => {
     expect(seen).toHaveLength(1)
   })
 
-  it('gives back what is buffered and not started', async () => {
+  it('returns buffered deliveries that have not started', async () => {
     const { broker, clock, consumer, order } = bench()
     const end = gate()
     const subject = consumer(() => end.promise, { prefetch: 10 })
@@ -55,7 +55,7 @@ describe('stopping a consumer', () => {
     expect((await stopped).settlements).toMatchObject({ deliveries: 1, acked: 1 })
   })
 
-  it('aborts the signal of a handler after the grace, takes that for no failure, and reports it as forced', async () => {
+  it('aborts a handler after the grace period, counts no failure, and reports a forced stop', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     const subject = consumer(
       (_order, { signal }) =>
@@ -79,7 +79,7 @@ describe('stopping a consumer', () => {
     expect([broker.count('orders').ready, waiting('orders.dead').length]).toEqual([1, 0])
   })
 
-  it('lets a handler that is told to end settle what it has done', async () => {
+  it('accepts the delivery of an aborted handler that still succeeds', async () => {
     const { clock, consumer, order } = bench()
     const subject = consumer(
       (_order, { signal }) =>
@@ -119,7 +119,7 @@ describe('stopping a consumer', () => {
     expect(broker.count('orders')).toEqual({ ready: 1, unsettled: 0, delayed: 0 })
   })
 
-  it('again with less time ends sooner, and with more not later', async () => {
+  it('again can shorten the deadline but not extend it', async () => {
     const { clock, consumer, order } = bench()
     const subject = consumer(() => gate().promise)
     order('a')
@@ -134,7 +134,7 @@ describe('stopping a consumer', () => {
     expect(await first).toEqual(await second)
   })
 
-  it('gives back at the force notice what waits behind a stuck one of its key', async () => {
+  it('returns deliveries queued behind a hung one of their key when the stop is forced', async () => {
     const { clock, consumer, put, seen } = bench()
     const headers = { ...contractHeaders, 'litebus-ordering-key': 'k' }
     const subject = consumer(() => new Promise<never>(() => undefined), { concurrency: 3 })
@@ -147,7 +147,7 @@ describe('stopping a consumer', () => {
     expect(seen).toHaveLength(1)
   })
 
-  it('in the middle of a handoff of which nothing was taken gives the delivery back', async () => {
+  it('during a handoff that published nothing returns the delivery', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     broker.deleteQueue('orders.dead')
     const subject = consumer(() => reject({ code: 'NEVER' }))
@@ -161,7 +161,7 @@ describe('stopping a consumer', () => {
     expect(waiting('orders.dead')).toEqual([])
   })
 
-  it('in the middle of a handoff that may have been taken waits for the confirm', async () => {
+  it('during a handoff that may have been published waits for the confirm', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     const confirm = broker.faults.holdConfirms()
     const subject = consumer(() => reject({ code: 'NEVER' }))
@@ -176,7 +176,7 @@ describe('stopping a consumer', () => {
     expect(waiting('orders.dead')).toHaveLength(1)
   })
 
-  it('cancels such a handoff after the grace and leaves the original unresolved, without a return', async () => {
+  it('cancels an unconfirmed handoff after the grace period and leaves the original unresolved', async () => {
     const { broker, clock, consumer, order } = bench()
     broker.faults.holdConfirms()
     const subject = consumer(() => reject({ code: 'NEVER' }))
@@ -196,14 +196,14 @@ describe('stopping a consumer', () => {
 })
 
 describe('starting a consumer', () => {
-  it('of a queue that is missing says so', async () => {
+  it('fails with an explanation if its queue is missing', async () => {
     const { consumer } = bench()
     const subject = consumer(done, { source: 'nowhere' })
     await expect(subject.start()).rejects.toThrow(/nowhere/)
     await subject.stop()
   })
 
-  it('of a broker that cannot be reached goes on trying', async () => {
+  it('keeps retrying if the broker is unreachable', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     broker.faults.setReachable(false)
     broker.faults.dropConnections()
@@ -239,7 +239,7 @@ describe('starting a consumer', () => {
     expect(seen).toEqual([])
   })
 
-  it('again after its queue was deleted goes on when the queue is back', async () => {
+  it('again after its queue was deleted resumes when the queue is recreated', async () => {
     const { broker, clock, consumer, logged, order, seen } = bench()
     const subject = consumer(done)
     await subject.start()

@@ -30,7 +30,7 @@ function refusing(transport: Transport, destinations: readonly string[], outcome
 }
 
 describe('a copy that can never be published', () => {
-  it('for its size leaves its original to the dead-letter place of the source', async () => {
+  it('because of its size leaves the original to the native dead-letter queue', async () => {
     const { clock, consumer, logged, order, transport, waiting } = bench([
       { name: 'orders', deadLetter: 'orders.parked' },
       { name: 'orders.parked' },
@@ -46,7 +46,7 @@ describe('a copy that can never be published', () => {
     await subject.stop()
   })
 
-  it('for the name of its place leaves its original where it is, since nothing is wrong with that', async () => {
+  it('because of its destination name leaves the original unsettled', async () => {
     const { broker, clock, consumer, order, transport, waiting } = bench([
       { name: 'orders', deadLetter: 'orders.parked' },
       { name: 'orders.parked' },
@@ -81,7 +81,7 @@ describe('a copy that can never be published', () => {
     await subject.stop()
   })
 
-  it('anywhere is held, goes back once, and is not taken again for as long as the consumer lives', async () => {
+  it('to any destination returns the original once at the hold limit, and the consumer stays suspended', async () => {
     const { broker, clock, consumer, logged, order, seen, transport } = bench()
     const subject = consumer(never, {
       transport: refusing(transport, ['orders.dead']),
@@ -103,7 +103,7 @@ describe('a copy that can never be published', () => {
     expect(outcome).toBe('graceful')
   })
 
-  it('yet is published as soon as its destination takes it', async () => {
+  it('is still published if its destination later accepts it', async () => {
     const { clock, consumer, order, transport, waiting } = bench()
     const refused = ['orders.dead']
     const subject = consumer(never, { transport: refusing(transport, refused) })
@@ -118,7 +118,7 @@ describe('a copy that can never be published', () => {
   })
 })
 
-it('never strips a retry copy: what does not fit with its headers is parked after its first attempt', async () => {
+it('is never stripped if it is a retry copy: the message is parked after its first attempt', async () => {
   const { broker, clock, consumer, put, seen, waiting } = bench()
   const subject = consumer(
     () => {

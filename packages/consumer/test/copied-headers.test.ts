@@ -15,7 +15,7 @@ const headers = {
 }
 
 describe('headers of copies', () => {
-  it('say at each attempt, and in the dead letter, what the original said', async () => {
+  it('match the original at each attempt and in the dead letter', async () => {
     const { clock, consumer, put, seen, waiting } = bench()
     const subject = consumer(() => retry({ code: 'LATER', afterMs: 1 }), {
       retry: { mode: 'brokerDelayed', maxAttempts: 3, deadLetterDestination: 'orders.dead' },
@@ -71,7 +71,7 @@ describe('deadLetterHeaders', () => {
     [{ only: ['x-api-key'] }, ['X-Api-Key'], undefined],
     [{ only: [] }, [], undefined],
     [{}, ['litebus-ordering-key', 'litebus-idempotency-key', 'note'], 'customer 7'],
-  ])('with %j travel %j', async (deadLetterHeaders, names, orderingKey) => {
+  ])('with %j keeps the headers %j', async (deadLetterHeaders, names, orderingKey) => {
     const { clock, consumer, put, waiting } = bench()
     const subject = consumer(() => reject({ code: 'NEVER' }), { deadLetterHeaders })
     put(sent)
@@ -87,7 +87,7 @@ describe('deadLetterHeaders', () => {
     await subject.stop()
   })
 
-  it('refuses what is no list of names, with every fault', () => {
+  it('refuses anything but a list of names, and reports every fault', () => {
     const { consumer } = bench()
     const wrong = { only: ['', 1 as unknown as string], without: ['note'] }
     expect(() => consumer(() => undefined, { deadLetterHeaders: wrong })).toThrow(/only.*empty.*only.*number/)

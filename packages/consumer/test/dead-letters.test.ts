@@ -32,7 +32,7 @@ describe('dead-letter copies', () => {
       },
     ],
     ['beside the code of a result', () => ({ ...reject({ code: 'NEVER' }), detail: secret })],
-  ])('carry no secret that stands %s', async (_name, handle) => {
+  ])('carry no secret that appears %s', async (_name, handle) => {
     const { clock, consumer, logged, order, waiting } = bench()
     const subject = consumer(handle)
     order('a')
@@ -83,7 +83,7 @@ describe('dead-letter copies', () => {
     await subject.stop()
   })
 
-  it('carry body, id and headers of the original unchanged, and nothing but the reserved headers beside', async () => {
+  it('keep the body, id and headers of the original, and add only reserved headers', async () => {
     const { clock, consumer, put, waiting } = bench()
     const subject = consumer(() => reject({ code: 'NEVER' }))
     const body = new TextEncoder().encode('{ "id" : "Ω" ,"big":12345678901234567890}')
@@ -117,10 +117,10 @@ describe('dead-letter copies', () => {
   })
 })
 
-describe('hops into places that deduplicate', () => {
+describe('hops to deduplicating destinations', () => {
   const places = ['orders', 'orders.retry', 'orders.dead'].map((name) => ({ name, deduplicate: true }))
 
-  it('are each taken once: none is swallowed, and none is doubled when its confirm was lost', async () => {
+  it('are each stored exactly once, even if a confirm is lost', async () => {
     const { broker, clock, consumer, order, waiting } = bench(places)
     const subject = consumer(() => retry({ code: 'LATER' }), {
       retry: {
@@ -170,7 +170,7 @@ describe('deliveries that cannot be read', () => {
       'INBOX_INGRESS_REFUSED',
     ],
   ]
-  it.each(cases)('%s are parked as they came, with listed headers only', async (_name, sent, code) => {
+  it.each(cases)('%s are parked unchanged, with listed headers only', async (_name, sent, code) => {
     const { clock, consumer, put, seen, waiting } = bench()
     const subject = consumer(done)
     const body = new TextEncoder().encode('not json')
@@ -230,7 +230,7 @@ describe('deliveries that cannot be read', () => {
     await subject.stop()
   })
 
-  it('without any id are not taken for one another by a place that deduplicates', async () => {
+  it('without an id are not treated as duplicates by a deduplicating destination', async () => {
     const { clock, consumer, put, waiting } = bench([{ name: 'orders.dead', deduplicate: true }])
     const subject = consumer(done)
     put({ headers: {} }, { headers: {} }, { messageId: 'x'.repeat(513), headers: {} })

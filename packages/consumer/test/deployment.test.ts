@@ -42,7 +42,7 @@ describe('a version that is newer than any that has a handler', () => {
     await after.stop()
   })
 
-  it('says so when it has to leave its place in an ordered source for maxDeliveries', async () => {
+  it('logs that later messages overtake it when maxDeliveries forces it out of order', async () => {
     const { clock, consumer, logged, put, seen } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(done, { maxDeliveries: 4, holdLimitMs: 1000 })
     put({ messageId: 'early', headers: newer, orderingKey: 'k' }, { messageId: 'later', orderingKey: 'k' })

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import type { ErrorContext } from '@litebus/core'
 import { bench } from './arrange.ts'
 
-it('tells of each error of a handler, and of its last one that it was', async () => {
+it('reports each handler error with the next action: retry or dead letter', async () => {
   const { clock, consumer, order } = bench([{ name: 'orders', deadLetter: 'orders.dead' }])
   const fault = new Error('the warehouse is closed')
   const heard: [unknown, ErrorContext][] = []

@@ -14,8 +14,8 @@ function unbound(transport: Transport, place: { isThere: boolean }): Transport {
   }
 }
 
-describe('a dead letter that the broker keeps', () => {
-  it('leaves a line with id, place, category and code, which its headers cannot say', async () => {
+describe('a native dead letter', () => {
+  it('is logged with id, place, category and code, which its headers cannot carry', async () => {
     const { clock, consumer, logged, order, waiting } = bench([parked])
     const subject = consumer(never, { retry: {} })
     order('a')
@@ -29,7 +29,7 @@ describe('a dead letter that the broker keeps', () => {
     await subject.stop()
   })
 
-  it('is refused at start where its place turns out not to be there', async () => {
+  it('fails the start if the dead-letter queue does not exist', async () => {
     const { broker, consumer, order, transport } = bench([parked])
     const place = { isThere: true }
     const subject = consumer(never, { retry: {}, transport: unbound(transport, place) })
@@ -42,7 +42,7 @@ describe('a dead letter that the broker keeps', () => {
     expect([subject.state, broker.count('orders').ready]).toEqual(['stopped', 1])
   })
 
-  it('stays where it is while its place is gone, and intake waits until it is there again', async () => {
+  it('stays in the source, with intake suspended, until the dead-letter queue exists again', async () => {
     const { broker, clock, consumer, logged, order, transport, waiting } = bench([parked])
     const place = { isThere: true }
     const subject = consumer(never, { retry: {}, transport: unbound(transport, place) })
@@ -62,7 +62,7 @@ describe('a dead letter that the broker keeps', () => {
     await subject.stop()
   })
 
-  it('is copied instead where a copy has a place and the one of the broker is gone, also for onPermanent reject', async () => {
+  it('is copied to deadLetterDestination if the broker has no dead-letter queue, even with onPermanent reject', async () => {
     const { clock, consumer, order, waiting } = bench()
     const retry = { onPermanent: 'reject', deadLetterDestination: 'orders.dead' } as const
     const subject = consumer(never, { retry })
@@ -75,8 +75,8 @@ describe('a dead letter that the broker keeps', () => {
   })
 })
 
-describe('what a consumer gives up', () => {
-  it('as a confirmed copy leaves a line with its destination', async () => {
+describe('a given-up message', () => {
+  it('is logged with its destination once its copy is confirmed', async () => {
     const { clock, consumer, logged, order } = bench()
     const subject = consumer(never)
     order('a')
@@ -89,7 +89,7 @@ describe('what a consumer gives up', () => {
     await subject.stop()
   })
 
-  it('with a copy whose original could not be acknowledged is named too', async () => {
+  it('is logged as unresolved if its original could not be acknowledged', async () => {
     const { broker, clock, consumer, logged, order } = bench()
     const subject = consumer(never)
     broker.faults.failNextSettlement({ result: 'unknown' })
@@ -104,7 +104,7 @@ describe('what a consumer gives up', () => {
     await subject.stop()
   })
 
-  it('by returning it beyond the limit of its source is named, whoever returned it', async () => {
+  it('is logged when a return exceeds the delivery limit of its source', async () => {
     const { broker, clock, consumer, logged, order } = bench([{ name: 'orders', deliveryLimit: 1 }])
     const again = { mode: 'pausePartition', deadLetterDestination: 'orders.dead' } as const
     const subject = consumer(() => retry({ code: 'LATER' }), { allowLossyLimit: true, retry: again })

@@ -3,8 +3,8 @@ import { reject, type InboundMessage } from '@litebus/core'
 import { hopCopy, redriveCopy, type Hop } from '@litebus/delivery'
 import { bench, contractHeaders } from './arrange.ts'
 
-describe('dead letters of what was redriven', () => {
-  it('keep the id of the redrive, and are not taken for the dead letter before it', async () => {
+describe('dead letters of redriven messages', () => {
+  it('keep the redrive id, and are not deduplicated against the previous dead letter', async () => {
     const { clock, consumer, put, waiting } = bench([{ name: 'orders.dead', deduplicate: true }])
     const subject = consumer(() => reject({ code: 'NEVER' }))
     put({ messageId: 'a' })
@@ -35,7 +35,7 @@ describe('copies', () => {
     ['ordering key', { orderingKey: 'another' }],
     ['source', { destination: 'shipping' }],
   ])(
-    'of two messages with one id and another %s are both kept by a place that deduplicates',
+    'of two messages with the same id but a different %s are both kept by a deduplicating destination',
     async (_, other) => {
       const { transport, waiting } = bench(
         ['orders', 'orders.dead'].map((name) => ({ name, deduplicate: true })),
@@ -50,13 +50,13 @@ describe('copies', () => {
     },
   )
 
-  it('of a redrive keep typed headers beyond the limits of LiteBus, which are not those of its target', () => {
+  it('of a redrive keep typed headers that exceed the LiteBus limits', () => {
     const headers = { signature: Buffer.alloc(20_000, 0xff), route: { via: 'eu' } }
     const copy = redriveCopy({ ...message, headers }, 'a', { destination: 'orders', redriveId: 'r1' })
     expect(Object.keys(copy.typedHeaders ?? {})).toEqual(['signature', 'route'])
   })
 
-  it('leave out the further routing keys of RabbitMQ, which it refuses as text', () => {
+  it('omit the additional routing keys of RabbitMQ (CC), which it refuses as text', () => {
     const copied = (CC: string | string[]): unknown =>
       hopCopy({ ...message, headers: { CC } }, 'a', { ...hop, kind: 'retry' }).headers.CC
     expect([copied(['audit']), copied('ada@example.com')]).toEqual([undefined, 'ada@example.com'])

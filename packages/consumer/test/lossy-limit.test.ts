@@ -9,7 +9,7 @@ describe('a source whose broker drops messages by itself', () => {
     expect(() => consumer(done)).toThrow(/nativeDeadLetter.*orders.*deliveryLimit of 3/)
   })
 
-  it('is taken with allowLossyLimit, with a dead-letter target, and without a limit', async () => {
+  it('is accepted with allowLossyLimit, with a dead-letter target, or without a limit', async () => {
     await bench([lossy]).consumer(done, { allowLossyLimit: true }).stop()
     await bench([{ ...lossy, deadLetter: 'orders.dead' }])
       .consumer(done)

@@ -26,7 +26,7 @@ function withLocks(transport: Transport): { locking: Transport; loseLock: () => 
   }
 }
 
-it('tells onError what a handler threw after its lock had run out', async () => {
+it('reports to onError a handler error thrown after the lock expired', async () => {
   const { clock, consumer, order, transport, waiting } = bench()
   const { locking, loseLock } = withLocks(transport)
   const told: unknown[] = []
@@ -46,7 +46,7 @@ it('tells onError what a handler threw after its lock had run out', async () => 
 })
 
 describe('a handler whose delivery is lost with its connection', () => {
-  it('is told so', async () => {
+  it('has its signal aborted', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer((_order, { signal }) => sleep(clock, 60_000, signal))
     order('a')
@@ -59,7 +59,7 @@ describe('a handler whose delivery is lost with its connection', () => {
     await subject.stop()
   })
 
-  it('is not run beside itself: the next delivery waits for it, and runs again where it failed', async () => {
+  it('does not run concurrently with the redelivery, which waits and runs only after a failure', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     let running = 0
     let most = 0
@@ -83,7 +83,7 @@ describe('a handler whose delivery is lost with its connection', () => {
   })
 })
 
-it('does not take another message under the same id for the one whose handler outlived its delivery', async () => {
+it('does not settle a different message that has the same id', async () => {
   const { broker, clock, consumer, put, seen } = bench()
   const subject = consumer(() => sleep(clock, 100), { concurrency: 4 })
   const update = (id: string) => ({ messageId: 'order-7', body: Buffer.from(JSON.stringify({ id })) })
@@ -112,7 +112,7 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
   it.each<[string, Partial<ConsumerOptions>]>([
     ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
     ['gets no retry copy', { retry: { ...retry, ...byCopy } }],
-  ])('%s behind the later messages that another instance has handled', async (_name, options) => {
+  ])('%s after another instance has handled later messages', async (_name, options) => {
     const { broker, clock, consumer, put, seen, waiting } = bench()
     const transport = memoryTransport({ broker, reconnectDelayMs: 60_000 })
     const undelayed: Transport = {
@@ -140,7 +140,7 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
     ['is not tried again', { retry: { ...retry, mode: 'inline' } }],
     ['gets no retry copy', { retry: { ...retry, ...byCopy } }],
     ['gets no dead-letter copy', { retry: { deadLetterDestination: 'late' } }],
-  ])('%s where it alone was lost, as with a lock', async (_name, options) => {
+  ])('%s if only this delivery was lost, as on lock expiry', async (_name, options) => {
     const { broker, clock, consumer, order, seen, transport, waiting } = bench()
     const { locking, loseLock } = withLocks(transport)
     const subject = consumer(() => Promise.reject<undefined>(new Error('not now')), {
@@ -158,7 +158,7 @@ describe('a delivery that is lost while it waits for its next attempt', () => {
     await Promise.all([subject.stop({ budgetMs: 0 }), clock.advance(60_000)])
   })
 
-  it('is not run when the run that it waited for has failed', async () => {
+  it('is not run after the earlier run that it waited for fails', async () => {
     const { broker, clock, consumer, order, seen } = bench()
     const subject = consumer(
       async () => {
@@ -199,8 +199,8 @@ it('publishes no more copies of a delivery that was lost while its handoff faile
   await subject.stop()
 })
 
-describe('a handler that goes on after its budget', () => {
-  it('is waited for, so that its success counts and nothing runs beside it', async () => {
+describe('a handler that exceeds its execution budget', () => {
+  it('is awaited, so that its success counts and no retry runs concurrently', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
     const subject = consumer(() => sleep(clock, 5000), { executionBudgetMs: 1000 })
     order('a')
@@ -211,7 +211,7 @@ describe('a handler that goes on after its budget', () => {
   })
 })
 
-it('says at start that a place for copies does not exist', async () => {
+it('logs at start that the dead-letter destination does not exist', async () => {
   const { clock, consumer, logged } = bench()
   const subject = consumer(() => undefined, { retry: { deadLetterDestination: 'orders.daed' } })
   await subject.start()
@@ -222,7 +222,7 @@ it('says at start that a place for copies does not exist', async () => {
   await subject.stop()
 })
 
-it('returns what waits behind an accept without an answer once, and not until its deliveries are spent', async () => {
+it('returns a delivery queued behind an unconfirmed accept only once, without exhausting its delivery limit', async () => {
   const { broker, clock, consumer, put, seen, waiting } = bench([
     { name: 'orders', deliveryLimit: 10, deadLetter: 'orders.dead' },
   ])
@@ -237,7 +237,7 @@ it('returns what waits behind an accept without an answer once, and not until it
   await subject.stop()
 })
 
-it('warns at start of a place that may confirm copies which reach nobody', async () => {
+it('warns at start about a destination that may confirm unrouted copies', async () => {
   const { clock, consumer, logged, transport } = bench()
   const subject = consumer(() => undefined, {
     transport: {

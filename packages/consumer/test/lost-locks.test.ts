@@ -3,7 +3,7 @@ import type { Transport } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { bench } from './arrange.ts'
 
-it('does not run a handler beside itself when its message comes again because its lock ran out', async () => {
+it('does not run a handler concurrently with its own redelivery after lock expiry', async () => {
   const { clock, consumer, order, seen, transport } = bench()
   let isFirst = true
   const locking: Transport = {

@@ -5,8 +5,8 @@ import { bench, contractHeaders, type Sent } from './arrange.ts'
 const later = () => retry({ code: 'LATER', afterMs: 1000 })
 const thrice = { mode: 'brokerDelayed', maxAttempts: 3, deadLetterDestination: 'orders.dead' } as const
 
-describe('a dead letter that somebody moves back', () => {
-  it('begins with its first attempt, and its retries count on from there', async () => {
+describe('a dead letter that is moved back to its source', () => {
+  it('restarts at attempt 1, and counts retries from there', async () => {
     const { clock, consumer, order, put, seen, waiting } = bench()
     const subject = consumer(later, { retry: thrice })
     order('a')
@@ -24,7 +24,7 @@ describe('a dead letter that somebody moves back', () => {
     await subject.stop()
   })
 
-  it('is not taken for the one before it by places that deduplicate', async () => {
+  it('is not dropped as a duplicate by deduplicating destinations', async () => {
     const places = ['orders', 'orders.dead'].map((name) => ({ name, deduplicate: true }))
     const { clock, consumer, order, put, seen, waiting } = bench(places)
     const subject = consumer(later, { retry: thrice })
@@ -45,7 +45,7 @@ describe('a dead letter that somebody moves back', () => {
     ['rejected', 1],
     ['delivery_limit', 1],
     ['expired', 3],
-  ])('from the place of the broker for reason %s begins with attempt %p', async (reason, attempt) => {
+  ])('from the native dead-letter queue with reason %s starts at attempt %p', async (reason, attempt) => {
     const { clock, consumer, put, seen } = bench()
     const subject = consumer(later, { retry: thrice })
     const death = [{ reason, queue: 'orders', count: 1 }]
@@ -56,7 +56,7 @@ describe('a dead letter that somebody moves back', () => {
     await subject.stop()
   })
 
-  it('from the sub-queue of Service Bus begins with its first attempt, once', async () => {
+  it('from the Service Bus dead-letter subqueue restarts at attempt 1 only once', async () => {
     const { clock, consumer, put, seen } = bench()
     const subject = consumer(later, { retry: thrice })
     put({

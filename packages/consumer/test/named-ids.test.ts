@@ -8,7 +8,7 @@ const event = (source: string) => ({
   headers: { 'ce-type': 'order-placed', 'ce-source': source, 'ce-id': '1' },
 })
 
-it('tells a duplicate by an id that is too long for a store', async () => {
+it('detects a duplicate whose id is too long for the store', async () => {
   const { clock, consumer, put, seen } = bench()
   const subject = consumer(done, { dedup: { store: memoryStorage({ clock }).dedup, retention: false } })
   put({ messageId: 'x'.repeat(513) }, { messageId: 'x'.repeat(513) })
@@ -18,8 +18,8 @@ it('tells a duplicate by an id that is too long for a store', async () => {
   await subject.stop()
 })
 
-describe('a long id that contractOf names', () => {
-  it('still tells a duplicate', async () => {
+describe('a long id returned by contractOf', () => {
+  it('is still deduplicated', async () => {
     const { clock, consumer, put, seen } = bench()
     const dedup = { store: memoryStorage({ clock }).dedup, retention: false }
     const subject = consumer(done, { contractOf: fromCloudEvents(), dedup })
@@ -30,7 +30,7 @@ describe('a long id that contractOf names', () => {
     await subject.stop()
   })
 
-  it('costs no attempts where the broker takes ids of 255 bytes, as RabbitMQ does', async () => {
+  it('does not prevent retries on a broker that limits ids to 255 bytes, as RabbitMQ does', async () => {
     const { clock, consumer, put, seen, transport } = bench()
     const narrow: Transport = {
       ...transport,

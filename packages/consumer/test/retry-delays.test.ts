@@ -3,7 +3,7 @@ import { retry, type RetryProfile } from '@litebus/core'
 import { bench } from './arrange.ts'
 
 describe('retry copies', () => {
-  it('wait here first where their destination delays nothing, instead of making all attempts at once', async () => {
+  it('are delayed in the consumer if their destination cannot delay', async () => {
     const { clock, consumer, order, seen, transport, waiting } = bench()
     const subject = consumer(() => retry({ code: 'LATER' }), {
       transport: {
@@ -42,7 +42,7 @@ describe('a failure that is retried', () => {
     ['inline under preserve', { mode: 'inline', ...preserve }],
   ]
 
-  it.each(modes)('in mode %s is never back before its delay', async (_name, profile) => {
+  it.each(modes)('in mode %s is never redelivered before its delay', async (_name, profile) => {
     const { clock, consumer, order, seen } = bench([
       { name: 'orders', ordered: profile.ordering === 'preserve' },
     ])

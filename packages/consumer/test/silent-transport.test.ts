@@ -17,8 +17,8 @@ function subscribing(
   }
 }
 
-describe('a transport that does not answer', () => {
-  it('keeps a stop no longer than half a minute beyond its deadline', async () => {
+describe('a transport that does not respond', () => {
+  it('delays a stop at most 30 seconds beyond its deadline', async () => {
     const { clock, consumer, logged, transport } = bench()
     const silent = subscribing(transport, (subscription) =>
       Promise.resolve({ ...subscription, stop: () => new Promise(() => undefined) }),
@@ -31,7 +31,7 @@ describe('a transport that does not answer', () => {
     expect(logged.some(({ message }) => message === 'the subscription could not be stopped')).toBe(true)
   })
 
-  it('is asked for another subscription after five minutes, and one that comes late delivers nothing', async () => {
+  it('is asked for a new subscription after five minutes, and the late subscription is stopped', async () => {
     const { broker, clock, consumer, order, seen, transport } = bench()
     const late = gate()
     let made = 0
@@ -64,7 +64,7 @@ describe('a transport that does not answer', () => {
     await subject.stop()
   })
 
-  it('and subscribes when the stop is over hands nothing to a handler', async () => {
+  it('dispatches nothing if it subscribes after the stop', async () => {
     const { broker, clock, consumer, order, seen, transport } = bench()
     const late = gate()
     const slow = subscribing(transport, async (subscription) => {

@@ -17,9 +17,9 @@ const classifier: FailureClassifier = (error) =>
 const ids = (messages: readonly { readonly messageId?: string }[]) =>
   messages.map(({ messageId }) => messageId)
 
-describe('parking for want of an answer', () => {
+describe('parking after timeouts and dependency failures', () => {
   it.each(['TIMEOUT', 'DEPENDENCY'] as const)(
-    'of category %s stops after ten messages: the next is held, intake stands still, and nothing more is parked',
+    'of category %s stops after ten messages: the next is held and intake pauses',
     async (category) => {
       const { broker, clock, consumer, order, waiting, logged } = bench()
       const subject = consumer(
@@ -43,7 +43,7 @@ describe('parking for want of an answer', () => {
     },
   )
 
-  it('of a few messages that never succeed holds up nobody', async () => {
+  it('does not let a few hung messages block the others', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
     const hanging = new Promise<undefined>(() => undefined)
     const subject = consumer(({ id }) => (id === 'good' ? undefined : hanging))
@@ -55,7 +55,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('goes on by itself when the dependency answers, without having spent the attempt', async () => {
+  it('resumes when the dependency recovers, without using an attempt', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
     let down = true
     const subject = consumer(() => (down ? noAnswer() : undefined), {
@@ -74,7 +74,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('parks one more each time the refill has passed, and one for each success, up to the most', async () => {
+  it('allows one more message per refill interval and per success, up to max', async () => {
     const { clock, consumer, order, waiting } = bench()
     const subject = consumer(({ id }) => (id.startsWith('ok') ? undefined : noAnswer()), {
       classifier,
@@ -93,7 +93,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('does not hold up what is permanent, and not what failed for another reason', async () => {
+  it('does not limit permanent failures or other failure categories', async () => {
     const { clock, consumer, order, waiting } = bench()
     const subject = consumer(({ id }) => (id === 'r' ? reject({ code: 'NO' }) : retry({ code: 'LATER' })))
     order('r', 'b', 'c', 'd')
@@ -103,7 +103,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('gives everything that is held back at the hold limit, each once, and does not subscribe before one may be parked', async () => {
+  it('returns each held delivery once at the hold limit, and resubscribes only after the budget refills', async () => {
     const { broker, clock, consumer, order, waiting } = bench()
     const subject = consumer(noAnswer, {
       classifier,
@@ -124,7 +124,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('switched off parks whatever fails', async () => {
+  it('is unlimited when the timeout budget is off', async () => {
     const { clock, consumer, order, waiting } = bench()
     const subject = consumer(noAnswer, { classifier, timeoutBudget: false })
     order('a', 'b', 'c')
@@ -134,7 +134,7 @@ describe('parking for want of an answer', () => {
     await subject.stop()
   })
 
-  it('refuses numbers that make no sense, all at once', () => {
+  it('refuses invalid budget values, and reports all of them at once', () => {
     const { consumer } = bench()
     const wrong = () => consumer(noAnswer, { timeoutBudget: { refillMs: 0, perSuccess: -1, max: 0 } })
     expect(wrong).toThrow(OptionsError)

@@ -22,7 +22,7 @@ it('logs the return of a first delivery where the source allows no second one', 
   await subject.stop()
 })
 
-it('logs a dead letter whose original goes back because its accept could not be sent', async () => {
+it('logs a dead letter whose original is returned because its accept could not be sent', async () => {
   const { broker, clock, consumer, logged, order, seen, waiting } = bench()
   const subject = consumer(() => (seen.length === 1 ? reject({ code: 'NO_STOCK' }) : undefined), {
     settlementBudgetMs: 10,
