@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals'
 import { defineContract } from '@litebus/core'
 import { bench, type Order } from './arrange.ts'
 
-describe('a schema that asks a service', () => {
-  it('has no delivery discarded while that service is away', async () => {
+describe('a schema that calls a service', () => {
+  it('causes no discard while that service is unavailable', async () => {
     const { clock, ingress, order, rows } = bench()
     let isAway = true
     const validate = (value: unknown): Promise<{ value: Order }> =>

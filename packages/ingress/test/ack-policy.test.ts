@@ -50,7 +50,7 @@ const transient: readonly [string, unknown][] = [
   ['undefined', undefined],
 ]
 
-describe('a write that fails for good', () => {
+describe('a write that fails permanently', () => {
   for (const [wrapped, wrap] of wrappers) {
     it.each(terminal)(`with %s ${wrapped} discards with event 3005`, async (_name, error) => {
       const parts = bench()
@@ -73,7 +73,7 @@ describe('a write that fails for good', () => {
 
 describe('a write that fails and may succeed later', () => {
   it.each(transient)(
-    'with %s goes back with a growing delay and is accepted in the end',
+    'with %s is requeued with a growing delay and eventually accepted',
     async (_name, error) => {
       const parts = bench()
       let faults = 3
@@ -114,8 +114,8 @@ describe('a write that fails and may succeed later', () => {
   })
 })
 
-describe('a store that is full by its own limit', () => {
-  it('is an outage: what comes is held until there is room', async () => {
+describe('a store that has reached its row limit', () => {
+  it('is treated as an outage: deliveries are held until there is room', async () => {
     const parts = bench()
     const full = memoryStorage({ clock: parts.clock, maxPendingRows: 1 })
     const inbox = createInbox({ store: full.inbox, contracts: [orderPlaced] })
@@ -132,8 +132,8 @@ describe('a store that is full by its own limit', () => {
   })
 })
 
-describe('an ingress that lets in more bytes than its inbox takes from other writers', () => {
-  it('stores what it lets in', async () => {
+describe('an ingress with a higher size limit than its inbox', () => {
+  it('stores messages that exceed the inbox limit', async () => {
     const parts = bench()
     const { inbox: store } = parts.storage
     const inbox = createInbox({ store, contracts: [orderPlaced], maxMessageBytes: 1 })
@@ -147,7 +147,7 @@ describe('an ingress that lets in more bytes than its inbox takes from other wri
 })
 
 describe('construction', () => {
-  it('refuses a contract that its inbox does not accept: all of it would be discarded', () => {
+  it('refuses a contract that its inbox does not accept', () => {
     const parts = bench()
     const inbox = createInbox({ store: parts.storage.inbox, contracts: [orderPlaced] })
     const other = defineContract({ name: 'order-cancelled', version: 1 })
@@ -160,7 +160,7 @@ describe('construction', () => {
   })
 })
 
-describe('the pause before a delivery comes again', () => {
+describe('the redelivery delay', () => {
   it.each([
     { broker: 'counts deliveries', counts: true },
     { broker: 'does not count deliveries', counts: false },

@@ -22,7 +22,7 @@ describe('the broker accept after the store has accepted', () => {
     ['was not sent: the delivery goes back once', 'notSent', 'returned'],
     ['has no answer: it is left to redelivery', 'unknown', 'unresolved'],
   ] as const)(
-    'that %s, is logged with 3004, counted, and absorbed when it comes again',
+    'that %s, is logged with 3004 and counted, and the redelivery is deduplicated',
     async (_name, result, terminal) => {
       const parts = bench()
       const subject = parts.ingress()
@@ -42,7 +42,7 @@ describe('the broker accept after the store has accepted', () => {
     },
   )
 
-  it('on a channel that is gone settles nothing, and the duplicate is absorbed', async () => {
+  it('on a lost channel settles nothing, and the redelivery is deduplicated', async () => {
     const parts = bench()
     let cut = true
     const subject = parts.ingress()

@@ -3,7 +3,7 @@ import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { bench } from './arrange.ts'
 
 describe('authorizeDelivery', () => {
-  it('sees the message before its headers are read, and true lets it in', async () => {
+  it('is called before the headers are read, and admits the delivery by returning true', async () => {
     const parts = bench()
     const asked: unknown[] = []
     const subject = parts.ingress({
@@ -21,7 +21,7 @@ describe('authorizeDelivery', () => {
     await subject.stop()
   })
 
-  it('that answers false discards', async () => {
+  it('that returns false discards the delivery', async () => {
     const parts = bench()
     const subject = parts.ingress({ authorizeDelivery: () => Promise.resolve(false) })
     parts.order('a')
@@ -35,7 +35,7 @@ describe('authorizeDelivery', () => {
   })
 
   it.each([undefined, 1, 'no', {}])(
-    'that answers %p lets nothing in and discards nothing',
+    'that returns %p requeues the delivery without storing it',
     async (answer) => {
       const parts = bench()
       const subject = parts.ingress({ authorizeDelivery: () => answer as unknown as boolean })
@@ -58,7 +58,7 @@ describe('authorizeDelivery', () => {
     ['a bug', new TypeError('x'), { returned: 1 }],
     ['what parsing an error page throws', new SyntaxError('x'), { returned: 1 }],
     ['the same in an aggregate', new AggregateError([new SyntaxError('x')]), { returned: 1 }],
-  ])('that throws %s is met by the policy', async (_name, error, counts) => {
+  ])('that throws %s is handled by the ack policy', async (_name, error, counts) => {
     const parts = bench()
     const subject = parts.ingress({
       authorizeDelivery: () => {
@@ -73,7 +73,7 @@ describe('authorizeDelivery', () => {
     await subject.stop()
   })
 
-  it('that finds the store unavailable is an outage, whatever requeueOnFailure says', async () => {
+  it('that finds the store unavailable starts an outage, regardless of requeueOnFailure', async () => {
     const parts = bench()
     let down = true
     const subject = parts.ingress({
@@ -94,7 +94,7 @@ describe('authorizeDelivery', () => {
     await subject.stop()
   })
 
-  it('that never answers keeps a delivery no longer than the execution budget', async () => {
+  it('that hangs has the delivery requeued after the execution budget', async () => {
     const parts = bench()
     const subject = parts.ingress({ authorizeDelivery: () => new Promise<boolean>(() => undefined) })
     parts.order('a')

@@ -7,7 +7,7 @@ import { bench, gate } from './arrange.ts'
 const definedByNobody = { budgetMs: undefined } as unknown as { budgetMs: number }
 
 describe('backlog', () => {
-  it('pauses above high, goes on below low, and not between', async () => {
+  it('pauses intake above high, resumes below low, and keeps its state in between', async () => {
     const parts = bench()
     let pending = 0
     const subject = parts.ingress({
@@ -55,7 +55,7 @@ describe('backlog', () => {
   it.each([
     ['count', { pendingCount: true, probe: false }],
     ['probe', { pendingCount: false, probe: true }],
-  ])('pauses after executionBudgetMs while a %s is never answered, and asks again', async (_name, hangs) => {
+  ])('pauses after executionBudgetMs while a %s hangs, and tries again', async (_name, hangs) => {
     const parts = bench()
     let silent = true
     let asked = 0
@@ -82,7 +82,7 @@ describe('backlog', () => {
     await subject.stop()
   })
 
-  it('that cannot be counted is logged, once each time that this begins', async () => {
+  it('logs a failing count once per run of failures', async () => {
     const parts = bench()
     let isBroken = true
     const pendingCount = () => (isBroken ? Promise.reject(new TypeError('a bug')) : Promise.resolve(0))
@@ -96,7 +96,7 @@ describe('backlog', () => {
     expect(parts.logged).toHaveLength(2)
   })
 
-  it('that is never counted keeps no stop waiting', async () => {
+  it('does not delay a stop when its count hangs', async () => {
     const parts = bench()
     const pendingCount = (): Promise<number> => new Promise(() => undefined)
     const subject = parts.ingress({ backlog: { high: 10, low: 5, pendingCount } })
@@ -107,7 +107,7 @@ describe('backlog', () => {
     expect(await stopped).toMatchObject({ outcome: 'graceful', elapsedMs: 0 })
   })
 
-  it('is not counted by a start that failed, and once by the one that follows', async () => {
+  it('is not polled after a failed start, and by only one loop after the next start', async () => {
     const parts = bench()
     let counts = 0
     const subject = parts.ingress({
@@ -127,7 +127,7 @@ describe('backlog', () => {
     await subject.stop()
   })
 
-  it('ends with the ingress', async () => {
+  it('is no longer polled after a stop', async () => {
     const parts = bench()
     let counts = 0
     const pendingCount = (): Promise<number> => Promise.resolve(++counts)
@@ -141,8 +141,8 @@ describe('backlog', () => {
   })
 })
 
-describe('what is held', () => {
-  it('is never more than maxInFlightMessages, however long the store takes', async () => {
+describe('intake', () => {
+  it('never exceeds maxInFlightMessages, however slow the store is', async () => {
     const parts = bench()
     const end = gate()
     parts.before = () => end.promise.then(() => undefined)
@@ -157,7 +157,7 @@ describe('what is held', () => {
     await subject.stop()
   })
 
-  it('stands still while an operator pauses it, and several reasons add up', async () => {
+  it('stays paused until both the operator pause and the backlog pause have ended', async () => {
     const parts = bench()
     let pending = 20
     const subject = parts.ingress({
@@ -180,7 +180,7 @@ describe('what is held', () => {
 })
 
 describe('a subscription that is lost', () => {
-  it('is made again after retryPollIntervalMs, without end, with event 3002', async () => {
+  it('is retried indefinitely every retryPollIntervalMs, with event 3002', async () => {
     const parts = bench()
     const subject = parts.ingress({ retryPollIntervalMs: 2000 })
     await subject.start()
@@ -197,7 +197,7 @@ describe('a subscription that is lost', () => {
   })
 })
 
-it('is not healthy once its transport was closed under it', async () => {
+it('fails the health probe once its transport is closed', async () => {
   const parts = bench()
   const transport = memoryTransport({ broker: parts.broker })
   const subject = parts.ingress({ transport })
@@ -224,7 +224,7 @@ describe('stopping', () => {
     },
   )
 
-  it('lets what the store is writing be accepted and gives back what has not begun', async () => {
+  it('lets in-flight writes finish and be acknowledged, and leaves unstarted messages in the queue', async () => {
     const parts = bench()
     const end = gate()
     parts.before = () => end.promise.then(() => undefined)
@@ -245,7 +245,7 @@ describe('stopping', () => {
     expect(await parts.rows()).toHaveLength(2)
   })
 
-  it('keeps its deadline with a store that never answers, and names what is unresolved', async () => {
+  it('meets its deadline when the store hangs, and reports the unresolved messages', async () => {
     const parts = bench()
     parts.before = () => new Promise(() => undefined)
     const subject = parts.ingress()

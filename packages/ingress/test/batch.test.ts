@@ -6,7 +6,7 @@ import { bench, contractHeaders, orderPlaced } from './arrange.ts'
 const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `m${String(index)}`)
 
 describe('batch accept', () => {
-  it('flushes at its size, and what is left after its wait', async () => {
+  it('flushes full batches at once, and a partial batch after maxWaitMs', async () => {
     const parts = bench()
     const sizes: number[] = []
     parts.before = (ids) => {
@@ -24,7 +24,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('flushes on a stop, and sends at once what comes to it afterwards', async () => {
+  it('flushes on a stop, and writes later deliveries without waiting', async () => {
     const parts = bench()
     const sizes: number[] = []
     parts.before = (ids) => {
@@ -48,7 +48,7 @@ describe('batch accept', () => {
     ['an empty list', 3, () => []],
     ['no list', 3, () => undefined],
   ])(
-    'by an inbox that answers %s accepts what it told of, and tries the other %d again',
+    'with an inbox that returns %s acknowledges the deliveries with receipts and retries the other %d',
     async (_name, untold, wrong) => {
       const parts = bench()
       const right = createInbox({ store: parts.storage.inbox, contracts: [orderPlaced] })
@@ -76,7 +76,7 @@ describe('batch accept', () => {
     },
   )
 
-  it('by an inbox that answers nothing is one outage until it answers', async () => {
+  it('with an inbox that returns no receipts logs a single outage until it recovers', async () => {
     const parts = bench()
     const right = createInbox({ store: parts.storage.inbox, contracts: [orderPlaced] })
     let silent = true
@@ -97,7 +97,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('with one poison in 50 costs the other 49 nothing', async () => {
+  it('with one poison message in 50 still accepts the other 49', async () => {
     const parts = bench()
     parts.before = (ids) => {
       if (ids.includes('m7')) throw new InboxStorageError('x')
@@ -115,7 +115,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('with one delivery that cannot be mapped does not even notice', async () => {
+  it('is unaffected by a delivery that cannot be mapped', async () => {
     const parts = bench()
     const subject = parts.ingress({ batch: { enabled: true, size: 3 } })
     parts.put({ messageId: 'poison', headers: {} })
@@ -151,7 +151,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('in an outage holds all of them and goes on together', async () => {
+  it('holds the whole batch during an outage and accepts it afterwards', async () => {
     const parts = bench()
     let down = true
     parts.before = () => {
@@ -169,7 +169,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('that never answers is an outage, and what it committed late is met as duplicates', async () => {
+  it('that hangs starts an outage, and rows committed late are deduplicated', async () => {
     const parts = bench()
     const subject = parts.ingress({ executionBudgetMs: 1000, batch: { enabled: true, size: 5 } })
     const { inbox } = parts.storage
@@ -194,7 +194,7 @@ describe('batch accept', () => {
     await subject.stop()
   })
 
-  it('settles each delivery on its own', async () => {
+  it('settles each delivery separately', async () => {
     const parts = bench()
     const subject = parts.ingress({ batch: { enabled: true, size: 3 } })
     parts.broker.faults.failNextSettlement({ result: 'unknown' })

@@ -14,9 +14,9 @@ const deployed = (parts: Bench) => {
   return parts.ingress({ contracts, inbox: createInbox({ store: parts.storage.inbox, contracts }) })
 }
 
-describe('a version that is newer than any known here', () => {
+describe('a contract version newer than any known version', () => {
   it.each([true, false])(
-    'comes back with a growing pause until it is deployed, with requeueOnFailure %p',
+    'is requeued with a growing delay until it is deployed, with requeueOnFailure %p',
     async (requeueOnFailure) => {
       const parts = bench()
       const subject = parts.ingress({ requeueOnFailure })
@@ -43,7 +43,7 @@ describe('a version that is newer than any known here', () => {
     },
   )
 
-  it('is held where its source would soon keep it no longer, and never lost to the limit', async () => {
+  it('is held when near the delivery limit of its source, and is never lost to that limit', async () => {
     const parts = bench([{ name: 'billing', deliveryLimit: 4, deadLetter: 'billing.dead' }])
     const subject = parts.ingress({ holdLimitMs: 1_200_000 })
     parts.put({ messageId: 'early', headers: { ...newer, 'litebus-ordering-key': 'k' } })
@@ -62,7 +62,7 @@ describe('a version that is newer than any known here', () => {
     // Two at a time, and a second each.
     { delayedDelivery: false, most: 40 },
   ])(
-    'does not keep others waiting however many of them are held, and never goes round at once: $delayedDelivery',
+    'does not block other messages or cause a tight redelivery loop, with delayedDelivery $delayedDelivery',
     async ({ delayedDelivery, most }) => {
       const parts = bench([{ name: 'billing', deliveryLimit: 2, deadLetter: 'billing.dead' }])
       const broker = memoryTransport({ broker: parts.broker })
@@ -87,7 +87,7 @@ describe('a version that is newer than any known here', () => {
     },
   )
 
-  it('that was held on a lost connection is let go, since it comes again', async () => {
+  it('is no longer held once its connection is lost, since it is redelivered', async () => {
     const parts = bench([{ name: 'billing', deliveryLimit: 2, deadLetter: 'billing.dead' }])
     const subject = parts.ingress({ holdLimitMs: Number.POSITIVE_INFINITY })
     parts.put({ messageId: 'early', headers: newer })
@@ -99,7 +99,7 @@ describe('a version that is newer than any known here', () => {
     await subject.stop()
   })
 
-  it('is no unknown contract, which stays terminal', async () => {
+  it('differs from an unknown contract, which is still discarded', async () => {
     const parts = bench()
     const subject = parts.ingress()
     parts.put({ messageId: 'a', headers: { ...contractHeaders, 'litebus-contract-name': 'other' } })

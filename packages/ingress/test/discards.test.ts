@@ -6,7 +6,7 @@ import { bench, contractHeaders } from './arrange.ts'
 const poison = (id: string) => ({ messageId: id, headers: {} })
 
 describe('onDiscard: deadLetter', () => {
-  it('parks a confirmed copy with the reserved headers before anything is taken off the source', async () => {
+  it('settles the original only after a copy with the reserved headers is confirmed', async () => {
     const parts = bench()
     const confirm = parts.broker.faults.holdConfirms()
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' } })
@@ -38,7 +38,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('that cannot be reached holds the delivery, and beyond the hold limit it goes back, not away', async () => {
+  it('that is unreachable holds the delivery, and requeues it at the hold limit instead of discarding it', async () => {
     const parts = bench()
     parts.broker.deleteQueue('billing.dead')
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' }, holdLimitMs: 60_000 })
@@ -56,7 +56,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('copies deliveries without an id each under an id of its own', async () => {
+  it('gives the copy of each delivery without an id a distinct id', async () => {
     const parts = bench([{ name: 'billing.dead', deduplicate: true }])
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' } })
     parts.put({ headers: contractHeaders }, { headers: contractHeaders })
@@ -66,7 +66,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('that takes the copy in no form discards at once, with event 3005, instead of holding for ever', async () => {
+  it('that refuses even the stripped copy discards at once with event 3005 instead of holding forever', async () => {
     const parts = bench()
     const subject = parts.ingress({
       transport: memoryTransport({ broker: parts.broker, maxMessageBytes: 5000 }),
@@ -94,7 +94,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('of the broker itself is told apart from a loss, in the log and in the count', async () => {
+  it('logs and counts a native dead letter as a dead letter, not as a loss', async () => {
     const parts = bench([{ name: 'billing', deadLetter: 'native' }, { name: 'native' }])
     const subject = parts.ingress()
     parts.put(poison('a'))
@@ -108,7 +108,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('keeps the headers of a body over the limit, which may be all that says what it is', async () => {
+  it('keeps the headers of an oversized message, which may be its only type information', async () => {
     const parts = bench()
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' }, maxMessageBytes: 5 })
     parts.put({ messageId: 'a', headers: { 'ce-type': 'order-placed' } })
@@ -118,7 +118,7 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
-  it('does not copy a body over the limit where the broker parks it', async () => {
+  it('does not copy an oversized message if the broker dead-letters it', async () => {
     const parts = bench([{ name: 'billing', deadLetter: 'native' }, { name: 'native' }])
     const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' }, maxMessageBytes: 5 })
     parts.order('a')
@@ -131,7 +131,7 @@ describe('onDiscard: deadLetter', () => {
 
 describe('pauseAfterConsecutiveDiscards', () => {
   it.each([1, 5])(
-    'with %p in flight stands still instead of draining the queue, until an operator lets it go on',
+    'with %p in flight pauses intake instead of draining the queue, until an operator resumes it',
     async (maxInFlightMessages) => {
       const parts = bench()
       const subject = parts.ingress({ pauseAfterConsecutiveDiscards: 3, maxInFlightMessages })
@@ -152,7 +152,7 @@ describe('pauseAfterConsecutiveDiscards', () => {
     },
   )
 
-  it('counts discards in a row only', async () => {
+  it('counts only consecutive discards', async () => {
     const parts = bench()
     const subject = parts.ingress({ pauseAfterConsecutiveDiscards: 3, maxInFlightMessages: 1 })
     parts.put(poison('a'), poison('b'), { messageId: 'good' }, poison('c'), poison('d'))
@@ -162,7 +162,7 @@ describe('pauseAfterConsecutiveDiscards', () => {
     await subject.stop()
   })
 
-  it('does not count what went back', async () => {
+  it('does not count requeued deliveries', async () => {
     const parts = bench()
     parts.broker.deleteQueue('billing.dead')
     const subject = parts.ingress({
@@ -202,13 +202,13 @@ describe('options', () => {
     )
   })
 
-  it('refuses the source as the place of its dead letters', () => {
+  it('refuses the source as its own dead-letter destination', () => {
     const parts = bench()
     expect(() => parts.ingress({ onDiscard: { deadLetter: 'billing' } })).toThrow(/other than the source/)
   })
 })
 
-it('says at start that the place of onDiscard does not exist', async () => {
+it('logs at start that the onDiscard destination does not exist', async () => {
   const parts = bench()
   const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.daed' } })
   await subject.start()

@@ -3,7 +3,7 @@ import { firstOf, fromCloudEvents, fromNestJs } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { bench } from './arrange.ts'
 
-it('takes messages of others by the contract that contractOf names, once an identity', async () => {
+it('accepts foreign messages under the contract from contractOf, once per identity', async () => {
   const parts = bench()
   const subject = parts.ingress({ contractOf: firstOf(fromCloudEvents(), fromNestJs()) })
   const event = { 'ce-type': 'order-placed', 'ce-source': '/shop', 'ce-id': '1' }
@@ -16,7 +16,7 @@ it('takes messages of others by the contract that contractOf names, once an iden
   await subject.stop()
 })
 
-it('gives back what a contractOf that fails could not name', async () => {
+it('requeues a delivery when contractOf throws', async () => {
   const parts = bench()
   let isBroken = true
   const subject = parts.ingress({
@@ -36,7 +36,7 @@ it('gives back what a contractOf that fails could not name', async () => {
   await subject.stop()
 })
 
-it('accepts the messages of a key that contractOf names one after another', async () => {
+it('accepts messages sequentially per ordering key from contractOf', async () => {
   const parts = bench()
   const stored: string[] = []
   parts.before = async ([id = '']) => {
@@ -55,7 +55,7 @@ it('accepts the messages of a key that contractOf names one after another', asyn
   await subject.stop()
 })
 
-it('shows contractOf no body over the limit', async () => {
+it('does not pass an oversized body to contractOf', async () => {
   const parts = bench()
   const contractOf = jest.fn(fromCloudEvents())
   const subject = parts.ingress({ contractOf, maxMessageBytes: 5 })

@@ -28,7 +28,7 @@ describe('the hold limit', () => {
     return { parts, clock: parts.clock, subject }
   }
 
-  it('is what the transport says that its source allows', async () => {
+  it('defaults to the maxHoldMs of the source', async () => {
     const { subject, clock } = await held(60_000)
     await clock.advance(59_999)
     expect(subject.counts()).toMatchObject({ inFlight: 1, returned: 0 })
@@ -37,7 +37,7 @@ describe('the hold limit', () => {
     await subject.stop()
   })
 
-  it('is none where holding costs no redelivery: not even after hours does anything go back', async () => {
+  it('is unlimited if maxHoldMs is infinite: nothing is requeued even after hours', async () => {
     const { subject, clock } = await held(Number.POSITIVE_INFINITY)
     await clock.advance(3 * 3600_000)
     expect(subject.counts()).toMatchObject({ deliveries: 1, inFlight: 1, returned: 0 })
@@ -50,7 +50,7 @@ describe('the hold limit', () => {
   it.each([
     [undefined, {}],
     [Number.POSITIVE_INFINITY, { holdLimitMs: 20 * 60_000 }],
-  ])('is 20 minutes where the transport says %p and the options %p', async (maxHoldMs, options) => {
+  ])('is 20 minutes with a transport maxHoldMs of %p and the options %p', async (maxHoldMs, options) => {
     const { subject, clock } = await held(maxHoldMs, options)
     await clock.advance(20 * 60_000 - 1)
     expect(subject.counts()).toMatchObject({ inFlight: 1, returned: 0 })
@@ -59,7 +59,7 @@ describe('the hold limit', () => {
     await subject.stop()
   })
 
-  it('is followed by a probe; one that never answers is asked again, and is waited for by no stop', async () => {
+  it('is followed by a probe, which is retried if it hangs and does not delay a stop', async () => {
     let asked = 0
     let down = true
     const probe = (): Promise<void> => {

@@ -28,7 +28,7 @@ describe('the identity of a delivery', () => {
     ])
   })
 
-  it('is never that of a delivery of another source, whatever characters names and ids are made of', async () => {
+  it('never collides across sources, whatever characters the source names and ids contain', async () => {
     const parts = bench([{ name: 'billing:eu' }])
     const deliver = async (source: string, sequence: number, id: string): Promise<unknown> => {
       const subject = parts.ingress({ source })
@@ -50,7 +50,7 @@ describe('the identity of a delivery', () => {
     ])
   })
 
-  it('with identity message is the id in the header, so that what was published again under another broker id is absorbed', async () => {
+  it('with identity message is the header id, so that a republish under a new broker id is deduplicated', async () => {
     const sent = [
       withId('broker-1', { 'litebus-message-id': 'm' }),
       withId('broker-2', { 'litebus-message-id': 'm' }),
@@ -61,14 +61,14 @@ describe('the identity of a delivery', () => {
     expect((await accepted(sent)).rows).toHaveLength(3)
   })
 
-  it('that is missing refuses the delivery, unless requireStableIdentity is off: then duplicates are two rows', async () => {
+  it('is required unless requireStableIdentity is off, in which case duplicates are stored twice', async () => {
     const sent = [{ headers: contractHeaders }, { headers: contractHeaders }]
     expect((await accepted(sent)).counts).toMatchObject({ discarded: 2 })
     const { rows } = await accepted(sent, { requireStableIdentity: false })
     expect(rows.map(({ message }) => message.sourceId)).toEqual([undefined, undefined])
   })
 
-  it('may be as long as an id may be, whatever the name of the source', async () => {
+  it('may be a long id even with a long source name', async () => {
     const parts = bench([{ name: `q${'u'.repeat(250)}` }])
     const source = `q${'u'.repeat(250)}`
     const subject = parts.ingress({ source })
@@ -98,7 +98,7 @@ describe('headers of the publisher', () => {
     'litebus-ordering-key': 'k',
   }
 
-  it('do not decide about id, key and tenant by default', async () => {
+  it('do not set the id, idempotency key or tenant by default', async () => {
     const { rows } = await accepted([withId('a', claimed)])
     expect(rows[0]?.message).toMatchObject({
       id: idOfDelivery('billing', 'a'),
@@ -110,7 +110,7 @@ describe('headers of the publisher', () => {
     expect(rows[0]?.message.tenantId).toBeUndefined()
   })
 
-  it('decide about them where they are trusted', async () => {
+  it('set the id, idempotency key and tenant when trusted', async () => {
     const { rows } = await accepted([withId('a', claimed)], { trustApplicationHeaders: true })
     expect(rows[0]?.message).toMatchObject({
       id: idOfDelivery('billing', 'm'),
@@ -120,7 +120,7 @@ describe('headers of the publisher', () => {
     })
   })
 
-  it('of one trusted key are one row', async () => {
+  it('with the same trusted idempotency key produce one row', async () => {
     const sent = [
       withId('a', { ...claimed, 'litebus-message-id': 'm1' }),
       withId('b', { ...claimed, 'litebus-message-id': 'm2' }),
@@ -130,7 +130,7 @@ describe('headers of the publisher', () => {
   })
 })
 
-describe('what is written', () => {
+describe('the stored message', () => {
   it('is the body byte for byte, with the headers of the application as text', async () => {
     const body = new TextEncoder().encode('{ "id" : "Ω" ,"big":12345678901234567890}')
     const { rows } = await accepted([
@@ -149,7 +149,7 @@ describe('what is written', () => {
       { traceparent: '00-0AF7651916CD43DD8448EB211C80319C-b7ad6b7169203331-01' },
       { trace: { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01' } },
     ],
-  ])('understands %s', async (_name, headers, expected) => {
+  ])('takes its metadata from %s', async (_name, headers, expected) => {
     const { rows } = await accepted([withId('a', headers)])
     expect(rows[0]?.message).toMatchObject(expected)
   })
@@ -167,13 +167,13 @@ describe('what is written', () => {
     ['a malformed time', withId('a', { 'litebus-visible-after': 'tomorrow' })],
     ['the zero date of another platform', withId('a', { 'litebus-visible-after': '0001-01-01T00:00:00Z' })],
     ['a malformed delay', withId('a', { 'litebus-visible-after-delay': '-5' })],
-  ])('is not stopped by %s', async (_name, sent) => {
+  ])('is written despite %s', async (_name, sent) => {
     const { rows } = await accepted([sent])
     expect(rows).toHaveLength(1)
     expect(rows[0]?.dueAt?.getTime() ?? 0).toBeLessThanOrEqual(Date.UTC(2026, 0, 1) + 1)
   })
 
-  it('becomes due when the headers say, the delay before the time', async () => {
+  it('is due as the headers specify, and a delay takes precedence over a timestamp', async () => {
     const at = '2026-01-01T01:00:00Z'
     const { rows } = await accepted([
       withId('a', { 'litebus-visible-after': at }),
@@ -186,7 +186,7 @@ describe('what is written', () => {
   })
 })
 
-it('does not take a message of another contract for a duplicate, though id and body are the same', async () => {
+it('is not deduplicated against a message of another contract with the same id and body', async () => {
   const parts = bench()
   const contracts = [orderPlaced, defineContract({ name: 'order-cancelled', version: 1 })]
   const inbox = createInbox({ store: parts.storage.inbox, contracts })

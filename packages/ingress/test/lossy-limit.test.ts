@@ -8,13 +8,13 @@ describe('a source whose broker drops messages by itself', () => {
     expect(() => bench([lossy]).ingress()).toThrow(/nativeDeadLetter.*billing.*deliveryLimit of 3/)
   })
 
-  it('is taken with allowLossyLimit, and with a dead-letter target', async () => {
+  it('is accepted with allowLossyLimit or with a dead-letter target', async () => {
     await bench([lossy]).ingress({ allowLossyLimit: true }).stop()
     const subject = bench([{ ...lossy, deadLetter: 'billing.dead' }]).ingress()
     expect((await subject.stop()).outcome).toBe('graceful')
   })
 
-  it('is refused at start where the dead-letter target turns out not to be there', async () => {
+  it('is refused at start if the dead-letter target does not exist', async () => {
     const parts = bench([{ ...lossy, deadLetter: 'native' }, { name: 'native' }])
     const subject = parts.ingress()
     parts.broker.deleteQueue('native')

@@ -7,7 +7,7 @@ it.each([
   ['the id that contractOf names, also where the message carries the same one', 'a', 1],
   ['the place of a delivery where contractOf names null', null, 2],
   ['the place of a delivery where contractOf names an empty id', '', 2],
-])('goes by %s', async (_, messageId, stored) => {
+])('deduplicates by %s', async (_, messageId, stored) => {
   const { broker, clock, ingress, put, rows } = bench()
   const memory = memoryTransport({ broker })
   let offset = 0
@@ -32,7 +32,7 @@ it.each([
   await subject.stop()
 })
 
-it('discards nothing for a contractOf that answers with a parsed body', async () => {
+it('requeues instead of discarding when contractOf returns a parsed body', async () => {
   const { clock, ingress, put } = bench()
   const answer: unknown = { contract: orderPlaced, body: { id: '1' } }
   const subject = ingress({ contractOf: () => answer as ForeignMessage })

@@ -16,7 +16,7 @@ describe('an outage of the store', () => {
   it.each([
     ['refuses', new InboxDispatchError('no'), { discarded: 1 }],
     ['fails otherwise for', new Error('read EIO'), { returned: 1 }],
-  ])('is over once the store %s what is held, and intake goes on', async (_name, answer, counts) => {
+  ])('ends once the store %s the held delivery, and intake resumes', async (_name, answer, counts) => {
     const parts = bench()
     const answers: Error[] = [new StoreUnavailableError('down'), answer]
     parts.before = () => {
@@ -33,7 +33,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('is over for what is held although the subscription throws when it is to go on', async () => {
+  it('ends for held deliveries even if the subscription throws on resume', async () => {
     const parts = bench()
     const inner = memoryTransport({ broker: parts.broker })
     const broken = (): never => {
@@ -63,7 +63,7 @@ describe('an outage of the store', () => {
   })
 
   it.each([true, false])(
-    'with requeueOnFailure %p pauses intake, holds what it has, and goes on by itself without one redelivery',
+    'with requeueOnFailure %p pauses intake, holds its deliveries, and resumes without any redelivery',
     async (requeueOnFailure) => {
       const parts = bench([{ name: 'billing', deliveryLimit: 3 }])
       let down = true
@@ -86,7 +86,7 @@ describe('an outage of the store', () => {
     },
   )
 
-  it('is not said to be over by a write that was under way when everything went back and fails as well', async () => {
+  it('is not reported as over when a write still in flight at the hold limit fails', async () => {
     const parts = bench()
     let writes = 0
     parts.before = async ([id]) => {
@@ -103,7 +103,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('is not begun again by a write that was under way when everything went back and fails after it was over', async () => {
+  it('does not restart when a write still in flight at the hold limit fails after recovery', async () => {
     const parts = bench([{ name: 'billing', deliveryLimit: 3, deadLetter: 'billing.dead' }])
     let down = true
     parts.before = ([id]) => {
@@ -127,7 +127,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('beyond the hold limit gives everything back once and does not subscribe until a probe succeeds', async () => {
+  it('at the hold limit requeues each delivery once, and resubscribes only after a probe succeeds', async () => {
     const parts = bench([{ name: 'billing', deliveryLimit: 3, deadLetter: 'billing.dead' }])
     let down = true
     let probes = 0
@@ -160,7 +160,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('gives back what was held for less than the limit together with what was held longest', async () => {
+  it('requeues all held deliveries when the oldest reaches the hold limit', async () => {
     const parts = bench()
     let down = false
     parts.before = () => {
@@ -176,7 +176,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('counts the hold of each delivery from when it came, not from its turn', async () => {
+  it('measures the hold time of each delivery from its arrival, not from its first write', async () => {
     const parts = bench()
     let down = true
     parts.before = ([id]) => {
@@ -194,7 +194,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('in which an accept never answers is one too, and what it committed late is met as a duplicate', async () => {
+  it('includes an accept that hangs, and a row committed late is deduplicated', async () => {
     const parts = bench()
     let stuck = true
     const committed = createInbox({ store: parts.storage.inbox, contracts: [orderPlaced] })
@@ -219,7 +219,7 @@ describe('an outage of the store', () => {
     await subject.stop()
   })
 
-  it('while a stop comes gives the held deliveries back', async () => {
+  it('requeues the held deliveries on a stop', async () => {
     const parts = bench()
     parts.before = () => {
       throw new StoreUnavailableError('down')
@@ -235,8 +235,8 @@ describe('an outage of the store', () => {
   })
 })
 
-describe('a duplicate whose first write is still open', () => {
-  it('is held until it is decided, while others go on', async () => {
+describe('a duplicate whose first write is uncommitted', () => {
+  it('is held until that transaction ends, while other deliveries continue', async () => {
     const parts = bench()
     const subject = parts.ingress()
     const transaction = parts.storage.begin()
@@ -257,7 +257,7 @@ describe('a duplicate whose first write is still open', () => {
     await subject.stop()
   })
 
-  it('beyond the hold limit goes back alone, and intake goes on', async () => {
+  it('is requeued alone at the hold limit, and intake continues', async () => {
     const parts = bench()
     parts.before = ([id]) => {
       if (id === 'a') throw new DuplicateInFlightError('x', [])

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { InboxIngressError } from '@litebus/core'
 import { bench, contractHeaders, givenUpFields as given, type Sent } from './arrange.ts'
 
-describe('a delivery that is wrong in itself', () => {
+describe('an invalid delivery', () => {
   const big = new Uint8Array(2001).fill(32)
   const named = (headers: Sent['headers'], body = '{"id":"1"}'): Sent => ({
     messageId: 'a',
@@ -98,19 +98,22 @@ describe('a delivery that is wrong in itself', () => {
     ['a key of the broker that is too long', { ...named({}), orderingKey: 'secret'.repeat(100) }],
     ['a header that is too deep', named({ note: [[[[['secret']]]]] })],
   ]
-  it.each(strange)('though it has %s is accepted, without what no row can carry', async (_name, sent) => {
-    const parts = bench()
-    const subject = parts.ingress({ maxMessageBytes: 2000 })
-    parts.put(sent)
-    await subject.start()
-    await parts.clock.advance(1)
-    expect(subject.counts()).toMatchObject({ acked: 1, inFlight: 0 })
-    expect(await parts.rows()).toHaveLength(1)
-    expect(JSON.stringify(parts.logged)).not.toContain('secret')
-    await subject.stop()
-  })
+  it.each(strange)(
+    'is accepted despite %s, without the values that a row cannot store',
+    async (_name, sent) => {
+      const parts = bench()
+      const subject = parts.ingress({ maxMessageBytes: 2000 })
+      parts.put(sent)
+      await subject.start()
+      await parts.clock.advance(1)
+      expect(subject.counts()).toMatchObject({ acked: 1, inFlight: 0 })
+      expect(await parts.rows()).toHaveLength(1)
+      expect(JSON.stringify(parts.logged)).not.toContain('secret')
+      await subject.stop()
+    },
+  )
 
-  it('keeps messages of one long key together, and apart from those of another', async () => {
+  it('with an overlong ordering key gets a stored key that is stable and distinct', async () => {
     const parts = bench()
     const subject = parts.ingress()
     const long = 'k'.repeat(600)
@@ -127,7 +130,7 @@ describe('a delivery that is wrong in itself', () => {
   })
 
   it.each(cases)(
-    'by %s is discarded with what was wrong, writes nothing, and the next one is accepted',
+    'with %s is discarded with the reason logged and no row, and the next delivery is accepted',
     async (_name, sent, wrong) => {
       const parts = bench()
       const subject = parts.ingress({ maxMessageBytes: 2000 })
@@ -146,7 +149,7 @@ describe('a delivery that is wrong in itself', () => {
 
   it.each<[string, Sent['headers'], object]>([
     ['a tenant that is too long', { 'tenant-id': 'x'.repeat(129) }, { header: 'tenant-id', found: 129 }],
-  ])('by %s of a trusted publisher says so', async (_name, headers, wrong) => {
+  ])('with %s from a trusted publisher is logged with the header name', async (_name, headers, wrong) => {
     const parts = bench()
     const subject = parts.ingress({ trustApplicationHeaders: true })
     parts.put(named({ 'litebus-message-id': 'a', ...headers }))
@@ -160,7 +163,7 @@ describe('a delivery that is wrong in itself', () => {
     await subject.stop()
   })
 
-  it('by its authorization says so, within an invocation wrapper too', async () => {
+  it('that authorization refuses is logged with the reason, also from an invocation wrapper', async () => {
     const parts = bench()
     const subject = parts.ingress({
       authorizeDelivery({ messageId }) {
@@ -192,23 +195,31 @@ describe('a delivery that is wrong in itself', () => {
       { part: 'size', expected: 'x'.repeat(5000) },
       { reason: 'size', expected: 'x'.repeat(120) },
     ],
-  ])('as somebody says who names %s is logged within bounds', async (_name, deliveryFault, wrong) => {
-    const parts = bench()
-    parts.before = () => {
-      throw Object.assign(new InboxIngressError('secret'), { deliveryFault })
-    }
-    const subject = parts.ingress()
-    parts.order('a')
-    await subject.start()
-    await parts.clock.advance(1)
-    const fields = { eventId: 3005, source: 'billing', terminal: 'discarded', code: 'INBOX_INGRESS_REFUSED' }
-    expect(parts.logged.find(({ fields: { eventId } }) => eventId === 3005)?.fields).toEqual({
-      ...given,
-      ...fields,
-      ...wrong,
-    })
-    await subject.stop()
-  })
+  ])(
+    'whose custom error names %s is logged with only known, bounded fields',
+    async (_name, deliveryFault, wrong) => {
+      const parts = bench()
+      parts.before = () => {
+        throw Object.assign(new InboxIngressError('secret'), { deliveryFault })
+      }
+      const subject = parts.ingress()
+      parts.order('a')
+      await subject.start()
+      await parts.clock.advance(1)
+      const fields = {
+        eventId: 3005,
+        source: 'billing',
+        terminal: 'discarded',
+        code: 'INBOX_INGRESS_REFUSED',
+      }
+      expect(parts.logged.find(({ fields: { eventId } }) => eventId === 3005)?.fields).toEqual({
+        ...given,
+        ...fields,
+        ...wrong,
+      })
+      await subject.stop()
+    },
+  )
 
   it.each(['{"id":"1"}', '{"id":"1"} '])(
     'with the limit of 10 bytes, %p is accepted only if it fits',

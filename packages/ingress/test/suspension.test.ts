@@ -4,8 +4,8 @@ import { sleep } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
 import { bench } from './arrange.ts'
 
-describe('an outage of the store that was', () => {
-  it('given up is asked about again when a probe never answers', async () => {
+describe('suspension during a store outage', () => {
+  it('probes again when a probe hangs', async () => {
     const parts = bench()
     let down = true
     let probes = 0
@@ -26,7 +26,7 @@ describe('an outage of the store that was', () => {
     await subject.stop()
   })
 
-  it('given up after a handoff was is waited for as well, and leaves intake paused for neither', async () => {
+  it('that follows a handoff suspension ends with neither pause reason left', async () => {
     const parts = bench()
     let down = true
     let publishes = 0
@@ -69,7 +69,7 @@ describe('an outage of the store that was', () => {
   })
 })
 
-it('ends an outage that was given up while the subscription was being made again', async () => {
+it('ends even if it began during a resubscribe', async () => {
   const parts = bench()
   let down = true
   parts.before = () => {

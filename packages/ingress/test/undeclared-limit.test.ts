@@ -5,7 +5,7 @@ import { bench, contractHeaders } from './arrange.ts'
 const hourMs = 3_600_000
 
 it.each([true, false])(
-  'a message that keeps failing is not lost to a limit that nobody declared, where the source can delay: %p',
+  'a message that keeps failing is not lost to an undeclared delivery limit, with delayedDelivery %p',
   async (delayedDelivery) => {
     const parts = bench([{ name: 'billing', deliveryLimit: 8 }])
     const broker = memoryTransport({ broker: parts.broker })
