@@ -33,7 +33,7 @@ const missing = Object.assign(new Error('This server does not host this topic-pa
   type: 'UNKNOWN_TOPIC_OR_PARTITION',
 })
 
-it('keeps the connection of other calls when one is answered with an error', async () => {
+it('keeps the shared connection when one call gets an error response', async () => {
   const { made, make } = administrators()
   const admin = createAdminCalls({ make, isAnswer, limits })
   const refused = admin.call(() => Promise.reject(new Error('retries exceeded', { cause: missing })))
@@ -43,7 +43,7 @@ it('keeps the connection of other calls when one is answered with an error', asy
   expect(made).toEqual([{ connected: true }])
 })
 
-it('asks again over another connection when that of a first call was given up for another call', async () => {
+it('retries a call on a new connection when another call caused the shared one to be dropped', async () => {
   const { made, make } = administrators()
   const admin = createAdminCalls({ make, isAnswer, limits })
   const first = admin.call((to) => to.describeCluster())
@@ -55,14 +55,14 @@ it('asks again over another connection when that of a first call was given up fo
   expect(made).toEqual([{ connected: false }, { connected: true }])
 })
 
-it('does not repeat a call that fails over a connection of its own', async () => {
+it('does not retry a call that fails on a connection opened for it', async () => {
   const { made, make } = administrators()
   const admin = createAdminCalls({ make, isAnswer, limits })
   await expect(admin.call(() => Promise.reject(new Error('Connection timeout')))).rejects.toThrow('timeout')
   expect(made).toEqual([{ connected: false }])
 })
 
-it('opens no other connection for a call that a close has ended', async () => {
+it('does not reconnect for a call that close has ended', async () => {
   const { made, make } = administrators()
   const admin = createAdminCalls({ make, isAnswer, limits })
   const asked = admin.call((to) => to.describeCluster())
@@ -71,7 +71,7 @@ it('opens no other connection for a call that a close has ended', async () => {
   expect(made).toEqual([{ connected: false }])
 })
 
-it('connects again after the broker has answered a connect with an error', async () => {
+it('reconnects after the broker responds to a connect with an error', async () => {
   const { made, make } = administrators()
   const admin = createAdminCalls({
     make: () => (made.length === 0 ? { ...make(), connect: () => Promise.reject(missing) } : make()),
@@ -82,17 +82,14 @@ it('connects again after the broker has answered a connect with an error', async
   await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
 })
 
-it.each(['connect', 'describeCluster'])(
-  'gives up an administrator whose %s is never answered',
-  async (call) => {
-    const { made, make } = administrators()
-    const silent = { ...make(), [call]: () => Promise.withResolvers<never>().promise }
-    const next = [silent]
-    const admin = createAdminCalls({ make: () => next.pop() ?? make(), isAnswer, limits })
-    const first = admin.call((to) => to.describeCluster()).catch(String)
-    await clock.advance(1000)
-    expect(await first).toMatch('no answer within 1000 ms')
-    await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
-    expect(made).toEqual([{ connected: false }, { connected: true }])
-  },
-)
+it.each(['connect', 'describeCluster'])('replaces an admin client whose %s hangs', async (call) => {
+  const { made, make } = administrators()
+  const silent = { ...make(), [call]: () => Promise.withResolvers<never>().promise }
+  const next = [silent]
+  const admin = createAdminCalls({ make: () => next.pop() ?? make(), isAnswer, limits })
+  const first = admin.call((to) => to.describeCluster()).catch(String)
+  await clock.advance(1000)
+  expect(await first).toMatch('no answer within 1000 ms')
+  await expect(admin.call((to) => to.describeCluster())).resolves.toEqual({ brokers: [] })
+  expect(made).toEqual([{ connected: false }, { connected: true }])
+})

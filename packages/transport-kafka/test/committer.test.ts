@@ -49,7 +49,7 @@ function turn(): Promise<void> {
 }
 
 describe('a committer', () => {
-  it('commits what finished in one turn with one request, and answers when the broker has', async () => {
+  it('commits the offsets finished in one tick with one request, and resolves after the broker responds', async () => {
     const { commits, finish } = arrange()
     const results: string[] = []
     for (const offset of [0, 1, 2]) void finish(offset).then((result) => results.push(result))
@@ -63,7 +63,7 @@ describe('a committer', () => {
     expect(results).toEqual(['settled', 'settled', 'settled'])
   })
 
-  it('keeps its interval between two commits, unless so many wait that it is not worth it', async () => {
+  it('waits for the commit interval unless the pending count reaches its threshold', async () => {
     const { clock, commits, finish } = arrange({ count: 2 })
     void finish(0)
     await turn()
@@ -85,7 +85,7 @@ describe('a committer', () => {
     expect(commits[2]?.offsets).toMatchObject([{ offset: 4n }])
   })
 
-  it('tries a failed commit again while its assignment stands, and answers then', async () => {
+  it('retries a failed commit while the assignment lasts, and resolves on success', async () => {
     const { clock, commits, failures, finish } = arrange()
     const result = finish(0)
     await turn()
@@ -98,7 +98,7 @@ describe('a committer', () => {
     expect(failures).toHaveLength(1)
   })
 
-  it('tries at once when more comes to a commit that failed and was full', async () => {
+  it('retries a failed full commit at once when another offset finishes', async () => {
     const { commits, finish } = arrange({ count: 2 })
     const results = [finish(0), finish(1), finish(2)]
     await turn()
@@ -111,7 +111,7 @@ describe('a committer', () => {
     expect(await Promise.all(results)).toEqual(['settled', 'settled', 'settled', 'settled'])
   })
 
-  it('commits nothing once its assignment is over, and answers unknown', async () => {
+  it('commits nothing after its assignment ends, and resolves with unknown', async () => {
     const { clock, commits, committer, finish, failures } = arrange()
     const underWay = finish(0)
     await turn()

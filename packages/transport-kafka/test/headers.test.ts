@@ -17,7 +17,7 @@ const writeRecordHeaders = (of: OutboundMessage): Readonly<Record<string, string
   (createHeaderWriter()(of)?.headers ?? {}) as Readonly<Record<string, string>>
 
 describe('headers of Kafka', () => {
-  it('carry id and content type, which are no headers of the application when they are read', () => {
+  it('carry the id and content type, which are not read back as application headers', () => {
     const headers = writeRecordHeaders(message({ contentType: 'text/plain', headers: { own: 'ž' } }))
     expect(readRecordHeaders({ headers, value })).toEqual({
       headers: { own: Buffer.from('ž') },
@@ -33,7 +33,7 @@ describe('headers of Kafka', () => {
   })
 
   it.each([wireHeaders.messageId, 'other'])(
-    'of the application arrive as they were, whatever they are called, beside %s',
+    'of the application round-trip under any name, alongside %s',
     (name) => {
       const own = { 'message-id': '<4711@mail.example>', 'content-type': 'message/rfc822' }
       for (const id of ['id-1', 'another'])
@@ -57,11 +57,11 @@ describe('headers of Kafka', () => {
     [{ headers: { number: 5 as unknown as string } }],
     [{ headers: { half: '\ud800' } }],
     [{ messageId: '\ud800' }],
-  ])('are refused where they could not be read again: case %#', (parts) => {
+  ])('are refused if they could not be read back: case %#', (parts) => {
     expect(createHeaderWriter()(message(parts))).toBeUndefined()
   })
 
-  it('are counted as they are written, also where a property of the message takes the place of a header', () => {
+  it('are sized as written, including those that carry message properties', () => {
     const name = fc.oneof(fc.constantFrom('content-type', 'message-id', wireHeaders.messageId), fc.string())
     fc.assert(
       fc.property(fc.dictionary(name, fc.string({ unit: 'grapheme' })), (given) => {
@@ -78,7 +78,7 @@ describe('headers of Kafka', () => {
     )
   })
 
-  it('are read totally: bytes, empty ones, and several of one name, of which the last counts', () => {
+  it('are read in any form: bytes, empty or repeated, where the last message id wins', () => {
     const id = [Buffer.from('first'), Buffer.from('last')]
     const headers = { 'message-id': id, raw: Uint8Array.of(0, 255), empty: new Uint8Array(), many: id }
     expect(readRecordHeaders({ headers, value })).toEqual({
@@ -98,7 +98,7 @@ describe('headers of Kafka', () => {
   })
 
   it.each(['msg.origin-destination', 'msg.redrive-id'])(
-    'have room beyond the limit in a copy, which has %s',
+    'may exceed the size limit in a copy marked by %s',
     (name) => {
       const prepare = createRecordPreparation({ maxMessageBytes: 1000 })
       const body = new Uint8Array(1000)
@@ -107,7 +107,7 @@ describe('headers of Kafka', () => {
     },
   )
 
-  it('keep every name, also one that means something to an object', () => {
+  it('keep names such as __proto__ and constructor', () => {
     const given = JSON.parse('{"__proto__":"own","constructor":"own"}') as Record<string, string>
     const headers = writeRecordHeaders(message({ headers: given }))
     expect(Object.entries(readRecordHeaders({ headers, value }).headers)).toEqual([
@@ -118,7 +118,7 @@ describe('headers of Kafka', () => {
 })
 
 describe('keys of Kafka', () => {
-  it('are ordering keys, and any bytes come back as they were', () => {
+  it('are ordering keys, and any bytes round-trip', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const key = readKey(bytes)
@@ -144,7 +144,7 @@ describe('keys of Kafka', () => {
     ['a-little-bit-longer-string', -1486304829],
     ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
     ['abc', 479470107],
-  ])('have the partition that the Java client gives %s', (key, hash) => {
+  ])('map to the same partition as in the Java client: %s', (key, hash) => {
     const partitions = 2 ** 20 - 3
     expect(partitionOfKey(Buffer.from(key), partitions)).toBe((hash & 0x7fffffff) % partitions)
   })

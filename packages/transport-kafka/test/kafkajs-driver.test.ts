@@ -22,11 +22,11 @@ async function write(client: KafkaJsClient): Promise<void> {
   await producer.write('orders', [record(0), record(1), record(0)])
 }
 
-it('takes a write for confirmed when every partition was answered', async () => {
+it('confirms a write when every partition has a response', async () => {
   await expect(write(clientAnswering(0, 1))).resolves.toBeUndefined()
 })
 
-it('confirms no record of a partition for which the client brings no answer, though it resolves', async () => {
+it('fails the records of a partition without a response, even though the client resolves', async () => {
   await expect(write(clientAnswering(0))).rejects.toMatchObject({
     failures: [undefined, new Error('no answer for partition 1'), undefined],
   })
@@ -69,13 +69,13 @@ it.each([
   [{ maxMessageBytes: 5_000_000 }, 5_065_536, 5_065_536],
   [{ consumerOptions: { maxBytes: 5 } }, 1_114_112, 5],
 ])(
-  'fetches no more than the largest record batch at once, unless it is told otherwise: %j',
+  'limits a fetch to the largest record batch by default: %j',
   async (options, maxBytesPerPartition, maxBytes) => {
     expect((await askedFor(options)).consumer).toMatchObject({ maxBytesPerPartition, maxBytes })
   },
 )
 
-it('never lets a consumer restart by itself, whatever the user says of retries', async () => {
+it('disables automatic consumer restarts, regardless of the retry options', async () => {
   const { consumer } = await askedFor({
     consumerOptions: {
       retry: { retries: 3, restartOnFailure: () => Promise.resolve(true) },
@@ -89,7 +89,7 @@ it('never lets a consumer restart by itself, whatever the user says of retries',
   expect([retries, await restartOnFailure(), consumer['allowAutoTopicCreation']]).toEqual([3, false, false])
 })
 
-it('writes each record to its partition as an idempotent producer, whatever the user says of producers', async () => {
+it('forces an idempotent producer and explicit partitions, regardless of the producer options', async () => {
   const { producer } = await askedFor({
     producerOptions: { idempotent: false, createPartitioner: () => () => 0, allowAutoTopicCreation: true },
   })

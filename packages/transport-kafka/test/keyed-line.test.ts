@@ -20,8 +20,8 @@ function lineOf(keys: string) {
   return { line, take }
 }
 
-describe('a line that keeps the order of keys', () => {
-  it('holds up only what has the key of a record that went back', () => {
+describe('a line that preserves per-key order', () => {
+  it('blocks only records with the key of a returned record', () => {
     const { line, take } = lineOf('aab.a')
     expect(take()).toBe(0)
     line.putBack(0n, 500)
@@ -34,7 +34,7 @@ describe('a line that keeps the order of keys', () => {
     expect(take(500)).toBe(4)
   })
 
-  it('lets no record without a key wait for another one', () => {
+  it('never blocks an unkeyed record behind another record', () => {
     const { line, take } = lineOf('...')
     take()
     line.putBack(0n, 500)
@@ -42,7 +42,7 @@ describe('a line that keeps the order of keys', () => {
     expect(take(500)).toBe(0)
   })
 
-  it('loses no record, and finishes those of one key in their order, whatever goes back or is lost', () => {
+  it('loses no record and keeps per-key order under any returns and rewinds', () => {
     const step = fc.constantFrom('finish', 'back', 'later', 'rewind')
     fc.assert(
       fc.property(

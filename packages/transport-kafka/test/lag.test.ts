@@ -3,7 +3,7 @@ import { noTelemetry, type Telemetry } from '@litebus/core'
 import { sdkTelemetry } from '../../../integration-tests/telemetry/sdk-recorder.ts'
 import { arrangeSubscription } from './support/arrange-subscription.ts'
 
-it('shows how far each assigned partition is behind, and no other', async () => {
+it('reports the lag of assigned partitions only', async () => {
   const gauges = new Map<string, () => number | undefined>()
   const telemetry: Telemetry = {
     ...noTelemetry,
@@ -29,7 +29,7 @@ it('shows how far each assigned partition is behind, and no other', async () => 
   expect(shown()).toEqual({})
 })
 
-it('shows the lag through the SDK of OpenTelemetry', async () => {
+it('reports the lag through the OpenTelemetry SDK', async () => {
   await using sdk = sdkTelemetry()
   const { kafka, clock, nth, subscription } = await arrangeSubscription({ telemetry: sdk.telemetry })
   const shown = () =>

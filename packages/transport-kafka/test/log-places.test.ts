@@ -3,8 +3,8 @@ import { isLiteBusError, silentLogger } from '@litebus/core'
 import { arrangeSubscription as arrange } from './support/arrange-subscription.ts'
 import { plainMetadata } from './support/fake-kafka.ts'
 
-describe('the place of a Kafka subscription in its log', () => {
-  it('commits where a new group starts, so that a record deleted before it was read is noticed', async () => {
+describe('the log position of a Kafka subscription', () => {
+  it('is committed when a new group starts, so that a record deleted unread is detected', async () => {
     const { kafka } = await arrange()
     expect(kafka.commits[0]).toEqual([
       { partition: 0, offset: 0n, metadata: plainMetadata },
@@ -12,7 +12,7 @@ describe('the place of a Kafka subscription in its log', () => {
     ])
   })
 
-  it('takes no fetch that does not start where the partition goes on, and sends the client back there', async () => {
+  it('is restored by a seek when a fetch starts at another offset', async () => {
     const { kafka, ids } = await arrange()
     kafka.bounds.set(0, { first: 0n, end: 20n })
     await kafka.fetch(0, [5, 6])
@@ -23,7 +23,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect(ids()).toEqual(['0-3', '0-4'])
   })
 
-  it('fails aloud when the log does not hold what is next, with its own place committed again', async () => {
+  it('fails the subscription if it is out of range, and is committed again', async () => {
     const { kafka, subscription, failures, ids } = await arrange()
     kafka.bounds.set(0, { first: 5n, end: 20n })
     await kafka.fetch(0, [5, 6])
@@ -34,7 +34,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect(await subscription.stop({ budgetMs: 0 })).toEqual({ unsettled: 0 })
   })
 
-  it('goes on at the first record that is left where the options say so', async () => {
+  it('moves to the earliest record with onOffsetOutOfRange earliest', async () => {
     const { kafka, clock, subscription, ids } = await arrange({ onOffsetOutOfRange: 'earliest' })
     kafka.bounds.set(0, { first: 5n, end: 20n })
     await kafka.fetch(0, [5, 6])
@@ -44,7 +44,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect([subscription.state, ids()]).toEqual(['consuming', ['0-5', '0-6']])
   })
 
-  it('commits what has no record, as control records do, when nothing before it is open', async () => {
+  it('is committed past offsets without records, such as control records, when no earlier record is open', async () => {
     const { kafka, clock, nth } = await arrange()
     await kafka.fetch(0, [0])
     void nth(0).accept()
@@ -61,7 +61,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect(kafka.committed.get(0)?.offset).toBe(4n)
   })
 
-  it('does not pass over records because of a fetch without any that began elsewhere', async () => {
+  it('is not advanced by an empty fetch that started at another offset', async () => {
     const { kafka, ids } = await arrange()
     kafka.bounds.set(0, { first: 0n, end: 20n })
     await kafka.members[0]?.onRecords({
@@ -76,7 +76,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect(ids()).toEqual(['0-0', '0-1'])
   })
 
-  it('believes a gap in the log only when the client has come over it again and again', async () => {
+  it('skips a gap in the log only after several fetches have shown it', async () => {
     const { kafka, ids } = await arrange()
     kafka.bounds.set(0, { first: 0n, end: 20n })
     for (let times = 0; times < 4; times += 1) {
@@ -97,7 +97,7 @@ describe('the place of a Kafka subscription in its log', () => {
   it.each([
     ['are left', true],
     ['went with it', false],
-  ])('says that its topic was made again, when the offsets of the old one %s', async (_, areLeft) => {
+  ])('is reported as belonging to a recreated topic when the old offsets %s', async (_, areLeft) => {
     const lines: string[] = []
     const { kafka, clock, nth } = await arrange({
       logger: { ...silentLogger, error: (line) => lines.push(line) },
@@ -120,7 +120,7 @@ describe('the place of a Kafka subscription in its log', () => {
     ])
   })
 
-  it('notices a topic that was made again although its id could not be read at the assignment', async () => {
+  it('is reset for a recreated topic even if the topic id could not be read at assignment', async () => {
     const warnings: string[] = []
     const { kafka, clock, nth } = await arrange({
       logger: { ...silentLogger, warn: (line) => warnings.push(line) },
@@ -143,7 +143,7 @@ describe('the place of a Kafka subscription in its log', () => {
     expect(warnings).toContainEqual(expect.stringContaining('the id of the topic could not be read'))
   })
 
-  it('is the first record again where the topic is another one under the same name, now or at the next assignment', async () => {
+  it('is reset to the first record for a recreated topic, while consuming or at the next assignment', async () => {
     const { kafka, clock, nth } = await arrange()
     kafka.log = 'first'
     kafka.assign(0, 1)

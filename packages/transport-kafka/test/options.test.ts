@@ -32,7 +32,7 @@ describe('options of the Kafka transport', () => {
     expect(make).not.toThrow(/secret/u)
   })
 
-  it('name what the transport needs of the client for itself', () => {
+  it('refuse client options that the transport must control', () => {
     const make = () =>
       kafkaTransport({
         brokers: 'a:9092',
@@ -50,7 +50,7 @@ describe('options of the Kafka transport', () => {
       expect(make).toThrow(fault)
   })
 
-  it('are refused where heartbeats, which KafkaJS sends between fetches, would come too late for the session', () => {
+  it('are refused if the fetch wait would delay KafkaJS heartbeats beyond the session timeout', () => {
     const fetchMaxWaitMs = 10_000
     expect(() =>
       kafkaTransport({
@@ -63,14 +63,14 @@ describe('options of the Kafka transport', () => {
     expect(() => kafkaTransport({ brokers: 'a:9092', fetchMaxWaitMs })).not.toThrow()
   })
 
-  it('name a compression that the client has no codec for, and take one that is registered', () => {
+  it('refuse a compression without a codec, and accept a registered one', () => {
     const make = (compression: number) => () => kafkaTransport({ brokers: 'a:9092', compression })
     for (const missing of [kafkajs.CompressionTypes.Snappy, 9])
       expect(make(missing)).toThrow(/codec for compression \d, found none; register it/u)
     expect(make(kafkajs.CompressionTypes.GZIP)).not.toThrow()
   })
 
-  it('take brokers as a list or as one text', () => {
+  it('accept brokers as a list or a comma-separated string', () => {
     expect(() => kafkaTransport({ brokers: 'a:9092, b:9092' })).not.toThrow()
     expect(() => kafkaTransport({ brokers: [] })).toThrow(/host:9092/u)
   })
@@ -83,8 +83,8 @@ describe('options of the Kafka transport', () => {
   })
 })
 
-describe('a client of the user', () => {
-  it('is refused where its consumers tell nothing of their assignments', async () => {
+describe('a user-supplied client', () => {
+  it('is refused if its consumers emit no assignment events', async () => {
     const consumer = {
       connect: () => Promise.resolve(),
       disconnect: () => Promise.resolve(),
@@ -106,7 +106,7 @@ describe('a client of the user', () => {
   })
 })
 
-describe('texts of errors', () => {
+describe('error messages', () => {
   it('carry no credentials', () => {
     const options = { clientOptions: { sasl: { mechanism: 'plain', username: 'app', password: 's3cret!' } } }
     const error = new Error('plain: app at //app:s3cret!@host with s3cret! refused')
@@ -114,8 +114,8 @@ describe('texts of errors', () => {
   })
 })
 
-describe('what a write rejects with', () => {
-  it('is a refusal only where nothing was stored for certain', () => {
+describe('a write error', () => {
+  it('counts as a refusal only if it is certain that nothing was stored', () => {
     const wrapped = Object.assign(new Error('x'), { cause: { type: 'MESSAGE_TOO_LARGE' } })
     expect(refusalOf(wrapped)).toEqual({ protocolError: 'MESSAGE_TOO_LARGE' })
     expect(refusalOf({ type: 'REQUEST_TIMED_OUT' })).toBeUndefined()
@@ -125,7 +125,7 @@ describe('what a write rejects with', () => {
   })
 })
 
-describe('where a partition starts', () => {
+describe('the start offset of a partition', () => {
   const request = { group: 'g', topic: 't', partitions: [0] }
   const driver = (committed: bigint | undefined) => ({
     committedOffsets: () =>
@@ -144,7 +144,7 @@ describe('where a partition starts', () => {
   })
 
   it.each([4n, 10n, -2n])(
-    'is refused at %s, which the log does not hold, and named with both sides',
+    'is refused at the out-of-range offset %s, naming the offset and the valid range',
     async (committed) => {
       const error: unknown = await findStarts(driver(committed), request, fail).catch(
         (thrown: unknown) => thrown,
@@ -154,7 +154,7 @@ describe('where a partition starts', () => {
     },
   )
 
-  it('is the first record there where the options say so, and an error is logged', async () => {
+  it('falls back to the first record with onOffsetOutOfRange earliest, and logs an error', async () => {
     const lines: string[] = []
     const logger = { ...silentLogger, error: (line: string) => lines.push(line) }
     const starts = await findStarts(driver(4n), request, { onOffsetOutOfRange: 'earliest', logger })
@@ -162,7 +162,7 @@ describe('where a partition starts', () => {
     expect(lines).toHaveLength(1)
   })
 
-  it('is said aloud where there are records and no offset: they may have expired', async () => {
+  it('causes a warning if there are records but no committed offsets, which may have expired', async () => {
     const lines: string[] = []
     const logger = { ...silentLogger, warn: (line: string) => lines.push(line) }
     await findStarts(driver(7n), request, { onOffsetOutOfRange: 'fail', logger })

@@ -19,11 +19,11 @@ function takeAll(line: PartitionLine<Placed>, nowMs: number): readonly string[] 
 }
 
 describe('the line of a partition', () => {
-  it('hands out in the order of the log', () => {
+  it('dispatches in offset order', () => {
     expect(takeAll(lineOf(1, 2, 5), 0)).toEqual(['1', '2', '5'])
   })
 
-  it('puts a record back before those behind it, and says that it was handed out before', () => {
+  it('requeues a record ahead of later ones, and counts the redelivery', () => {
     const line = lineOf(1, 2)
     line.take(0)
     line.putBack(1n, 0)
@@ -31,7 +31,7 @@ describe('the line of a partition', () => {
     expect(takeAll(line, 0)).toEqual(['2'])
   })
 
-  it('holds everything behind a record until its time has come', () => {
+  it('blocks later records until the delay of a returned record has passed', () => {
     const line = lineOf(1, 2)
     line.take(0)
     line.putBack(1n, 500)
@@ -40,7 +40,7 @@ describe('the line of a partition', () => {
     expect(takeAll(line, 500)).toEqual(['1', '2'])
   })
 
-  it('hands out nothing after a return until what is in flight has ended, in the order of the log again', () => {
+  it('waits for in-flight records after a return, then dispatches in offset order', () => {
     const line = lineOf(1, 2, 3, 4)
     for (let taken = 0; taken < 3; taken += 1) line.take(0)
     line.putBack(1n, 0)
@@ -51,7 +51,7 @@ describe('the line of a partition', () => {
     expect(takeAll(line, 0)).toEqual(['1', '3', '4'])
   })
 
-  it('puts everything in flight back when the connection is lost', () => {
+  it('requeues all in-flight records when the connection is lost', () => {
     const line = lineOf(1, 2, 3)
     line.take(0)
     line.take(0)
@@ -62,7 +62,7 @@ describe('the line of a partition', () => {
     expect(takeAll(line, 1000)).toEqual(['2', '3'])
   })
 
-  it('ignores what is no longer in flight', () => {
+  it('ignores records that are not in flight', () => {
     const line = lineOf(1)
     line.putBack(1n, 0)
     line.finish(9n)

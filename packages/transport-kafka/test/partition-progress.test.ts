@@ -17,7 +17,7 @@ describe('the progress of a partition', () => {
     expect(progress.commitPoint().offset).toBe(13n)
   })
 
-  it('counts offsets that hold no record as finished, but only those behind nothing open', () => {
+  it('counts offsets without records as finished only if no earlier record is open', () => {
     const progress = createPartitionProgress(start)
     progress.fetched([12n, 15n], 20n)
     expect(progress.committable).toBe(12n)
@@ -29,14 +29,14 @@ describe('the progress of a partition', () => {
     expect(progress.committable).toBe(25n)
   })
 
-  it('has something to commit at a start without a committed offset, and nothing after the confirmation', () => {
+  it('needs a commit after a start without a committed offset, until the commit is confirmed', () => {
     const progress = createPartitionProgress({ offset: 10n, isCommitted: false })
     expect(progress.dirty).toBe(true)
     progress.confirmed(progress.commitPoint())
     expect([progress.dirty, progress.committed]).toEqual([false, 10n])
   })
 
-  it('keeps what finished while a commit was under way for the next one', () => {
+  it('keeps offsets that finish during a commit for the next commit', () => {
     const progress = createPartitionProgress(start)
     progress.fetched([10n, 11n], 12n)
     progress.finish(10n)
@@ -57,7 +57,7 @@ describe('the progress of a partition', () => {
     expect(progress.retryOf(11n)).toEqual({ attempt: 2 })
   })
 
-  it('has something to commit when only a retry changed, until that is confirmed', () => {
+  it('needs a commit when only a retry changed, until the commit is confirmed', () => {
     const progress = createPartitionProgress(start)
     progress.fetched([10n], 11n)
     progress.returned(10n, { attempt: 1 })
@@ -108,7 +108,7 @@ describe('the progress of a partition', () => {
 })
 
 describe('the metadata of a commit', () => {
-  it('brings back what it was written with', () => {
+  it('round-trips', () => {
     const retry = fc.record(
       { attempt: fc.nat(), firstFailureAtMs: fc.integer({ min: 1, max: 8.64e15 }) },
       { requiredKeys: ['attempt'] },
@@ -125,7 +125,7 @@ describe('the metadata of a commit', () => {
     )
   })
 
-  it('stays within what the broker takes, the lowest offsets first', () => {
+  it('stays within the size limit of the broker, keeping the lowest offsets', () => {
     const many = Array.from(
       { length: 500 },
       (_, index): [bigint, { attempt: number; firstFailureAtMs: number }] => [
@@ -144,7 +144,7 @@ describe('the metadata of a commit', () => {
     '{"litebus":1,',
     '{"litebus":1,"retries":7}',
     '{"litebus":1,"retries":[7,["x",1,0],["5",-1,0],["5","1",0],[]]}',
-  ])('is nothing where it cannot be read: %s', (text) => {
+  ])('is empty if it cannot be parsed: %s', (text) => {
     expect(readCommitMetadata(text)).toEqual({ retries: new Map() })
   })
 })

@@ -26,7 +26,7 @@ function arrange({ failOpening = 0 } = {}) {
 }
 
 let place = 0
-/** Places that nobody else writes to, unless they are named. */
+/** The named partitions, or by default a partition that no other write uses. */
 const places = (...names: readonly string[]): ReadonlySet<string> =>
   new Set(names.length === 0 ? [String((place += 1))] : names)
 
@@ -41,14 +41,14 @@ describe('the producer in use', () => {
     expect(opened).toEqual([{ closed: false }])
   })
 
-  it('is given up after a failed write, so that no later write goes out under its id', async () => {
+  it('is replaced after a failed write, so that no later write uses its producer id', async () => {
     const { opened, producers } = arrange()
     await expect(producers.write(places(), failing)).rejects.toThrow('lost')
     await producers.write(places(), nothing)
     expect(opened).toEqual([{ closed: true }, { closed: false }])
   })
 
-  it('writes to no partition to which another write of its own is open: a fresh one does', async () => {
+  it('is replaced for a write to a partition that it is still writing to', async () => {
     const { opened, producers } = arrange()
     const { promise, resolve } = Promise.withResolvers<undefined>()
     const used: KafkaDriverProducer[] = []
@@ -68,7 +68,7 @@ describe('the producer in use', () => {
     expect(opened.map(({ closed }) => closed)).toEqual([true, true])
   })
 
-  it('is given up with a write that takes too long, and closed when that has ended', async () => {
+  it('is replaced when a write times out, and closed when that write ends', async () => {
     const { clock, opened, producers } = arrange()
     const { promise, resolve } = Promise.withResolvers<undefined>()
     const silent = producers.write(places(), () => promise).catch(() => 'too long')
@@ -81,7 +81,7 @@ describe('the producer in use', () => {
     expect(opened.map(({ closed }) => closed)).toEqual([true, false])
   })
 
-  it('sends nothing any more when it was opened too late', async () => {
+  it('sends nothing if it opens after the write has timed out', async () => {
     const { promise, resolve } = Promise.withResolvers<undefined>()
     const clock = manualClock()
     const producer: KafkaDriverProducer = { write: nothing, close: nothing }
@@ -103,7 +103,7 @@ describe('the producer in use', () => {
     expect(written).toBe(false)
   })
 
-  it('is closed only when those that still write have ended', async () => {
+  it('is closed only after its in-flight writes have ended', async () => {
     const { opened, producers } = arrange()
     const { promise, resolve } = Promise.withResolvers<undefined>()
     const slow = producers.write(places(), async () => {
@@ -117,7 +117,7 @@ describe('the producer in use', () => {
     expect(opened[0]?.closed).toBe(true)
   })
 
-  it('is asked for again by the next write when it could not be opened', async () => {
+  it('is opened again by the next write after a failure to open', async () => {
     const { opened, producers } = arrange({ failOpening: 1 })
     await expect(producers.write(places(), nothing)).rejects.toThrow(ProducerUnavailable)
     await producers.write(places(), nothing)

@@ -73,7 +73,7 @@ function turn(): Promise<void> {
 }
 
 describe('a publish lane', () => {
-  it('sends what came in one turn together, and gathers the next request meanwhile', async () => {
+  it('batches the messages of one tick, and collects the next request meanwhile', async () => {
     const { add, writes, status } = arrange()
     add('a')
     add('b')
@@ -88,7 +88,7 @@ describe('a publish lane', () => {
     expect(status()).toEqual({ a: 'confirmed', b: 'confirmed' })
   })
 
-  it('keeps a request within its bytes for each partition, without changing the order of one', async () => {
+  it('keeps a request within the per-partition byte limit, preserving partition order', async () => {
     const { add, writes } = arrange({ maxPartitionBytes: 10 })
     add('a', { bytes: 6 })
     add('other', { bytes: 6, partition: 1 })
@@ -101,7 +101,7 @@ describe('a publish lane', () => {
     }
   })
 
-  it('keeps a request of many partitions within the bytes that a broker reads', async () => {
+  it('keeps a multi-partition request within the request byte limit', async () => {
     const { add, writes } = arrange({ maxRequestBytes: 10 })
     for (const partition of [0, 1, 2]) add(String(partition), { bytes: 5, partition })
     for (const expected of [['0', '1'], ['2']]) {
@@ -111,7 +111,7 @@ describe('a publish lane', () => {
     }
   })
 
-  it('calls a failed request ambiguous, and sends nothing of a key behind what was not confirmed', async () => {
+  it('reports a failed request as ambiguous, and withholds later messages of the same key', async () => {
     const { add, writes, status, failures } = arrange()
     const chain = { broken: false, closed: false }
     add('first', { chain })
@@ -125,7 +125,7 @@ describe('a publish lane', () => {
     expect(failures).toHaveLength(1)
   })
 
-  it('calls it unavailable where no producer could be opened', async () => {
+  it('reports unavailable if no producer could be opened', async () => {
     const { add, writes, status } = arrange()
     add('a')
     await turn()
@@ -134,7 +134,7 @@ describe('a publish lane', () => {
     expect(status()).toEqual({ a: 'unavailable' })
   })
 
-  it('finds the message that makes a request refused, and confirms the others', async () => {
+  it('isolates the message that causes a refusal, and confirms the others', async () => {
     const { lane, add, writes, outcomes, status } = arrange()
     for (const name of ['a', 'b', 'bad', 'c']) add(name)
     let answered = 0
@@ -153,7 +153,7 @@ describe('a publish lane', () => {
     expect(outcomes['bad']).toMatchObject({ failure: { code: 'MESSAGE_TOO_LARGE' } })
   })
 
-  it('looks for no message where the state of the topic is the reason, and says that it is', async () => {
+  it('rejects the whole request without splitting it when the topic state causes the refusal', async () => {
     const { add, writes, outcomes } = arrange()
     add('a')
     add('b')
@@ -165,7 +165,7 @@ describe('a publish lane', () => {
     expect(writes).toHaveLength(1)
   })
 
-  it('does not take a refusal for an answer about one message where the request had several partitions', async () => {
+  it('reports a refused multi-partition request as ambiguous', async () => {
     const { add, writes, status } = arrange()
     add('a')
     add('b', { partition: 1 })
@@ -176,7 +176,7 @@ describe('a publish lane', () => {
     expect(writes).toHaveLength(1)
   })
 
-  it('does not send what nobody waits for any more', async () => {
+  it('does not send a cancelled message', async () => {
     const { add, writes } = arrange()
     add('a')
     await turn()
@@ -190,7 +190,7 @@ describe('a publish lane', () => {
     expect(writes[1]?.values).toEqual(['b'])
   })
 
-  it('answers each record for itself where the client tells them apart', async () => {
+  it('reports an outcome per record if the client reports failures per record', async () => {
     const { add, writes, outcomes, status } = arrange()
     const key: KeyChain = { broken: false, closed: false }
     add('stored', { partition: 0 })
@@ -204,7 +204,7 @@ describe('a publish lane', () => {
     expect([writes.length, key.broken]).toEqual([1, true])
   })
 
-  it('looks for the one among the refused by halves, and leaves alone what its key holds back', async () => {
+  it('bisects the refused records, and does not resend those blocked by their key', async () => {
     const { add, writes, status } = arrange()
     const key: KeyChain = { broken: false, closed: false }
     for (const name of ['a', 'b', 'c']) add(name, { partition: 1 })

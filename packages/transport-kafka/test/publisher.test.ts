@@ -24,7 +24,7 @@ function arrange(more: Partial<KafkaTransportOptions> = {}) {
 }
 
 describe('the Kafka publisher', () => {
-  it('answers what a broker never answers when the time is up: sent is ambiguous, waiting is unavailable', async () => {
+  it('times out a hung publish: a sent message is ambiguous, a queued one is not confirmed', async () => {
     const { kafka, clock, publisher } = arrange()
     kafka.holdWrites = true
     const first = publisher.publish([message('sent')])
@@ -36,7 +36,7 @@ describe('the Kafka publisher', () => {
     expect((await second)[0]?.status).toMatch(/ambiguous|unavailable/u)
   })
 
-  it('answers at once when its caller gives up', async () => {
+  it('resolves at once when the caller aborts', async () => {
     const { kafka, clock, publisher } = arrange()
     kafka.holdWrites = true
     const controller = new AbortController()
@@ -46,7 +46,7 @@ describe('the Kafka publisher', () => {
     expect(await publishing).toMatchObject([{ status: 'ambiguous', failure: { code: 'PUBLISH_CANCELLED' } }])
   })
 
-  it('answers each message that it was given, though its caller uses the list again', async () => {
+  it('returns an outcome for every message even if the caller reuses the array', async () => {
     const { publisher } = arrange()
     const list = [message('a'), message('b')]
     const publishing = publisher.publish(list)
@@ -54,7 +54,7 @@ describe('the Kafka publisher', () => {
     expect(await publishing).toEqual([{ status: 'confirmed' }, { status: 'confirmed' }])
   })
 
-  it('sends messages of one key to one partition in one request, and those without a key in turn', async () => {
+  it('sends messages of one key to one partition in one request, and unkeyed ones round-robin', async () => {
     const { kafka, publisher } = arrange()
     await publisher.publish([1, 2, 3].map((n) => message(`k-${String(n)}`, { orderingKey: 'key' })))
     expect(new Set(kafka.writes[0]?.map(({ partition }) => partition)).size).toBe(1)
@@ -63,7 +63,7 @@ describe('the Kafka publisher', () => {
     expect(kafka.writes).toHaveLength(2)
   })
 
-  it('asks for a topic once, and again after it was missing', async () => {
+  it('looks a topic up again after it was missing', async () => {
     const { kafka, publisher } = arrange()
     kafka.exists = false
     expect(await publisher.publish([message('a')])).toMatchObject([
@@ -73,7 +73,7 @@ describe('the Kafka publisher', () => {
     expect(await publisher.publish([message('a')])).toEqual([{ status: 'confirmed' }])
   })
 
-  it('asks for a topic again where a question about it was never answered', async () => {
+  it('looks a topic up again after a lookup hangs', async () => {
     const { kafka, clock, publisher } = arrange()
     const describeTopic = kafka.describeTopic.bind(kafka)
     kafka.describeTopic = () => new Promise(() => undefined)
@@ -86,7 +86,7 @@ describe('the Kafka publisher', () => {
     expect(await second).toEqual([{ status: 'confirmed' }])
   })
 
-  it('names a permission that is missing for the topic itself', async () => {
+  it('reports a missing topic permission as an authorization failure', async () => {
     const { kafka, publisher } = arrange()
     kafka.describeTopic = () => Promise.reject(new Error('TOPIC_AUTHORIZATION_FAILED'))
     kafka.refusalOf = (error) => ({ protocolError: (error as Error).message })
@@ -95,7 +95,7 @@ describe('the Kafka publisher', () => {
     ])
   })
 
-  it('logs writes that fail again and again once a minute, with their number', async () => {
+  it('logs repeated write failures once a minute, with their count', async () => {
     const lines: unknown[] = []
     const logger = { ...silentLogger, warn: (...line: unknown[]) => lines.push(line) }
     const { kafka, clock, publisher } = arrange({ logger })

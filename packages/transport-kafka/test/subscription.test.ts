@@ -10,7 +10,7 @@ import { fakeKafka, plainMetadata } from './support/fake-kafka.ts'
 const minute = 60_000
 
 describe('a Kafka subscription', () => {
-  it('holds a partition for a return of ten minutes while the other goes on, and keeps its order', async () => {
+  it('blocks a partition in order during a ten-minute return delay, while the other partition continues', async () => {
     const { kafka, clock, ids, nth } = await arrange({ maxInFlight: 1 })
     await kafka.fetch(0, [0, 1])
     expect(await nth(0).returnToQueue({ delayMs: 10 * minute })).toBe('settled')
@@ -26,7 +26,7 @@ describe('a Kafka subscription', () => {
     expect(ids().at(-1)).toBe('0-1')
   })
 
-  it('carries attempt and first failure in the commit, and gives them to whoever goes on after a crash', async () => {
+  it('commits the attempt and first failure time, and restores them after a crash', async () => {
     const { kafka, clock, nth } = await arrange()
     const firstFailureAt = new Date(5000)
     await kafka.fetch(0, [0])
@@ -40,7 +40,7 @@ describe('a Kafka subscription', () => {
     expect(nth(1)).toMatchObject({ redelivered: true, attempt: 3, firstFailureAt })
   })
 
-  it('drops a pause with the assignment, and commits nothing for it afterwards', async () => {
+  it('drops a return delay when the partition is revoked, and commits nothing for it afterwards', async () => {
     const { kafka, clock, subscription, ids, nth } = await arrange()
     await kafka.fetch(0, [0, 1])
     await nth(0).returnToQueue({ delayMs: minute })
@@ -56,7 +56,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.calls.at(-1)).toBe('resume 1')
   })
 
-  it('commits what is finished before a rebalance takes the partitions away', async () => {
+  it('commits finished offsets before a rebalance revokes the partitions', async () => {
     const { kafka, nth } = await arrange({ commitIntervalMs: minute })
     await kafka.fetch(0, [0, 1, 2])
     void nth(0).accept()
@@ -65,7 +65,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.commits.at(-1)).toEqual([{ partition: 0, offset: 1n, metadata: plainMetadata }])
   })
 
-  it('revokes what was handed out when the connection is lost, and hands it out again when the broker answers', async () => {
+  it('revokes in-flight deliveries when the connection is lost, and redelivers them when the broker responds', async () => {
     const { kafka, clock, states, ids, nth } = await arrange()
     await kafka.fetch(0, [0, 1])
     await nth(1).accept()
@@ -83,7 +83,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.committed.get(0)?.offset).toBe(2n)
   })
 
-  it('joins again when its client gives up', async () => {
+  it('rejoins after its client crashes', async () => {
     const { kafka, clock, subscription, states } = await arrange()
     kafka.members[0]?.onEnded(new Error('crashed'))
     await clock.advance(1)
@@ -94,7 +94,7 @@ describe('a Kafka subscription', () => {
     ])
   })
 
-  it('goes on trying to join, once at a time', async () => {
+  it('keeps trying to join, one attempt at a time', async () => {
     const { kafka, clock, subscription } = await arrange()
     kafka.failingJoins = 3
     kafka.members[0]?.onEnded(new Error('crashed'))
@@ -105,7 +105,7 @@ describe('a Kafka subscription', () => {
     expect([kafka.members.length, subscription.state]).toEqual([2, 'consuming'])
   })
 
-  it('waits before it joins again where one session after the other ends soon after it began', async () => {
+  it('backs off before rejoining if consecutive sessions end quickly', async () => {
     const { kafka, clock } = await arrange()
     const end = async () => {
       kafka.members.pop()?.onEnded(new Error('crashed'))
@@ -117,14 +117,14 @@ describe('a Kafka subscription', () => {
     expect(kafka.members).toHaveLength(1)
   })
 
-  it('fails aloud where its client says that no other session would do better', async () => {
+  it('fails when its client reports an unrecoverable error', async () => {
     const { kafka, subscription, failures } = await arrange()
     const error = new TopologyMismatchError('expected a codec, found none')
     kafka.members[0]?.onEnded(error)
     expect([subscription.state, failures]).toEqual(['failed', [error]])
   })
 
-  it('commits no further than the first record that is open when the log has lost what comes next', async () => {
+  it('does not commit past the first open record when the next offset is out of range', async () => {
     const { kafka, clock, subscription, failures, nth } = await arrange()
     await kafka.fetch(0, [0, 1, 2])
     await Promise.all([nth(1).accept(), nth(2).accept()])
@@ -136,7 +136,7 @@ describe('a Kafka subscription', () => {
     expect(String(failures[0])).toMatch(/offset 0, .*found 100 to 200/u)
   })
 
-  it('fails aloud when its topic stays away for the grace, and not before', async () => {
+  it('fails only after its topic has been missing for missingSourceGraceMs', async () => {
     const { kafka, clock, subscription, failures } = await arrange({ missingSourceGraceMs: minute })
     kafka.exists = false
     await clock.advance(minute)
@@ -147,7 +147,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.members).toHaveLength(0)
   })
 
-  it('notices that its topic is gone though a question about it was never answered', async () => {
+  it('detects a deleted topic even after a topic lookup hangs', async () => {
     const { kafka, clock, subscription } = await arrange({ missingSourceGraceMs: minute })
     kafka.isSilent = true
     await clock.advance(minute)
@@ -157,7 +157,7 @@ describe('a Kafka subscription', () => {
     expect(subscription.state).toBe('failed')
   })
 
-  it('reads its committed offsets again where a request for them was never answered', async () => {
+  it('requests its committed offsets again after a request hangs', async () => {
     const { kafka, clock, subscription } = await arrange()
     kafka.isSilent = true
     kafka.assign(1)
@@ -168,7 +168,7 @@ describe('a Kafka subscription', () => {
     expect(subscription.state).toBe('consuming')
   })
 
-  it('leaves its client the time to try another broker before it gives up a start', async () => {
+  it('gives its client time to try another broker before it fails a start', async () => {
     const [kafka, clock] = [fakeKafka(), manualClock()]
     const options = resolveKafkaOptions({ brokers: 'fake:9092', clock })
     const describeTopic = (topic: string) =>
@@ -184,7 +184,7 @@ describe('a Kafka subscription', () => {
     expect((await starting).state).toBe('consuming')
   })
 
-  it('commits again where a commit was never answered', async () => {
+  it('commits again after a commit hangs', async () => {
     const { kafka, clock, nth } = await arrange()
     await kafka.fetch(0, [0])
     kafka.isSilent = true
@@ -196,7 +196,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.committed.get(0)?.offset).toBe(1n)
   })
 
-  it('stops fetching a partition whose records wait, without holding the fetch, and fetches it again', async () => {
+  it('pauses a partition with a backlog without blocking the fetch, and resumes it later', async () => {
     const { kafka, clock, nth } = await arrange({ maxInFlight: 1, prefetch: 2, fetchMaxWaitMs: 250 })
     const fetched = kafka.fetch(0, [0, 1, 2])
     await clock.advance(250)
@@ -209,7 +209,7 @@ describe('a Kafka subscription', () => {
     expect(kafka.calls.at(-1)).toBe('resume 0')
   })
 
-  it('leaves the group when it stops, with everything finished committed', async () => {
+  it('commits finished offsets and leaves the group on stop', async () => {
     const { kafka, clock, subscription, nth } = await arrange({ commitIntervalMs: minute })
     await kafka.fetch(1, [0, 1])
     void nth(0).accept()

@@ -3,12 +3,12 @@ import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
 import { fakeConfluent } from '../support/fake-confluent.ts'
 
 describe("Confluent's client", () => {
-  it('is refused when it is something else, such as the package', () => {
+  it('is refused if it is not a client instance, such as the module itself', () => {
     for (const other of [{}, { KafkaJS: {} }, { producer: () => undefined }])
       expect(() => confluentClient(other as never)).toThrow(/expected a client, as new KafkaJS.Kafka/)
   })
 
-  it('is told what keeps commits and order in the hands of the transport, whatever it is given', async () => {
+  it('gets the commit and ordering settings that the transport needs, overriding user options', async () => {
     const { kafka, made } = fakeConfluent()
     await using transport = kafkaTransport({
       client: confluentClient(kafka),
@@ -46,7 +46,7 @@ describe("Confluent's client", () => {
     await subscription.stop({ budgetMs: 0 })
   })
 
-  it('leaves the times of a member to the broker in the newer protocol of groups', async () => {
+  it('leaves session timeout and heartbeat interval to the broker with the consumer group protocol', async () => {
     const { kafka, made } = fakeConfluent()
     await using transport = kafkaTransport({
       client: confluentClient(kafka),

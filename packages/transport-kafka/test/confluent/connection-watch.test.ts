@@ -24,8 +24,8 @@ function arrange(): { readonly told: string[]; readonly see: (broker: Counted) =
   }
 }
 
-describe('the watch of connections in statistics', () => {
-  it('tells of a connection that is lost, and of the first answer afterwards', () => {
+describe('the connection watch over client statistics', () => {
+  it('reports a lost connection, and the first response after it', () => {
     const { told, see } = arrange()
     see({})
     see({ rx: 6 })
@@ -40,7 +40,7 @@ describe('the watch of connections in statistics', () => {
     expect(told).toEqual(['lost', 'answer'])
   })
 
-  it('notices a connection that was lost and is up again between two looks', () => {
+  it('detects a disconnect and reconnect between two statistics reports', () => {
     const { told, see } = arrange()
     see({})
     see({ rx: 9, disconnects: 1 })
@@ -48,14 +48,14 @@ describe('the watch of connections in statistics', () => {
     expect(told).toEqual(['lost', 'answer'])
   })
 
-  it('makes nothing of a connection that nobody used, and of one that it sees for the first time', () => {
+  it('ignores disconnects of idle or newly seen connections', () => {
     const { told, see } = arrange()
     see({ disconnects: 4, rxidle: 31_000_000 })
     see({ disconnects: 5, rxidle: 100 })
     expect(told).toEqual([])
   })
 
-  it('survives what it cannot read', () => {
+  it('ignores unreadable statistics', () => {
     const { told, see } = arrange()
     const watch = createConnectionWatch({ onLost: () => told.push('lost'), onAnswer: () => undefined })
     for (const text of ['', '{', '{}', 'null', '{"brokers":{}}']) watch.see(text)

@@ -108,7 +108,7 @@ async function arrange(
 }
 
 describe("a member of a group over Confluent's client", () => {
-  it('holds up a rebalance until what is finished is committed', async () => {
+  it('delays a rebalance until finished offsets are committed', async () => {
     const arranged = await arrange()
     const { log, rebalance } = arranged
     await rebalance(assign, 0, 1)
@@ -123,7 +123,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual(['rebalancing', 'committed', 'revoked'])
   })
 
-  it('does not hold it up for longer than its patience', async () => {
+  it('delays a rebalance only until its timeout', async () => {
     const arranged = await arrange()
     const { clock, log, rebalance } = arranged
     arranged.committing = new Promise(() => undefined)
@@ -133,7 +133,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual(['rebalancing'])
   })
 
-  it('has the partitions of the last assignment, and none of those before', async () => {
+  it('reports only the partitions of the latest assignment', async () => {
     const { log, rebalance } = await arrange()
     await rebalance(assign, 0, 1)
     await rebalance(revoke, 0, 1)
@@ -141,7 +141,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log.filter((line) => line.startsWith('assigned'))).toEqual(['assigned 0 1', 'assigned 2'])
   })
 
-  it('goes on with what a cooperative rebalance leaves and brings, from what is committed', async () => {
+  it('resumes retained and new partitions from the committed offsets after a cooperative rebalance', async () => {
     const { log, rebalance } = await arrange('COOPERATIVE')
     await rebalance(assign, 0, 1, 2)
     log.length = 0
@@ -152,7 +152,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual(['rebalancing', 'committed', 'seek 0 7', 'seek 1 -2', 'assigned 0 1 3'])
   })
 
-  it('ends where it cannot find out how the partitions go on that a cooperative rebalance leaves', async () => {
+  it('ends if it cannot read the committed offsets of retained partitions after a cooperative rebalance', async () => {
     const committed = () => Promise.reject(new Error('timed out'))
     const { log, rebalance } = await arrange('COOPERATIVE', { committed })
     await rebalance(assign, 0, 1)
@@ -161,7 +161,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual(['rebalancing', 'committed', 'disconnect', 'ended Error: timed out'])
   })
 
-  it('takes over what it is brought before it is handled, so that a pause does not bring it again', async () => {
+  it('resolves the offsets of a batch before handling it, so that a pause does not refetch it', async () => {
     const { batches, bring, log } = await arrange()
     await bring(['4', '5'])
     expect(log).toEqual(['resolved 5'])
@@ -174,7 +174,7 @@ describe("a member of a group over Confluent's client", () => {
     expect([log, batches.length]).toEqual([['resolved 5'], 1])
   })
 
-  it('resumes what it has paused and was not taken away, and nothing else', async () => {
+  it('resumes only partitions that it paused and still owns', async () => {
     const { log, membership, rebalance } = await arrange()
     await rebalance(assign, 0, 1)
     membership.pause([0, 1])
@@ -188,7 +188,7 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual([])
   })
 
-  it('ends aloud, once, with what the client cannot recover from', async () => {
+  it('disconnects and reports a fatal client error once', async () => {
     const { listeners, log, rebalance, bring } = await arrange()
     listeners.onError('broker transport failure')
     expect(log).toEqual([])

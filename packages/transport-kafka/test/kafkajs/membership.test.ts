@@ -9,9 +9,9 @@ const gapOf = (length: number): readonly LoggedBatch[] => [
   { first: 20 + length, last: 20 + length, left: [logged(20 + length)] },
 ]
 
-describe('a member by KafkaJS', () => {
+describe('a group member over KafkaJS', () => {
   it.each([100, 100_000])(
-    'passes over a gap of %i offsets at the end of a record batch in one step',
+    'skips a gap of %i offsets at the end of a record batch in one step',
     async (length) => {
       const { readAll, fetched } = await joinFake(gapOf(length))
       expect(await readAll()).toBe(3)
@@ -24,7 +24,7 @@ describe('a member by KafkaJS', () => {
   )
 
   it.each([100, 100_000])(
-    'finds the end of a gap of %i offsets in whose middle it starts, in a few steps',
+    'finds the end of a gap of %i offsets in a few steps when it starts inside the gap',
     async (length) => {
       const start = 13 + length / 2
       const { readAll, fetched } = await joinFake(gapOf(length), start)
@@ -36,7 +36,7 @@ describe('a member by KafkaJS', () => {
     },
   )
 
-  it('hands out no record of a transaction whose abort came with it, though the client does', async () => {
+  it('filters out the records of a transaction aborted in the same fetch, which the client delivers', async () => {
     const by = (producerId: string, inTransaction = true) => ({
       batchContext: { producerId, inTransaction },
     })
@@ -60,7 +60,7 @@ describe('a member by KafkaJS', () => {
     expect(fetched[0]?.records.map(({ offset }) => Number(offset))).toEqual([1, 3, 6, 7])
   })
 
-  it('can be told to pause, resume and seek between the end of its client and the word of it', async () => {
+  it('ignores pause, resume and seek between a client crash and its crash event', async () => {
     const { membership, calls, ended, crash } = await joinFake()
     const error = new Error('crashed')
     const tell = crash(error)
@@ -74,7 +74,7 @@ describe('a member by KafkaJS', () => {
   it.each([
     ['KafkaJSNotImplemented', 'ZSTD compression not implemented', /ZSTD.*register it in CompressionCodecs/u],
     ['RangeError', 'Maximum call stack size exceeded', /more than KafkaJS can take/u],
-  ])('says what to do where it can never read on: %s', async (name, message, advice) => {
+  ])('reports an unrecoverable read error with advice: %s', async (name, message, advice) => {
     const { ended, crash } = await joinFake()
     crash(new Error('given up', { cause: Object.assign(new Error(message), { name }) }))()
     expect(isLiteBusError(ended[0], 'TOPOLOGY_MISMATCH')).toBe(true)

@@ -94,7 +94,7 @@ function arrange({ leaders, onProduce, onRefresh = nothing }: Script) {
   }
 }
 
-it('stores what it confirms after a write that the client repeated to another leader', async () => {
+it('stores every confirmed record after the client retried a write to another leader', async () => {
   const leaders = [1, 2]
   const repeated = Promise.withResolvers<undefined>()
   await using kafka = arrange({
@@ -114,7 +114,7 @@ it('stores what it confirms after a write that the client repeated to another le
   expect(kafka.counts).toEqual({ producers: 2, lookups: 2 })
 })
 
-it('keeps its producer after a repeated write that went to one node', async () => {
+it('keeps its producer after a write was retried on the same node', async () => {
   let requests = 0
   await using kafka = arrange({
     leaders: [1, 1],
@@ -131,13 +131,13 @@ it.each<[readonly (keyof typeof codes)[], string]>([
   [['timedOut', 'noRight'], 'ambiguous'],
   [['fewReplicas', 'fewReplicas', 'fewReplicas'], 'rejected'],
   [['tooLarge'], 'rejected'],
-])('rejects only what every attempt of the client was refused: %j is %s', async (answers, status) => {
+])('reports rejected only if every attempt of the client was refused: %j is %s', async (answers, status) => {
   const left = [...answers]
   await using kafka = arrange({ leaders: [1], onProduce: () => fail(left.shift() ?? 'timedOut') })
   expect(await kafka.publish('a')).toEqual([status])
 })
 
-it('does not take a refusal of metadata for one of the write that timed out before it', async () => {
+it('keeps a timed-out write ambiguous when the following metadata request is refused', async () => {
   await using kafka = arrange({
     leaders: [1],
     onProduce: () => fail('timedOut'),

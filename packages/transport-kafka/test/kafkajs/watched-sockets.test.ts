@@ -41,7 +41,7 @@ function closed(socket: Socket): Promise<unknown> {
   return new Promise((resolve) => socket.once('close', resolve))
 }
 
-it('ends the connections that wait for an answer as long as a request that has none, and no others', async () => {
+it('drops only the connections that have received nothing since a timed-out request was sent', async () => {
   await using resources = new AsyncDisposableStack()
   const { sockets, told, open, broker } = await arrange(resources)
   const [silent] = await open()
@@ -59,7 +59,7 @@ it('ends the connections that wait for an answer as long as a request that has n
   expect([unused.destroyed, answering.destroyed, told]).toEqual([false, false, ['silent', 'lost']])
 })
 
-it('ends all connections on purpose, and opens no others afterwards', async () => {
+it('closes all connections on destroy without reporting a loss, and refuses new ones', async () => {
   await using resources = new AsyncDisposableStack()
   const { sockets, told, open } = await arrange(resources)
   const [socket] = await open()
