@@ -44,7 +44,7 @@ const questions: readonly [string, (channel: AmqpDriverChannel) => Promise<unkno
   ['close', (channel) => channel.close()],
 ]
 
-it.each(questions)('%s ends with its connection, and after its time', async (_name, ask) => {
+it.each(questions)('%s rejects on connection loss and on timeout', async (_name, ask) => {
   const lost = new AbortController()
   const patient = { lost: lost.signal, clock: systemClock, limitMs: 600_000 }
   const asked = ask(await boundDriver(silentDriver(), patient, 600_000).createChannel())
@@ -57,7 +57,7 @@ it.each(questions)('%s ends with its connection, and after its time', async (_na
   )
 })
 
-it('closes a channel that opens after its time', async () => {
+it('closes a channel that opens after the timeout', async () => {
   const { promise, resolve } = Promise.withResolvers<AmqpDriverChannel>()
   const closed = Promise.withResolvers<string>()
   const driver = { ...silentDriver(), createChannel: () => promise }

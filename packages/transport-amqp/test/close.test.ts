@@ -8,7 +8,7 @@ const connectTimeoutMs = 3_600_000
 const message = { destination: 'q', messageId: '1', body: Buffer.from('{}'), headers: {} }
 
 describe('closing the transport while it connects', () => {
-  it('does not wait for a broker that accepts connections and says nothing, and leaves no socket behind', async () => {
+  it('does not wait for a broker that accepts the connection but never responds, and leaks no socket', async () => {
     const accepted = Promise.withResolvers<Socket>()
     const server = createServer((socket) => {
       socket.on('error', () => undefined).resume()
@@ -28,7 +28,7 @@ describe('closing the transport while it connects', () => {
     server.close()
   })
 
-  it('does not wait for a function of the user that never returns a connection', async () => {
+  it('does not wait for a custom connect function that hangs', async () => {
     const transport = amqpTransport({ connect: () => new Promise(() => undefined), connectTimeoutMs })
     const publishing = transport.publisher.publish([message])
     await transport.close()

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { amqpTransport, type AmqpQueue, type AmqpTopology } from '@litebus/transport-amqp'
 import { deadLetterTargets } from '../src/topology/dead-letter-targets.ts'
 
-describe('the queues that take what is discarded', () => {
+describe('dead-letter target queues', () => {
   const topology: AmqpTopology = {
     exchanges: [
       { name: 'topic' },
@@ -57,7 +57,7 @@ describe('the queues that take what is discarded', () => {
     expect(transport.capabilitiesOf('work').nativeDeadLetter).toBe(counts)
   })
 
-  it('make a capability only where there is one', () => {
+  it('enable nativeDeadLetter only if a target exists or the strategy is at-least-once', () => {
     const queues: readonly AmqpQueue[] = [
       { name: 'named', deadLetter: { routingKey: 'dead' } },
       { name: 'by key of the message', deadLetter: {} },

@@ -6,9 +6,9 @@ import { describeWithServices } from '../../../integration-tests/services/descri
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { queueArguments } from '../src/topology/topology.ts'
 
-await describeWithServices('a queue whose dead letters have no place', ['rabbitmq'], ({ rabbitmq }) => {
+await describeWithServices('a queue whose dead-letter queue is missing', ['rabbitmq'], ({ rabbitmq }) => {
   it.each(['assert', 'verify'] as const)(
-    'is not consumed from, and is as soon as there is one (topology mode %s)',
+    'is not consumed until the dead-letter queue exists (topology mode %s)',
     async (mode) => {
       await using resources = new AsyncDisposableStack()
       const vhost = resources.use(await rabbitmq.createVhost())
@@ -114,7 +114,7 @@ await describeWithServices(
       return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
     }
 
-    it('is bound again before a discard where its queue was made again', async () => {
+    it('is rebound before a discard if its queue was recreated', async () => {
       await using resources = new AsyncDisposableStack()
       const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
       await channel.deleteQueue(dead)
@@ -123,7 +123,7 @@ await describeWithServices(
       await holds(dead)
     })
 
-    it('is given nothing where it was deleted and may not be declared', async () => {
+    it('receives no discard if it was deleted and may not be declared', async () => {
       await using resources = new AsyncDisposableStack()
       const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
       await channel.deleteExchange(exchange)

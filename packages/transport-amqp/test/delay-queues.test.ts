@@ -4,7 +4,7 @@ import { allQueues, delayFor } from '../src/topology/delay-queues.ts'
 import { queueArguments } from '../src/topology/topology.ts'
 
 describe('delays of a queue', () => {
-  it('are queues of their own, which give back at least once', () => {
+  it('are separate queues that dead-letter back at least once', () => {
     const [queue, first, ...rest] = allQueues({
       queues: [{ name: 'work', kind: 'classic', delays: [50, 100] }],
     })
@@ -23,7 +23,7 @@ describe('delays of a queue', () => {
     })
   })
 
-  it('are never shorter than what is asked for', () => {
+  it('are never shorter than the requested delay', () => {
     const queue = { name: 'work', delays: [1000, 10, 100] }
     expect([1, 10, 11, 100, 999, 1000].map((delayMs) => delayFor(queue, delayMs))).toEqual([
       10, 10, 100, 100, 1000, 1000,

@@ -14,7 +14,7 @@ function delayed(destination: string, messageId: string, delayMs: number): Outbo
 }
 
 await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rabbitmq }) => {
-  it('of 1000 messages over five delays comes back, none early, in the order of its delay, held up by no longer one', async () => {
+  it('delivers 1000 messages over five delays, none early, in order per delay, and not blocked by longer delays', async () => {
     await using vhost = await rabbitmq.createVhost()
     const work = `${vhost.prefix}work`
     await using transport = amqpTransport({
@@ -53,7 +53,7 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
     }
   }, 60_000)
 
-  it('is refused beyond the longest delay, where its queue is full, and where it is missing, and never dropped', async () => {
+  it('is refused, never dropped, if the delay is too long or the delay queue is full or missing', async () => {
     await using vhost = await rabbitmq.createVhost()
     const [full, missing] = [`${vhost.prefix}full`, `${vhost.prefix}missing`]
     const topology: AmqpTopology = {
@@ -91,7 +91,7 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
     await admin.close()
   })
 
-  it('is taken without a new connection once its missing queue was created, and a probe asks for that queue', async () => {
+  it('succeeds without a reconnect once the missing delay queue exists, which a probe also checks', async () => {
     await using vhost = await rabbitmq.createVhost()
     const work = `${vhost.prefix}work`
     const topology: AmqpTopology = { mode: 'verify', queues: [{ name: work, delays: [60_000] }] }

@@ -8,7 +8,7 @@ import { startClosingProxy } from './support/closing-proxy.ts'
 const quick = { reconnect: { initialDelayMs: 10, maxDelayMs: 100 } } as const
 const message = { messageId: '1', body: Buffer.from('{}'), headers: {} }
 
-await describeWithServices('a connection that ends in the moment it opens', ['rabbitmq'], ({ rabbitmq }) => {
+await describeWithServices('a connection that closes as soon as it opens', ['rabbitmq'], ({ rabbitmq }) => {
   let vhost: TestVhost
 
   beforeAll(async () => {
@@ -21,7 +21,7 @@ await describeWithServices('a connection that ends in the moment it opens', ['ra
   it.each([
     [320, 'CONNECTION_FORCED'],
     [541, 'INTERNAL_ERROR'],
-  ])('is opened again after a close with code %d, and the process lives on', async (code, text) => {
+  ])('is reopened after a close with code %d, without crashing the process', async (code, text) => {
     await using proxy = await startClosingProxy(vhost.url, code, text)
     const warnings: unknown[] = []
     const destination = `${vhost.prefix}early-${String(code)}`
@@ -43,7 +43,7 @@ await describeWithServices('a connection that ends in the moment it opens', ['ra
     expect(warnings).toEqual([expect.objectContaining({ attempt: 1, reason: text })])
   })
 
-  it('is not used when the function of the user returns it closed', async () => {
+  it('is not used if the custom connect function returns it closed', async () => {
     const destination = `${vhost.prefix}returned-closed`
     let opened = 0
     await using transport = amqpTransport({

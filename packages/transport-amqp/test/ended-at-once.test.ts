@@ -4,7 +4,7 @@ import { amqpTransport } from '@litebus/transport-amqp'
 import { eventually } from '../../../integration-tests/services/eventually.ts'
 import { scriptBroker, type ScriptedBroker } from './support/scripted-broker.ts'
 
-describe('a consumer that the broker ends in the moment it begins', () => {
+describe('a consumer that the broker cancels as soon as it starts', () => {
   it.each([
     ['at its start', 1],
     ['when it comes back', 2],

@@ -4,8 +4,8 @@ import { describe, expect, it } from '@jest/globals'
 import type { AmqpDriverConnection } from '../src/driver.ts'
 import { gatherWrites } from '../src/gather-writes.ts'
 
-describe('Gathering of writes', () => {
-  it('has what is published in one turn leave in one write', async () => {
+describe('write coalescing', () => {
+  it('sends the publishes of one tick in one write', async () => {
     const { socket, writes, publish } = openClient()
     using gathering = gatherWrites(connectionOf(socket))
     for (let count = 0; count < 5; count += 1) publish(gathering.published)
@@ -18,7 +18,7 @@ describe('Gathering of writes', () => {
     expect(writes).toEqual([5, 1])
   })
 
-  it('has what a full socket takes when it is empty again leave in one write', async () => {
+  it('sends the publishes that follow a socket drain in one write', async () => {
     const { socket, writes, publish } = openClient()
     using gathering = gatherWrites(connectionOf(socket))
     for (let count = 0; count < 12; count += 1) publish(gathering.published)
@@ -33,7 +33,7 @@ describe('Gathering of writes', () => {
     expect(socket.listenerCount('drain')).toBe(before)
   })
 
-  it('does without a socket where the client hides it', () => {
+  it('works if the client exposes no socket', () => {
     const gathering = gatherWrites({} as AmqpDriverConnection)
     expect(() => {
       gathering.published()

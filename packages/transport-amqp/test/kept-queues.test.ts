@@ -31,7 +31,7 @@ await describeWithServices('a queue that can be lost', ['rabbitmq'], ({ rabbitmq
     return { transport, seen, subscription }
   }
 
-  it('comes back with everything that leads to it when somebody deletes it', async () => {
+  it('is redeclared with its exchanges and bindings after it is deleted', async () => {
     const topology = {
       queues: [{ name: 'billing', kind: 'classic' }],
       exchanges: [{ name: 'orders' }, { name: 'paid', type: 'fanout', autoDelete: true }],

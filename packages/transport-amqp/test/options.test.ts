@@ -94,7 +94,7 @@ describe('options of the AMQP transport', () => {
     [{ 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'dead' }, { nativeDeadLetter: true }],
     [{ 'x-consumer-timeout': 60_000 }, { maxHoldMs: 40_000 }],
     [{ 'x-consumer-timeout': 3_600_000 }, { maxHoldMs: 1_200_000 }],
-  ])('promise the same for arguments as for options: %j', (given, expected) => {
+  ])('derive the same capabilities from raw arguments as from options: %j', (given, expected) => {
     const queue = { name: 'q', arguments: given }
     const transport = amqpTransport({
       url: 'amqp://localhost',
@@ -104,7 +104,7 @@ describe('options of the AMQP transport', () => {
     expect(queueArguments(withNamedArguments(queue))).toEqual(queueArguments(queue))
   })
 
-  it('become arguments in the names of the broker', () => {
+  it('map to the queue arguments of the broker', () => {
     expect(
       queueArguments({
         name: 'q',
@@ -149,7 +149,7 @@ describe('headers of AMQP', () => {
     expect(carriedBytes(message(parts))).toBeUndefined()
   })
 
-  it('count with the body, exactly where a limit may be near and never less than they are', () => {
+  it('are sized with the body, exactly near a limit and never too low', () => {
     expect(carriedBytes(message({ body: new Uint8Array(10), headers: { é: 'é'.repeat(2000) } }))).toBe(
       10 + 4 + 6 + 2 + 4000,
     )
@@ -157,7 +157,7 @@ describe('headers of AMQP', () => {
     expect(carriedBytes(message({ headers: { big: 'x'.repeat(59_000) } }))).toBe(4 + 6 + 3 + 59_000)
   })
 
-  it('are read totally, whatever a publisher wrote', () => {
+  it('are read without throwing, whatever a publisher wrote', () => {
     let deep: unknown = 'bottom'
     for (let depth = 0; depth < 40; depth += 1) deep = [deep]
     const headers = readHeaders({
@@ -187,18 +187,18 @@ describe('headers of AMQP', () => {
   })
 })
 
-describe('texts of errors', () => {
+describe('error messages', () => {
   it('carry no credentials', () => {
     const error = new Error('cannot reach amqp://app:s3cret!@broker:5672/x, password s3cret! refused')
     expect(safeText(error, ['s3cret!'])).toBe('cannot reach amqp://***@broker:5672/x, password *** refused')
   })
 
-  it('say what to look at when the login was refused', () => {
+  it('say what to check when the login is refused', () => {
     const refused = 'ACCESS_REFUSED - Login was refused using authentication mechanism PLAIN.'
     expect(safeText(new Error(refused))).toBe(`${refused} Check the user and the password of the connection.`)
   })
 
-  it('say something for errors without text', () => {
+  it('have a fallback for errors without a message', () => {
     expect(safeText(Object.assign(new AggregateError([]), { code: 'ECONNREFUSED' }))).toBe('ECONNREFUSED')
     expect(safeText(undefined)).toBe('no reason given')
   })

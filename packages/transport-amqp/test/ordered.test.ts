@@ -6,7 +6,7 @@ import { eventually } from '../../../integration-tests/services/index.ts'
 
 await describeWithServices('several consumers of one queue', ['rabbitmq'], ({ rabbitmq }) => {
   it.each(['quorum', 'classic'] as const)(
-    'get what one held too long in a pause, all of it in order (%s queue)',
+    'receive, in order, the messages that a paused consumer held too long (%s queue)',
     async (kind) => {
       await using resources = new AsyncDisposableStack()
       const vhost = resources.use(await rabbitmq.createVhost())
@@ -52,7 +52,7 @@ await describeWithServices('several consumers of one queue', ['rabbitmq'], ({ ra
     },
   )
 
-  it('are told when messages with ordering keys come from a queue that does not keep their order', async () => {
+  it('warn when messages with ordering keys come from an unordered queue', async () => {
     await using resources = new AsyncDisposableStack()
     const vhost = resources.use(await rabbitmq.createVhost())
     const names = { plain: `${vhost.prefix}plain`, ordered: `${vhost.prefix}ordered` }

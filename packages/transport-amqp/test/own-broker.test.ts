@@ -63,7 +63,7 @@ await describeWithServices(
       expect(await blocked()).toBe(0)
     }, 120_000)
 
-    it('rejects what is larger than the broker takes, and nothing else', async () => {
+    it('rejects only the message that exceeds the size limit of the broker', async () => {
       await using node = await startRabbitNode()
       await node.ctl(['eval', 'application:set_env(rabbit, max_message_size, 1000).'])
       await using transport = amqpTransport({

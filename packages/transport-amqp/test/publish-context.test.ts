@@ -5,7 +5,7 @@ import { connect } from 'amqplib'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 
 await describeWithServices('instrumentations of amqplib', ['rabbitmq'], ({ rabbitmq }) => {
-  it('see each publish where its caller was, also one that had to wait for room', async () => {
+  it('see each publish in the async context of its caller, even after it waited for the publish window', async () => {
     await using vhost = await rabbitmq.createVhost()
     const callers = new AsyncLocalStorage<string>()
     const seen: (string | undefined)[] = []

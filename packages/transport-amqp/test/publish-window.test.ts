@@ -23,7 +23,7 @@ const ids = (answered: readonly { entry: PublishIdentity; outcome: { status: str
   answered.map(({ entry, outcome }) => [entry.messageId, outcome.status])
 
 describe('the publish window', () => {
-  it('answers one publish, or all up to one, by number', () => {
+  it('settles one publish, or all up to a sequence number', () => {
     const window = windowWith(publish('1'), publish('2'), publish('3'), publish('4'))
     expect(ids(window.acked(2, false))).toEqual([['2', 'confirmed']])
     expect(ids(window.acked(3, true))).toEqual([
@@ -34,7 +34,7 @@ describe('the publish window', () => {
     expect(window.active).toBe(0)
   })
 
-  it('confirms nothing that a return without a match may mean', () => {
+  it('reports as ambiguous every publish that an unmatched return could refer to', () => {
     const window = windowWith(publish('1'), publish('2'))
     window.returned(publish('unknown'))
     window.sent(publish('3'))
@@ -45,7 +45,7 @@ describe('the publish window', () => {
     ])
   })
 
-  it('ignores an answer that it had already', () => {
+  it('ignores a duplicate confirm', () => {
     const window = windowWith(publish('1'))
     window.acked(1, false)
     expect(window.acked(1, false)).toEqual([])
@@ -76,7 +76,7 @@ describe('the publish window', () => {
     ])
   })
 
-  it('doubts all publishes under an id, and no others, when a return equals none of them', () => {
+  it('reports only the publishes with the returned id as ambiguous if the return matches none exactly', () => {
     const window = windowWith(publish('same'), publish('same', { headers: { h: '1' } }), publish('other'))
     window.returned(publish('same', { headers: { h: '1', added: 'on the way' } }))
     expect(ids(window.acked(3, true)).map(([, status]) => status)).toEqual([
@@ -86,7 +86,7 @@ describe('the publish window', () => {
     ])
   })
 
-  it('matches as many returns as came, the earliest publishes first, when nothing tells them apart', () => {
+  it('matches returns to identical publishes earliest first', () => {
     const window = windowWith(publish('same'), publish('same'), publish('same'))
     window.returned(publish('same'))
     window.returned(publish('same'))
@@ -97,7 +97,7 @@ describe('the publish window', () => {
     ])
   })
 
-  it('frees the place of an abandoned publish and keeps its number', () => {
+  it('frees the slot of an abandoned publish and keeps its sequence number', () => {
     const first = publish('1')
     const window = windowWith(first, publish('2'))
     window.abandon(first)
@@ -108,7 +108,7 @@ describe('the publish window', () => {
     expect([window.active, window.activeBytes]).toEqual([0, 0])
   })
 
-  it('answers everything when the channel closes: the exchange that the close names is to blame', () => {
+  it('settles every publish when the channel closes, rejecting those to the exchange named in the close', () => {
     const window = windowWith(
       publish('1', { exchange: 'gone' }),
       publish('2'),
@@ -124,7 +124,7 @@ describe('the publish window', () => {
     expect(window.closed(close)).toEqual([])
   })
 
-  it('blames one topic of an exchange where the close names it', () => {
+  it('rejects only the topic of an exchange that the close names', () => {
     const window = windowWith(
       publish('1', { exchange: 'orders', routingKey: 'placed' }),
       publish('2', { exchange: 'orders', routingKey: 'secret' }),
@@ -137,12 +137,12 @@ describe('the publish window', () => {
     ])
   })
 
-  it('calls everything ambiguous when the connection is lost', () => {
+  it('reports every publish as ambiguous when the connection is lost', () => {
     expect(ids(windowWith(publish('1', { exchange: 'x' })).closed(undefined))).toEqual([['1', 'ambiguous']])
   })
 })
 
-describe('reading a close of the broker', () => {
+describe('parsing a close from the broker', () => {
   it.each([
     [404, "NOT_FOUND - no exchange 'it''s' in vhost '/'", { queueMissing: false }],
     [404, "NOT_FOUND - no exchange 'orders' in vhost '/'", { exchange: 'orders', queueMissing: false }],
@@ -171,11 +171,14 @@ describe('reading a close of the broker', () => {
     expect(readServerClose(closeError(code, text))).toMatchObject(expected)
   })
 
-  it.each([undefined, null, 'text', 7, {}, new Error('read ECONNRESET')])('makes nothing of %p', (error) => {
-    expect(readServerClose(error)).toMatchObject({
-      code: undefined,
-      queueMissing: false,
-      inequivalent: false,
-    })
-  })
+  it.each([undefined, null, 'text', 7, {}, new Error('read ECONNRESET')])(
+    'finds no close reason in %p',
+    (error) => {
+      expect(readServerClose(error)).toMatchObject({
+        code: undefined,
+        queueMissing: false,
+        inequivalent: false,
+      })
+    },
+  )
 })

@@ -13,7 +13,7 @@ function to(destination: string, messageId: string, parts: Partial<OutboundMessa
 
 const quick = { reconnect: { initialDelayMs: 10, maxDelayMs: 100 }, missingSourceGraceMs: 300 } as const
 
-await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rabbitmq }) => {
+await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ rabbitmq }) => {
   let vhost: TestVhost
   let admin: ChannelModel
   let channel: Channel
@@ -29,7 +29,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     await vhost[Symbol.asyncDispose]()
   })
 
-  it('answers every outstanding publish when the broker closes the channel, and goes on', async () => {
+  it('settles every outstanding publish when the broker closes the channel, and recovers', async () => {
     const exchange = name('exchange')
     const queue = name('queue')
     await channel.assertExchange(exchange, 'fanout')
@@ -57,7 +57,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     ).toMatchObject([{ status: 'rejected' }, { status: 'confirmed' }])
   })
 
-  it('asks only once whether it may publish to an exchange: the answer harms the others', async () => {
+  it('remembers a refused exchange, so that a repeated publish does not affect other messages', async () => {
     const [queue, exchange] = [name('queue'), name('internal')]
     await channel.assertQueue(queue)
     await channel.assertExchange(exchange, 'fanout', { internal: true })
@@ -75,7 +75,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     ])
   })
 
-  it('explains a declaration that differs from what the broker holds, with both sides', async () => {
+  it('reports a declaration mismatch with the declared and the actual value', async () => {
     const queue = name('mismatch')
     await channel.assertQueue(queue, { arguments: { 'x-queue-type': 'classic', 'x-max-length': 5 } })
     await using transport = amqpTransport({
@@ -142,7 +142,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     )
   })
 
-  it('notices a peer that is silent, and goes on over a new connection', async () => {
+  it('detects a silent peer and reconnects', async () => {
     await using proxy = await startTcpProxy({ port: Number(new URL(vhost.url).port || 5672) })
     const queue = name('silent')
     await channel.assertQueue(queue)
@@ -186,7 +186,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     )
   })
 
-  it('answers unavailable while nothing can be reached, without credentials in any text', async () => {
+  it('reports unavailable when it cannot connect, without credentials in logs or errors', async () => {
     const lines: string[] = []
     const write = (text: string, fields?: object): void => {
       lines.push(text, JSON.stringify(fields))
@@ -210,7 +210,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     expect([...lines, String(failure)].join('\n')).not.toMatch(/wrong-and-secret/u)
   })
 
-  it('names a virtual host that is refused, and goes on beside an exchange of an unknown type', async () => {
+  it('reports a refused virtual host, and keeps working despite an exchange of an unknown type', async () => {
     const url = new URL(vhost.url)
     url.pathname = '/nowhere'
     await using lost = amqpTransport({ url: url.href, ...quick })
@@ -236,7 +236,7 @@ await describeWithServices('the AMQP transport in trouble', ['rabbitmq'], ({ rab
     await transport.consumer.subscribe({ source: queue, maxInFlight: 1 }, () => undefined)
   })
 
-  it('takes a connection of the user instead of a URL', async () => {
+  it('accepts a connect function instead of a URL', async () => {
     const queue = name('own')
     await channel.assertQueue(queue)
     const roles: string[] = []

@@ -20,7 +20,7 @@ async function consume(broker: ScriptedBroker, options: Partial<AmqpTransportOpt
 }
 
 describe('RabbitMQ 4.3', () => {
-  it('counts what was handled in vain, and not what nobody had begun', async () => {
+  it('counts a handled and returned delivery as failed (reject), but not an unstarted one (nack)', async () => {
     const broker = scriptBroker({ version: '4.3.1' })
     const deliveries: Delivery[] = []
     await using transport = amqpTransport({
@@ -40,7 +40,7 @@ describe('RabbitMQ 4.3', () => {
     expect(broker.settled).toEqual(['reject 1', 'nack 2', 'nack 3'])
   })
 
-  it('is understood when it counts deliveries apart from failures', async () => {
+  it('has its delivery count read from x-acquired-count in preference to x-delivery-count', async () => {
     const broker = scriptBroker({ version: '4.3.1' })
     const { transport, deliveries } = await consume(broker)
     broker.deliver({ redelivered: true, headers: { 'x-acquired-count': 3, 'x-delivery-count': 1 } })
@@ -50,7 +50,7 @@ describe('RabbitMQ 4.3', () => {
     await transport.close()
   })
 
-  it('cancels a consumer that held a delivery too long: what it held settles nothing any more', async () => {
+  it('cancels a consumer that held a delivery too long, which revokes its deliveries', async () => {
     const broker = scriptBroker({ version: '4.3.1' })
     const { transport, subscription, deliveries } = await consume(broker)
     broker.deliver({})
@@ -93,7 +93,7 @@ describe('RabbitMQ 4', () => {
     },
   )
 
-  it('may limit those of a queue that is not declared here', async () => {
+  it('may limit the deliveries of a queue that this transport does not declare', async () => {
     const { transport } = await consume(scriptBroker({ version: '4.0.2' }), {})
     expect(transport.capabilitiesOf('orders')).toMatchObject({ undeclaredDeliveryLimit: 20 })
     await transport.close()
@@ -117,7 +117,7 @@ describe('RabbitMQ 4.2.6 and 4.3.0', () => {
     ['is not declared', {}],
     ['is to be verified', { topology: { mode: 'verify', queues: [{ name: 'orders' }] } }],
   ] as const)(
-    'let a user consume from a queue that it may not look at, when it %s',
+    'let a user consume from a queue without permission to inspect it, when it %s',
     async (_name, options) => {
       const { transport, subscription } = await consume(mayNotLook, options)
       expect(subscription.state).toBe('consuming')
@@ -128,7 +128,7 @@ describe('RabbitMQ 4.2.6 and 4.3.0', () => {
 })
 
 describe('a declaration that the broker answers by closing the connection', () => {
-  it('is left out, and reported for what it declares, while everything else goes on', async () => {
+  it('is skipped and reported as a topology mismatch, while the other queues keep working', async () => {
     const errors: string[] = []
     const broker = scriptBroker({
       version: '4.3.1',
@@ -169,7 +169,7 @@ describe('a queue that is only verified', () => {
     ['verify', {}, 0],
     ['assert', { ordered: true }, 0],
   ] as const)(
-    'says at the start that its order was not checked: mode %s, queue %j',
+    'logs at start that its ordering was not checked: mode %s, queue %j',
     async (mode, queue, count) => {
       const lines: string[] = []
       const { transport } = await consume(scriptBroker({ version: '3.13.0' }), {
@@ -183,7 +183,7 @@ describe('a queue that is only verified', () => {
 })
 
 describe('an exclusive queue', () => {
-  it('is declared by the connection that consumes from it alone', async () => {
+  it('is declared only by the connection that consumes from it', async () => {
     const broker = scriptBroker({ version: '3.13.0' })
     const topology = {
       queues: [{ name: 'orders', kind: 'classic', exclusive: true }, { name: 'shared' }],

@@ -18,7 +18,7 @@ describe('acknowledgements of one channel', () => {
     expect(settled.acknowledge(acks(5, 7))).toEqual({ upTo: 7, alone: [] })
   })
 
-  it('go on over what was given back', () => {
+  it('can span deliveries that were already returned', () => {
     const settled = createSettledTags()
     settled.add(2)
     expect(settled.acknowledge(acks(1))).toEqual({ upTo: 1, alone: [] })

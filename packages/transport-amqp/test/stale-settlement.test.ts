@@ -7,7 +7,7 @@ import { describeWithServices } from '../../../integration-tests/services/descri
 import { eventually, startTcpProxy } from '../../../integration-tests/services/index.ts'
 import { readClientFrames, type ClientMethod } from './support/frames.ts'
 
-await describeWithServices('a delivery of a connection that is gone', ['rabbitmq'], ({ rabbitmq }) => {
+await describeWithServices('a delivery from a lost connection', ['rabbitmq'], ({ rabbitmq }) => {
   it.each(['quorum', 'classic'] as const)(
     'never reaches the broker when it is settled during the outage or after the reconnect (%s queue)',
     async (kind) => {

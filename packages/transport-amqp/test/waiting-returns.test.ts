@@ -4,7 +4,7 @@ import { connect, type Channel, type ChannelModel } from 'amqplib'
 import { describeWithServices } from '../../../integration-tests/services/describe-with-services.ts'
 import { eventually, type TestVhost } from '../../../integration-tests/services/index.ts'
 
-await describeWithServices('deliveries that wait for their return', ['rabbitmq'], ({ rabbitmq }) => {
+await describeWithServices('deliveries with a delayed return', ['rabbitmq'], ({ rabbitmq }) => {
   let vhost: TestVhost
   let admin: ChannelModel
   let channel: Channel
@@ -44,7 +44,7 @@ await describeWithServices('deliveries that wait for their return', ['rabbitmq']
     return { transport, subscription, taken, send }
   }
 
-  it('hold up no other message, and leave one consumer behind when they are gone', async () => {
+  it('block no other message, and leave only one consumer afterwards', async () => {
     let delayMs = 400
     const { transport, taken, send } = await start({ name: 'free' }, () => delayMs)
     const bad = Array.from({ length: 8 }, (_, index) => `bad-${String(index)}`)
@@ -66,7 +66,7 @@ await describeWithServices('deliveries that wait for their return', ['rabbitmq']
     await transport.close()
   })
 
-  it('go back at once when the subscription stops', async () => {
+  it('are requeued at once when the subscription stops', async () => {
     const { transport, subscription, taken, send } = await start({ name: 'stopped' }, () => 3_600_000)
     const bad = Array.from({ length: 8 }, (_, index) => `bad-${String(index)}`)
     await send(...bad, 'good')
@@ -86,7 +86,7 @@ await describeWithServices('deliveries that wait for their return', ['rabbitmq']
     await transport.close()
   })
 
-  it('keep the others waiting in an ordered queue', async () => {
+  it('block later messages in an ordered queue', async () => {
     const queue = { name: 'ordered', ordered: true }
     const { transport, taken, send } = await start(queue, () => 3_600_000)
     await send('bad-1', 'bad-2')
