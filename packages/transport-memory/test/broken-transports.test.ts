@@ -101,23 +101,23 @@ describe('the transport suite', () => {
     // Cases about delays go first, alone: beside the others, a message that comes at once may seem to be delayed.
     const isTimed = ({ title }: { readonly title: string }): boolean => /before (its|the) delay/.test(title)
     for (const trial of trials.filter(isTimed)) await run(trial)
-    // The rest all at once: a fault is often noticed by waiting in vain.
+    // The rest run concurrently: many faults are detected only by a timeout.
     await Promise.all(trials.filter((trial) => !isTimed(trial)).map(run))
   }, 120_000)
 
   it.each(broken.flatMap(({ fault, noticedBy }) => noticedBy.map((title) => ({ fault, title }))))(
-    'notices a transport that $fault, in "$title"',
+    'detects a transport that $fault, in "$title"',
     ({ fault, title }) => {
       expect(outcomes.get(`${fault} | ${title}`)).toBe('failed')
     },
   )
 
-  it('has no case that no broken transport fails', () => {
+  it('has at least one broken transport that fails each case', () => {
     const noticing = new Set(broken.flatMap(({ noticedBy }) => noticedBy))
     expect([...casesOf((base) => base).keys()].filter((title) => !noticing.has(title))).toEqual([])
   })
 
-  it('lists what a declaration rules out, and nothing else', () => {
+  it('lists exactly the capabilities that a profile rules out', () => {
     const suite = transportConformance({
       adapter: 'plain only',
       profile: { ...delayless(memoryProfile()), foreignPublisher: false },

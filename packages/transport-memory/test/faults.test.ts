@@ -52,7 +52,7 @@ describe('back-pressure of the memory broker', () => {
     expect(broker.count('q').ready).toBe(1)
   })
 
-  it('refuses at once where the queue says so', async () => {
+  it('refuses at once with overflow refuse', async () => {
     const { transport } = open({ name: 'q', capacity: 1, overflow: 'refuse' })
     expect(statuses(await transport.publisher.publish([to('q', '1'), to('q', '2')]))).toEqual([
       'confirmed',
@@ -62,7 +62,7 @@ describe('back-pressure of the memory broker', () => {
 })
 
 describe('faults of the memory broker', () => {
-  it('block publishers until they are taken away', async () => {
+  it('block publishers until the block is lifted', async () => {
     const { transport, broker } = open({ name: 'q' })
     broker.faults.setBlocked(true)
     const publishing = transport.publisher.publish([to('q', '1')])
@@ -100,7 +100,7 @@ describe('faults of the memory broker', () => {
     expect(statuses(await transport.publisher.publish([to('q', '2')]))).toEqual(['confirmed'])
   })
 
-  it('refuse a settlement, which leaves the authority, or lose it, which does not', async () => {
+  it('make a settlement notSent, which may be retried, or unknown, which may not', async () => {
     const { transport, broker } = open({ name: 'q' })
     const { deliveries, subscription } = await collect(transport, 'q', 1)
     await transport.publisher.publish([to('q', '1')])
@@ -117,7 +117,7 @@ describe('faults of the memory broker', () => {
     expect(broker.count('q')).toEqual({ ready: 0, unsettled: 0, delayed: 0 })
   })
 
-  it('keep everybody out until the broker can be reached again', async () => {
+  it('refuse all clients until the broker is reachable again', async () => {
     const { transport, broker, clock } = open({ name: 'q' })
     const { subscription } = await collect(transport, 'q')
     broker.faults.setReachable(false)
@@ -145,7 +145,7 @@ describe('queues of the memory broker', () => {
     expect([broker.count('q').ready, broker.count('dead').ready]).toEqual([0, 1])
   })
 
-  it('hold everything behind a return with a delay where they are ordered', async () => {
+  it('block later messages during a delayed return if they are ordered', async () => {
     const { transport, clock } = open({ name: 'q', ordered: true })
     const { deliveries } = await collect(transport, 'q', 1)
     await transport.publisher.publish([to('q', '1'), to('q', '2')])
@@ -159,7 +159,7 @@ describe('queues of the memory broker', () => {
     expect(deliveries[1]).toMatchObject({ attempt: 3, firstFailureAt, message: { messageId: '1' } })
   })
 
-  it('drop a second publish under one deduplication id where they deduplicate', async () => {
+  it('drop a second publish with the same deduplication id if they deduplicate', async () => {
     const { transport, broker } = open({ name: 'q', deduplicate: true })
     const outcomes = await transport.publisher.publish([
       to('q', '1'),

@@ -148,7 +148,7 @@ export const brokenDeliveries: readonly BrokenTransport[] = [
           try {
             onDelivery(delivery)
           } catch {
-            // The fault: nobody settles this delivery any more.
+            // The fault: this delivery is never settled.
           }
         }),
       ),
