@@ -9,7 +9,7 @@ export interface Demand {
   limit(nowMs: number): number
   /** Records how many rows were leased, and whether the store has more. */
   leased(rows: number, more: boolean): void
-  /** Records that a lease call has failed, or was answered too late. */
+  /** Records that a lease call failed, or returned after its leases had expired. */
   failed(): void
   /** Row limit per ordering key for the next batch. `behind`: rows already queued behind another of their key. */
   mostPerKey(behind: number): number

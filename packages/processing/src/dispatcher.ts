@@ -3,7 +3,7 @@ import type { LeasedEnvelope } from '@litebus/core/adapter'
 
 /** What a dispatcher knows besides the envelope. */
 export interface DispatchContext {
-  /** Aborts when the lease is lost, the execution budget is used up, or the grace of a stop is over. */
+  /** Aborts when the lease is lost, the execution budget is used up, or the grace period of a stop ends. */
   readonly signal: AbortSignal
   /**
    * Aborts when the dispatch is abandoned because it did not end in time after `signal` aborted. The dispatcher should
@@ -41,7 +41,7 @@ export type DispatchOutcome =
       readonly kind: 'failed'
       readonly failure: Failure
       readonly retryAfterMs?: number
-      /** What was thrown: its text is kept with the message, for operators. */
+      /** The thrown error: its text is stored with the message, for operators. */
       readonly error?: unknown
     }
   | {

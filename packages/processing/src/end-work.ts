@@ -38,7 +38,7 @@ export interface EndWorkOptions {
   readonly heartbeat: Heartbeat
   /** Enforces the execution budget. */
   readonly watch: ExecutionWatch
-  /** Where it is logged what was left behind. */
+  /** Logs the messages that the stop leaves unsettled. */
   readonly trouble: TroubleLog
   /** Time. */
   readonly clock: Clock

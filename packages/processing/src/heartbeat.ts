@@ -107,7 +107,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const ensureBeating = (): void => {
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
-    // Sooner where a lease expires before: from then on others can take its message, and those behind it.
+    // Beat sooner if a lease expires first: from then on other processors can lease its message and those behind it.
     let delayMs = heartbeatMs
     for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
     dueAt = now + delayMs

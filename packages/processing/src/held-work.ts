@@ -35,7 +35,7 @@ export class HeldWork {
   isCompleting = false
   /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
-  /** True once it is on its way back to the queue, released or for a retry: its next lease is new work. */
+  /** True once the row is being released or scheduled for a retry: its next lease counts as new work. */
   isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0

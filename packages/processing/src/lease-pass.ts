@@ -89,7 +89,8 @@ export async function leasePass<TTransaction>(
   if (envelopes.length === 0 || clock.monotonic() < deadline)
     demand.leased(batch.envelopes.length, batch.more)
   else {
-    // Its rows are released unstarted, and the same batch would be late again.
+    // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
+    // be late too.
     demand.failed()
     const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases over when they came`
     trouble.report('starting a batch', new StoreUnavailableError(fault))
@@ -143,7 +144,7 @@ function withoutOwn(
   const own = new Map(staying.map((work) => [work.envelope.lease.sequence, work]))
   return envelopes.filter(({ lease }) => {
     const work = own.get(lease.sequence)
-    // A standby that had not received everything gives positions a second time, to other messages.
+    // Compare ids too: after a failover, a lagging standby may reuse sequence numbers for other messages.
     if (work?.envelope.lease.id !== lease.id || Object.isFrozen(work.envelope.lease)) return true
     work.goOnUnder(lease, deadline)
     return false

@@ -15,7 +15,7 @@ const maxRemembered = 10_000
 export function createOverdueShare(concurrency: number): OverdueShare {
   const share = Math.max(1, Math.floor(concurrency / 4))
   const overdueOnes = new Set<string>()
-  /** Apart from the others, which may be forgotten while these run. */
+  /** Kept separately, since `overdueOnes` may be cleared while these messages run. */
   const running = new Set<string>()
   return {
     enter(messageId) {

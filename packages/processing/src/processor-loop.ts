@@ -95,7 +95,10 @@ function isEmpty({ envelopes, more, withheld }: LeaseBatch): boolean {
   return envelopes.length === 0 && !more && withheld !== true
 }
 
-/** Quick at first, since most faults are a lost connection, then slow enough not to hammer a database that restarts. */
+/**
+ * Short delays at first, since most faults are a lost connection; then long enough not to overload a restarting
+ * database.
+ */
 function faultBackoff(pollMs: number): { initialDelayMs: number; maxDelayMs: number; jitter: 'equal' } {
   return { initialDelayMs: Math.min(100, pollMs), maxDelayMs: Math.max(5000, pollMs), jitter: 'equal' }
 }

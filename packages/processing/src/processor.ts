@@ -130,7 +130,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     onDeadLetters,
     onKeptAlive: (messageId, { category, code }) => {
       trouble.keptAlive(code)
-      // Each release makes it due anew, so the age of the oldest due message does not show it.
+      // Report it explicitly: each release resets the due time, so the oldest-age gauge does not reveal this message.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
     onPersistFailed: (work) => {
@@ -180,7 +180,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     }
   }
   const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
-  /** A store may need several calls to find what is due, and a caller takes an empty pass for an empty store. */
+  /**
+   * Repeats the lease call while the store is still searching for due rows, since callers read an empty pass as an
+   * empty store.
+   */
   const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
     for (let calls = 1; ; calls += 1) {
       const leased = await lease(limit)
@@ -288,7 +291,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       hasPassed = true
       const { pass, batch } = await leaseWhatIsDue(options.batchSize)
       const summary = await pass.finished
-      // A suspect runs in the pass after the one that saw it, which a process that works once would never make.
+      // A suspect is leased only in the pass after the one that found it. Run that pass now, or a one-shot process
+      // would never reach the suspect.
       const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
       if (!hasSeenSuspect || !mayLeaseAgain()) return summary
       return sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished)

@@ -56,7 +56,7 @@ export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOption
   const read = (value: (counts: StatusCounts) => number) => (): number | undefined => {
     const nowMs = clock.monotonic()
     if (!closed && nowMs - askedMs >= freshMs) void ask()
-    // Age alone says nothing: the last answer is as old as the interval between two collections.
+    // Drop old counts only if queries fail: cached counts are normally as old as the collection interval.
     return known === undefined || (isFailing && nowMs - known.atMs > knownMs)
       ? undefined
       : value(known.counts)

@@ -27,7 +27,7 @@ export interface Runner {
   readonly pump: () => void
   /** Releases all unstarted rows. */
   readonly releaseQueued: () => void
-  /** A lease is lost: ends its dispatch, leaves the row to its new owner. */
+  /** Aborts the dispatch of a row whose lease is lost, and leaves the row to its new owner. */
   readonly leaseLost: (work: HeldWork) => void
   /** Abandons a hung dispatch: frees its slot, fails the attempt and ignores a late result. */
   readonly giveUp: (work: HeldWork) => void
@@ -102,14 +102,14 @@ export function createRunner(options: RunnerOptions): Runner {
   const giveBackRestOfKey = (work: HeldWork, delayMs: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
-  /** Lets go of a row whose lease was lost. A newer lease that this processor has of it is released. */
+  /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
     giveBackRestOfKey(work, 0)
     if (work.leasedAgain && !work.lostInStore) {
       giveBack(work, 0)
       return
     }
-    // Expired only by our clock: nobody is known to have taken it over, and nothing was stored.
+    // Local lease expiry only: no other owner is known and no outcome was stored, so report a persist failure.
     if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
     done(work, 'leaseLost')
   }

@@ -119,8 +119,8 @@ export function createSettler({ store, clock, trouble, signal }: SettlerOptions)
 }
 
 /**
- * `leaseLost` on a repeat means that the first settle worked and its answer was lost, or that another worker has taken the
- * message over. The stored message tells which.
+ * Resolves an ambiguous `leaseLost` on a retried settle by reading the stored message: either the first settle was
+ * applied and its response was lost, or another worker has taken over the message.
  */
 async function lookUp(
   store: SettlerOptions['store'],

@@ -19,7 +19,7 @@ export interface TroubleLog {
   keptAlive(code: string): void
   /** Logs a retry with the kind of failure. The error text goes only to `onError` and the store. */
   triedAgain(message: RetriedMessage): void
-  /** A message leaves this processor without a stored outcome. */
+  /** Logs that this processor drops a message without a stored outcome. */
   unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
   /** Logs an error that does not affect health. */
   report(what: string, error: unknown): void
@@ -57,7 +57,7 @@ const repeatMs = 10_000
 /** Limit on tracked kinds of error, since handlers can supply any number of codes. */
 const maxKinds = 1000
 
-/** Starts without trouble. */
+/** Creates the log, with no operation marked as failing. */
 export function createTroubleLog({ logger, clock, name: processor, store }: TroubleLogOptions): TroubleLog {
   const absence = absenceOf(store, { logger, clock })
   const loggedAt = new Map<string, number>()
