@@ -57,7 +57,7 @@ function readDate(text: string | undefined): Date | undefined {
   if (text === undefined) return undefined
   // Assume UTC if there is no time zone; `Date` would assume local time.
   const date = new Date(/T[\d:.]+$/u.test(text) ? `${text}Z` : text)
-  // `Date` takes much more than ISO 8601: a bare number becomes some month of 2001.
+  // `Date` accepts much more than ISO 8601: it parses a bare number as a month of 2001.
   if (!isoTime.test(text) || Number.isNaN(date.getTime())) {
     throw new InboxIngressError(`expected a time in ISO 8601 in header ${hopHeaders.firstFailureAt}`)
   }

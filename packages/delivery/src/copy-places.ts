@@ -1,6 +1,6 @@
 import { isLiteBusError, type Logger, type Transport } from '@litebus/core'
 
-/** Whose copies go to the destinations that are checked. */
+/** The source whose retry and dead-letter destinations are checked. */
 export interface CopyingSource {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'probe'>
@@ -11,8 +11,8 @@ export interface CopyingSource {
 }
 
 /**
- * Logs destinations for copies that do not exist, or may drop what they confirm. `places` has them by the names of their
- * options. Never rejects.
+ * Logs copy destinations that do not exist, or that may drop confirmed messages. `places` maps option names to
+ * destinations. Never rejects.
  */
 export async function checkCopyPlaces(
   { transport, source, logger }: CopyingSource,
@@ -30,7 +30,7 @@ export async function checkCopyPlaces(
       }
       await transport.probe(destination)
     } catch (error) {
-      // A broker that is away now is told of by others.
+      // Broker outages are logged elsewhere.
       if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) continue
       logger.error(
         'a place for copies does not exist: intake will stop at the first failure; create it',

@@ -113,7 +113,7 @@ const harmlessTokens: ReadonlySet<string> = new Set(
 export function isSecretHeader(name: string): boolean {
   const parts = wordsOf(name)
   const joined = parts.join('-')
-  // On Service Bus it is part of the address of an answer.
+  // Not a credential: on Service Bus this header is part of the reply address.
   if (joined === 'reply-to-session-id') return false
   return anywhere.test(joined) || parts.some((_, index) => isSecretWord(parts, index))
 }

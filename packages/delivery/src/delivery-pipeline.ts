@@ -77,9 +77,9 @@ export interface DeliveryPipelineOptions {
    * @defaultValue false: sequential per ordering key, concurrent without a key
    */
   readonly preserveOrder?: boolean
-  /** Names the ordering keys of foreign messages. @defaultValue key, group or session of the broker */
+  /** Supplies the ordering keys of foreign messages. @defaultValue key, group or session of the broker */
   readonly contractOf?: ContractOf
-  /** Largest body in bytes that `contractOf` is asked about. @defaultValue 0, no limit */
+  /** Largest body in bytes that is passed to `contractOf`. @defaultValue 0, no limit */
   readonly maxMessageBytes?: number
   /** How long one settlement may take, in milliseconds. */
   readonly settlementBudgetMs: number
@@ -160,7 +160,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     },
   }
   const attributes = { 'messaging.system': transport.system, 'messaging.destination.name': source }
-  /** Made once for each outcome, not for each delivery. */
+  /** Cached per outcome, to avoid an allocation per delivery. */
   const byOutcome = new Map<SettlementTerminal, Readonly<Record<string, string>>>()
   const attributesOf = (outcome: SettlementTerminal): Readonly<Record<string, string>> => {
     const known = byOutcome.get(outcome) ?? { ...attributes, outcome }
@@ -183,8 +183,8 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   let isOutOfOrder = false
 
   /**
-   * While a requeue is not sent, the broker delivers later messages of its key ahead of it. Everything goes back, and a
-   * new subscription receives it in the order of the source.
+   * Until a requeue is sent, the broker delivers later messages of its key ahead of the requeued one. So return all
+   * deliveries and resubscribe, to receive them in source order.
    */
   const restoreOrder = (delivery: Delivery): void => {
     if (isOutOfOrder) return
@@ -234,7 +234,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     const takenAtMs = clock.monotonic()
     const key = laneOf(delivery)
     if (key === undefined) return handle(delivery, takenAtMs)
-    // Once the subscription is closing: before, it would be redelivered at once.
+    // Defer the requeue until the subscription is closing, or the message would be redelivered immediately.
     if (isOutOfOrder) return sleep(clock, 0).then(() => giveBack(delivery))
     return lanes.run(key, delivery, {
       handle: (events) =>

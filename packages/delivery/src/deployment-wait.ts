@@ -95,7 +95,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   const room = Math.floor(maxInFlight / 2)
   let firstAt: number | undefined
   let waiting = 0
-  /** Whether the last copy was not taken: a consumer need not have the right to publish to its source. */
+  /** Whether the last copy was not confirmed: a consumer may lack permission to publish to its source. */
   let isMoveRefused = false
 
   const tell = (delivery: Delivery): void => {
@@ -141,7 +141,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
     if (terminal === 'acked_retry' && transport.capabilitiesOf(source).orderedStream) tellOvertaken(delivery)
     return terminal
   }
-  /** A move that fails costs a delivery, so the last ones are not spent on it. */
+  /** A failed move counts towards the delivery limit, so do not use the last redeliveries on another try. */
   const isWorthMoving = (delivery: Delivery): boolean =>
     !isMoveRefused || !delivery.redelivered || returnsLeft(delivery) > spared
   return {
@@ -185,7 +185,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   }
 }
 
-/** Whether a copy at the end of a source can take the place of a delivery. */
+/** Whether a delivery can be replaced by a copy published to the tail of its source. */
 function takesCopies({ perMessageAck, deduplication, receiveOnly = false }: TransportCapabilities): boolean {
   return perMessageAck && !deduplication && !receiveOnly
 }

@@ -44,8 +44,8 @@ export interface Handoff {
    * published, `whenRefused: 'hold'` (the default) keeps holding the original, and `'answer'` returns `unpublishable`.
    *
    * A copy rejected for its size or headers is republished without application headers, unless `mayStrip` is false: a
-   * retried handler must see the same headers as on its first attempt. It is not published again once `isLost` says
-   * that of the original.
+   * retried handler must see the same headers as on its first attempt. Retries end once `isLost` reports that the
+   * original is lost.
    */
   deliver(
     copy: OutboundMessage,
@@ -120,9 +120,9 @@ interface OpenHop {
   readonly heldUntil: number
   /** Aborts when the original's subscription is given up; unaffected by later subscriptions. */
   readonly givenUp: AbortSignal
-  /** Aborts when the original is revoked. It is redelivered, so a further copy would be one too many. */
+  /** Aborts when the original is revoked. The broker redelivers it, so another copy would be a duplicate. */
   readonly revoked: AbortSignal
-  /** Whether the original alone was lost, as with its lock. */
+  /** Whether this original was lost individually, for example because its lock expired. */
   readonly isLost: (() => boolean) | undefined
   /** Whether the caller has a fallback for an unpublishable copy. */
   readonly answersRefusal: boolean

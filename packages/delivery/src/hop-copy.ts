@@ -40,9 +40,9 @@ export interface Hop {
   readonly carries?: (name: string) => boolean
 }
 
-/** Service Bus sets it on what it moves to its dead-letter sub-queue. */
+/** Header that Service Bus sets on messages it moves to its dead-letter sub-queue. */
 const nativeReason = 'DeadLetterReason'
-/** What the hop before has said, be it one of ours or of the broker. */
+/** Headers set by the previous hop, whether LiteBus or the broker made it. */
 const hopHeaderNames: ReadonlySet<string> = new Set([
   ...Object.values(hopHeaders),
   nativeReason.toLowerCase(),
@@ -95,8 +95,8 @@ export interface RedriveHop {
   /** Identifies the redrive independently of the message, so that redrive loops can be detected. */
   readonly redriveId: string
   /**
-   * Tells the letter from others with the same id and body. A target that deduplicates confirms what it drops, so only
-   * copies of one letter may share a deduplication id.
+   * Distinguishes this dead letter from others with the same id and body. A deduplicating destination confirms the
+   * duplicates that it drops, so only copies of the same dead letter may share a deduplication id.
    */
   readonly letterId?: string
 }
@@ -142,8 +142,8 @@ export function redriveCopy(
 }
 
 /**
- * What tells a message from others where copies are deduplicated. Its id alone does not: `order-7` is placed and later
- * cancelled, and one event fails at two sources that share a dead-letter queue.
+ * Identifies a message for the deduplication of its copies. The message id is not enough: the id `order-7` may be used
+ * for both placing and cancelling an order, and one event may fail at two sources that share a dead-letter queue.
  */
 function fingerprintOf(
   { destination, headers, orderingKey, body }: InboundMessage,
@@ -164,7 +164,7 @@ function carriedProperties(properties: BrokerProperties, hop: Hop): BrokerProper
   )
 }
 
-/** Whether a message was parked as a dead letter: what comes with this was moved back without a redrive. */
+/** Whether a message has a dead-letter marker. On a source, this means that it was moved back without a redrive. */
 export function isDeadLetter(headers: Headers): boolean {
   return readLenientText(headers, hopHeaders.deadLetter) === 'true' || headers[nativeReason] !== undefined
 }
@@ -213,7 +213,10 @@ function copiedHeaders(
   return headers
 }
 
-/** Further routing keys of a publish to RabbitMQ. They were followed then, and as text the broker would refuse them. */
+/**
+ * RabbitMQ's `CC` header lists extra routing keys. The original publish already applied them, and the broker would
+ * reject the header as text.
+ */
 function isRouting(name: string, value: unknown): boolean {
   return name === 'CC' && Array.isArray(value)
 }

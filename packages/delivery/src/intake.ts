@@ -83,7 +83,7 @@ export interface IntakeOptions {
 /** Timeout for subscribing, including connecting and joining a group. */
 const subscribeMs = 5 * 60_000
 
-/** After so long without a first subscription, a probe tells a missing broker from a slow join of a group. */
+/** If the first subscribe takes this long, a probe distinguishes an unreachable broker from a slow consumer group join. */
 const probeAfterMs = 1000
 
 /** Log event: resubscribing after a lost subscription. */
@@ -145,7 +145,8 @@ export function createIntake(options: IntakeOptions): Intake {
       resolve(undefined)
     }
     phase = 'subscribed'
-    // A suspension that was asked for while subscribing has missed it too, and nothing else would run its condition.
+    // A suspension requested while subscribing also missed this subscription: end it, or the suspension's condition
+    // would never run.
     if (conditions.size > 0) end()
     if (reasons.size > 0) await quietly('pause', () => within(clock, answerMs, made.pause()))
     return { ended: promise }

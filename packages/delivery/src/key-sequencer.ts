@@ -93,7 +93,8 @@ export function createKeySequencer(): KeySequencer {
         goesOn ||= mayRun && !(comesAgain && wentBack.has(terminal))
         return terminal
       } finally {
-        // It ended without a return that cut the key, by an unanswered accept for instance: those behind it go back now.
+        // The delivery ended without a requeue that cut the key, for example after an unanswered ack: requeue the
+        // deliveries behind it now.
         if (!goesOn && lane.waiting.size > 0) cutKey(key)
         lane.open.delete(end)
         forget(key, lane)

@@ -61,7 +61,7 @@ export function orderingKeysBy(
     try {
       return orderingKeyOf({ message: recognize(delivery.message, contractOf) })
     } catch {
-      // It is asked again when the delivery is handled, which reports the fault.
+      // `contractOf` is called again when the delivery is handled, and the error is reported then.
       return orderingKeyOf(delivery)
     }
   }

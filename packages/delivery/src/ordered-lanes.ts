@@ -33,7 +33,7 @@ interface Awaited {
   readonly rank: number
   /** Sequence number of the requeue; messages requeued earlier are redelivered first. */
   turn: number
-  /** Its requeue has no result yet: it may not have been sent, and be repeated. */
+  /** True while its requeue has no result: the requeue may not have been sent, and may be retried. */
   isReturning: boolean
   /** Whether the lock under which it was delivered has ended, where the source has locks. */
   readonly isLost: (() => boolean) | undefined
@@ -65,7 +65,7 @@ export function createOrderedLanes({
   const lanes = new Map<string, Lane>()
   let lastRank = 0
   let lastTurn = 0
-  /** Lanes are looked through when their number has doubled, so that a return costs constant time. */
+  /** Lanes are scanned only when their number has doubled, so that a requeue takes amortized constant time. */
   let forgetAtSize = 0
 
   const laneOf = (key: string): Lane => {
@@ -96,7 +96,10 @@ export function createOrderedLanes({
     lane.awaited = [...lane.awaited, taken.awaited]
     if (isLost !== undefined && lanes.size >= forgetAtSize) forgetLostLanes(lane)
   }
-  /** What idle lanes await keeps its message in memory, and may never come here again. */
+  /**
+   * Evicts idle lanes whose awaited deliveries have all lost their locks: these entries keep messages in memory that
+   * may never be redelivered to this consumer.
+   */
   const forgetLostLanes = (inUse: Lane): void => {
     for (const [key, lane] of lanes) {
       if (lane === inUse || lane.running !== undefined || lane.waiting.length > 0) continue
@@ -108,7 +111,7 @@ export function createOrderedLanes({
     lastTurn += 1
     expect(lane, taken, lastTurn)
   }
-  /** Called for each try of a requeue: the last one decides when the message comes again. */
+  /** Called for each try of a requeue: the last try determines the order of redelivery. */
   const returning = (lane: Lane, taken: Taken): void => {
     wentBackNow(lane, taken)
     if (taken.awaited === undefined) return
@@ -255,8 +258,8 @@ function isRedeliveryOf(earlier: Delivery, delivery: Delivery): boolean {
 }
 
 /**
- * Once the lock of a session or group has ended, its source delivers from its first message on, so nothing has to be
- * awaited. Nor could it be: Service Bus does not count such a redelivery, which then looks like a new message.
+ * Stops awaiting deliveries whose session or group lock has ended: the source then restarts from the first message.
+ * Waiting would also fail, since Service Bus does not count such a redelivery, which then looks like a new message.
  */
 function forgetLost(lane: Lane): void {
   if (lane.awaited.length > 0) lane.awaited = lane.awaited.filter((one) => !isOver(one))

@@ -16,7 +16,10 @@ export interface Parking {
   readonly hop: Hop | undefined
   /** Prefers the broker's own dead-letter queue to a copy, as for a body over the size limit. */
   readonly nativeFirst: boolean
-  /** Whether it may be discarded when neither a copy nor the broker keeps it. Otherwise it is returned. */
+  /**
+   * Whether the delivery may be discarded if it can be neither copied nor dead-lettered natively. Otherwise it is
+   * requeued.
+   */
   readonly mayLose: boolean
   /** Monotonic time until which the delivery may be held while its copy is published. */
   readonly heldUntil: number
@@ -47,7 +50,7 @@ export async function parkDelivery(
   { transport, source, handoff, budget, givenUp, onMissingPlace }: ParkingContext,
 ): Promise<SettlementTerminal> {
   const { messageId, failure, hop, nativeFirst, mayLose, heldUntil } = parking
-  // Asked each time: the dead-letter queue may have been created or deleted since the start.
+  // Checked on each call: the dead-letter queue may have been created or deleted since startup.
   const parksNatively = transport.capabilitiesOf(source).nativeDeadLetter
   const mayDiscard = parksNatively || mayLose
   const copied = parksNatively && nativeFirst ? undefined : hop
@@ -74,7 +77,7 @@ export async function parkDelivery(
           mayDiscard,
         }
   const terminal = await settleDelivery(delivery, decision, budget)
-  // Its accept could not be sent: it comes again beside its dead letter.
+  // The copy was confirmed but the original was not acked: it will be redelivered in addition to its dead letter.
   const told = copy.isConfirmed && wentBack.has(terminal) ? 'unresolved' : terminal
   reportGivenUp(
     { ...parking, terminal: told, place: source, destination: copied?.destination, parksNatively },

@@ -75,7 +75,7 @@ export function acceptDeliveries<Entry extends { readonly delivery: Delivery }>(
       together.waiting.push(entry)
       continue
     }
-    // No literal, which V8 may allocate in the old generation.
+    // Avoids an array literal, which V8 may allocate in the old generation.
     const waiting = Array.of(entry)
     together = { answer, waiting }
     tellAnswer(budget, answer, (result) => {
@@ -169,7 +169,8 @@ async function handOver(
     mayStrip: hop !== 'retry',
     ...(delivery.isLost === undefined ? {} : { isLost: delivery.isLost.bind(delivery) }),
   })
-  // A delivery that is lost alone keeps its slot until it is settled. Its return no longer reaches the broker.
+  // An individually lost delivery keeps its slot until it is settled. This requeue frees the slot without reaching the
+  // broker.
   if (result === 'cancelled' && delivery.isLost?.() === true) delivery.returnToQueue().catch(() => undefined)
   return result
 }
@@ -300,7 +301,7 @@ export function tellingSettlements(delivery: Delivery, { onReturned, onAccepted 
   }
 }
 
-/** How long one settlement may take, and by which clock. One for all deliveries of a source. */
+/** The timeout for one settlement, and its clock. Shared by all deliveries of a source. */
 export interface SettlementBudget {
   /** Milliseconds. */
   readonly budgetMs: number
