@@ -1,6 +1,6 @@
-/*
- * What applications use. Those who write stores, transports and engines find the rest in `@litebus/core/adapter`; names
- * that stood here before keep working.
+/**
+ * The API for applications. Authors of stores, transports and engines find the rest in `@litebus/core/adapter`; names
+ * that were moved there are still exported here.
  */
 import './node-version.ts'
 

@@ -1,7 +1,7 @@
 /** The first release of Node.js with everything that the packages use; `engines` of their manifests says the same. */
 const required = [22, 12] as const
 
-/** Says what is wrong with a version of Node.js; nothing where there is none, as in other runtimes. */
+/** Describes why a Node.js version is unsupported. Returns nothing if there is no version, as in other runtimes. */
 export function nodeVersionFault(found: string | undefined): string | undefined {
   if (found === undefined) return undefined
   const [major = 0, minor = 0] = found.split('.').map(Number)

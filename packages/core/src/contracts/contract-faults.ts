@@ -10,14 +10,14 @@ const shape: OptionShape<MessageContract<unknown>> = {
 }
 const namePattern = /^[\x21-\x7e]{1,200}$/
 
-/** Copies a contract, also one that has members from its class. */
+/** Copies a contract, including members inherited from its class. */
 export function copyContract<T>(contract: MessageContract<T>): MessageContract<T> {
   return optionsOf(contract, shape)
 }
 
 /**
- * Names what is wrong with a contract, whoever made it: a misspelt schema is no schema, and what is no schema refuses or
- * takes every message.
+ * Lists the faults of a contract, however it was created: a misspelt `schema` property would disable validation, and an
+ * invalid schema would reject or accept every message.
  */
 export function contractFaults(given: unknown): readonly string[] {
   const misnamed = optionFaults('contract.', given as MessageContract<unknown>, { shape })

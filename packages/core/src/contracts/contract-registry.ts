@@ -11,7 +11,7 @@ import type { FailureCategory } from '../policies/failure.ts'
 
 const encoder = new TextEncoder()
 
-/** Faults of something that a schema, a serializer or an upcaster has asked, which may pass. */
+/** Transient failures of a service that a schema, serializer or upcaster calls. */
 const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'DEPENDENCY',
   'TIMEOUT',
@@ -20,7 +20,7 @@ const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'CANCELLED',
 ])
 
-/** Whether code of a contract failed because a service that it asks is away: that says nothing about the message. */
+/** Whether contract code failed because a service that it calls is unavailable; the message itself may be valid. */
 function isPassing(cause: unknown): boolean {
   return passingFaults.has(classifyFailure(cause).category)
 }
@@ -29,7 +29,7 @@ function isPassing(cause: unknown): boolean {
 export interface DecodedMessage {
   /** The contract that is registered here. */
   readonly contract: MessageContract<unknown>
-  /** The message, lifted and validated. */
+  /** The message, upcast and validated. */
   readonly message: unknown
 }
 
@@ -37,9 +37,9 @@ export interface DecodedMessage {
 export interface ContractRegistry {
   /** The contract that handles messages of this name and version, directly or by upcasting. */
   resolve(name: string, version: number): MessageContract<unknown>
-  /** Parses, lifts and validates a body, given as bytes or as the text of UTF-8 bytes. */
+  /** Parses, upcasts and validates a body, given as bytes or as already decoded UTF-8 text. */
   decode(name: string, version: number, body: Uint8Array | string): Promise<DecodedMessage>
-  /** The same without a promise where nothing has to be waited for; it throws then where `decode` rejects. */
+  /** Like `decode`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
   decodeNow(
     name: string,
     version: number,
@@ -80,7 +80,7 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
     for (const contract of versions) if (contract.version >= version) return contract
     const known = versions.map((candidate) => String(candidate.version)).join(', ')
     if (known === '') {
-      // A log line may not show the name that was received, so it shows those that would do.
+      // Logs must not show the received name, so list the registered names instead.
       const registered = `a registered contract: ${[...versionsByName.keys()].join(', ')}`
       throw new MessageContractNotRegisteredError(
         `expected a registered contract, found ${printable(name)} version ${String(version)}; register it before use`,
@@ -118,7 +118,7 @@ export async function encodeMessage<T>(contract: MessageContract<T>, message: T)
   return encodeNow(contract, message)
 }
 
-/** The same without a promise where no schema has to be waited for; it throws then where `encodeMessage` rejects. */
+/** Like `encodeMessage`, but synchronous unless the schema is asynchronous; it then throws instead of rejecting. */
 export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Array | Promise<Uint8Array> {
   const valid = validateNow(contract, message)
   return valid instanceof Promise
@@ -149,7 +149,7 @@ export async function validate<T>(contract: MessageContract<T>, message: unknown
   return await validateNow(contract, message)
 }
 
-/** A promise only where the schema answers one. */
+/** Returns a promise only if the schema does. */
 function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
   if (contract.schema === undefined) return message
   const failed = (cause: unknown): unknown => {
@@ -187,17 +187,17 @@ function accepted<T>(contract: MessageContract<T>, result: StandardSchemaV1.Resu
   )
 }
 
-/** Not by instanceof: schemas may have promises of their own. */
+/** Avoids `instanceof`: schemas may use their own promise implementation. */
 function isPromise<T>(answer: T | PromiseLike<T>): answer is PromiseLike<T> {
   return typeof (answer as Partial<PromiseLike<T>> | null | undefined)?.then === 'function'
 }
 
-/** Schemas may be code without types: what is no answer must not pass for one. */
+/** Schemas may be untyped code: a malformed result must not count as valid. */
 function isResult(result: unknown): boolean {
   return typeof result === 'object' && result !== null && ('issues' in result || 'value' in result)
 }
 
-/** A promise only where the serializer answers one. */
+/** Returns a promise only if the serializer does. */
 function parse(contract: MessageContract<unknown>, body: Uint8Array | string): unknown {
   let parsed: unknown
   try {
@@ -230,7 +230,7 @@ function parseFailure(
   })
 }
 
-/** A promise only where the payload is one, or an upcaster answers one. */
+/** Returns a promise only if the payload is one, or an upcaster returns one. */
 function lift(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
   if (from >= contract.version) return payload
   if (isPromise(payload)) return Promise.resolve(payload).then((value) => lift(contract, from, value))

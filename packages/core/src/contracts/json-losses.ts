@@ -7,24 +7,24 @@ const mostNamed = 5
 type FaultOf = (value: unknown, inList: boolean) => string | undefined
 
 /**
- * Names the values of a message that JSON would change in silence, with their places, never with their content:
- * a `Map` becomes `{}`, `NaN` becomes `null`, and a `Date` arrives as text.
+ * Lists the values that JSON would silently change, by path and never by content: a `Map` becomes `{}`, `NaN` becomes
+ * `null`, and a `Date` arrives as text.
  */
 export function jsonLosses(message: unknown): readonly string[] {
   return namePlaces(message, lossOf)
 }
 
-/** The same without valid dates, which a schema can bring back. */
+/** Like `jsonLosses`, but ignores valid dates, which a schema can restore. */
 export function jsonLossesButDates(message: unknown): readonly string[] {
   return namePlaces(message, (value, inList) => (isValidDate(value) ? undefined : lossOf(value, inList)))
 }
 
-/** The places of all valid dates of a message. */
+/** The paths of all valid dates in a message. */
 export function placesOfDates(message: unknown): readonly string[] {
   return namePlaces(message, (value) => (isValidDate(value) ? 'a Date' : undefined), Infinity)
 }
 
-/** Names the values of a message that JSON refuses, in the same way; `cause` is what was thrown over them. */
+/** Lists the values that JSON cannot serialize, by path; `cause` is the error that the serializer threw. */
 export function jsonRefusals(message: unknown, cause: unknown): readonly string[] {
   if (['undefined', 'function', 'symbol'].includes(typeof message))
     return [`message: ${typeof message} has no JSON`]
@@ -37,8 +37,8 @@ export function jsonRefusals(message: unknown, cause: unknown): readonly string[
 }
 
 /**
- * Looks at the values of a message in the order in which they stand, and names those that have a fault. Each message
- * that is written comes through here: a place is put into words only where it has one.
+ * Visits the values of a message in order, and lists those with a fault. This runs for every written message, so a path
+ * is formatted only for a fault.
  */
 function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): readonly string[] {
   const faults: string[] = []
@@ -49,9 +49,9 @@ function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): reado
     const fault = faultOf(value, typeof key === 'number')
     if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < most
     if (typeof value !== 'object' || value === null) return true
-    // Whoever says how an object becomes JSON has decided it.
+    // An object with `toJSON` defines its own serialization.
     if (typeof (value as { readonly toJSON?: unknown }).toJSON === 'function') return true
-    // What contains itself is refused as a whole.
+    // A cycle: the serializer rejects the whole message.
     if (parents.includes(value)) return false
     parents.push(value)
     keys.push(key)
@@ -63,7 +63,7 @@ function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): reado
   try {
     visit(message, 'message')
   } catch {
-    // A getter that throws, or nesting beyond the stack: the serializer meets the same, and refuses the message.
+    // A throwing getter or a stack overflow: the serializer hits the same error and rejects the message.
   }
   return faults
 }
@@ -112,7 +112,7 @@ function lossOfObject(value: object): string | undefined {
   if (value instanceof Promise) return 'a Promise becomes {}'
   if (value instanceof RegExp) return 'a RegExp becomes {}'
   if (value instanceof Error) return 'an Error becomes {}'
-  // A Buffer says itself how it becomes JSON, which is not what it was either.
+  // A Buffer has `toJSON`, but is not restored as bytes either.
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer ? 'bytes become an object' : undefined
 }
 

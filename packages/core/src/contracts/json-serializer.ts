@@ -15,7 +15,7 @@ export const jsonSerializer: PayloadSerializer = Object.freeze({
     return encoder.encode(text)
   },
   deserialize(body: Uint8Array): unknown {
-    // A decoder that refuses what is not UTF-8 is several times slower than one that marks it, which is rare.
+    // Strict UTF-8 decoding is several times slower, so use it only if the result has a replacement character.
     const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength)
     const text = bytes.toString('utf8')
     return parse(text.includes('\ufffd') ? decoder.decode(body) : text)
@@ -23,7 +23,7 @@ export const jsonSerializer: PayloadSerializer = Object.freeze({
   deserializeText: parse,
 })
 
-/** Reads JSON, behind a byte order mark if there is one. */
+/** Parses JSON, skipping a byte order mark. */
 function parse(text: string): unknown {
   return JSON.parse(text.charCodeAt(0) === 0xfeff ? text.slice(1) : text) as unknown
 }

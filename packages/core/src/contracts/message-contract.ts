@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 
-/** Lifts a payload of the version it is registered under to the next version; a promise is waited for. */
+/** Upcasts a payload from the version it is registered under to the next one; a returned promise is awaited. */
 export type Upcaster = (payload: unknown) => unknown
 
 /** Turns messages into bytes and back. @defaultValue JSON in UTF-8 */
@@ -9,9 +9,9 @@ export interface PayloadSerializer {
   readonly contentType: string
   /** Bytes of a message. */
   serialize(message: unknown): Uint8Array
-  /** Message of bytes, or a promise of it; throws when they cannot be read. */
+  /** Deserializes bytes, synchronously or not; throws if they are malformed. */
   deserialize(body: Uint8Array): unknown
-  /** The same for bytes that were read as UTF-8 already; absent: they are made bytes again. */
+  /** Deserializes a body that is already decoded as UTF-8. If absent, the text is encoded to bytes again. */
   deserializeText?(text: string): unknown
 }
 
@@ -23,7 +23,7 @@ export interface MessageContract<T> {
   readonly version: number
   /** Standard Schema of the message: checked before a write and before a handler. */
   readonly schema?: StandardSchemaV1<unknown, T>
-  /** Upcasters by the version that they lift from. */
+  /** Upcasters, keyed by the version that they convert from. */
   readonly upcast?: Readonly<Record<number, Upcaster>>
   /** Serializer of this contract. @defaultValue JSON in UTF-8 */
   readonly serializer?: PayloadSerializer

@@ -22,7 +22,7 @@ export interface SettlementDriver<Ref> {
   discard(ref: Ref, reason: string): Promise<SendResult>
   /** Extends the time for which the delivery may stay unsettled. */
   extend?(ref: Ref, holdMs: number): Promise<void>
-  /** Whether this delivery alone was lost, as with its lock. */
+  /** Whether this delivery was lost individually, for example because its lock expired. */
   isLost?(ref: Ref): boolean
 }
 
@@ -79,7 +79,7 @@ export interface DeliveryLedger<Ref> {
   add(ref: Ref, facts: DeliveryFacts): void
   /** Stops handing out. */
   pause(): void
-  /** Hands out again, the buffer first. */
+  /** Resumes handing out deliveries, buffered ones first. */
   resume(): void
   /** Stops handing out permanently, sends delayed requeues now, and returns the unstarted deliveries in order. */
   close(): readonly Ref[]
@@ -91,7 +91,7 @@ export interface DeliveryLedger<Ref> {
   settled(signal: AbortSignal): Promise<void>
 }
 
-/** A class, like all that is kept for each delivery: V8 may allocate a literal in the old generation. */
+/** A class, like all per-delivery state: V8 may allocate an object literal in the old generation. */
 class Entry<Ref> {
   readonly ref: Ref
   readonly authority = createSettlementAuthority()

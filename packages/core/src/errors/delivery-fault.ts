@@ -1,13 +1,13 @@
-/** What of a delivery can be wrong in itself. */
+/** The parts of a delivery that can be invalid. */
 export type DeliveryPart =
   'size' | 'identity' | 'authorization' | 'headers' | 'contract' | 'version' | 'body' | 'schema'
 
-/** What a contract lacks that cannot lift an older version: another version of the service can read the message. */
+/** The `expected` text for a missing upcaster; another version of the service may be able to read the message. */
 export const missingUpcaster = 'an upcaster from that version'
 
 /**
- * What was wrong with a delivery, for logs: where to look, what was expected and how much there was. Never anything
- * that its publisher wrote.
+ * What was wrong with a delivery, for logs: the part, what was expected and the size found. Never includes content from
+ * the publisher.
  */
 export interface DeliveryFault {
   /** What was wrong. */

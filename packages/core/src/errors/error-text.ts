@@ -4,12 +4,12 @@ import { unwrapException } from '../policies/unwrap-exception.ts'
 /** Longest text of an error that is kept, in bytes of UTF-8. */
 const errorTextBytes = 1024
 
-/** The end of what JavaScript says about text that is no JSON: it quotes it. */
+/** The end of a `JSON.parse` error message, which quotes the input. */
 const quotedJson = /, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
 
 /**
- * The text of anything thrown, for operators: at most 1 KB, cut at a whole character, without the payload of the message that
- * it is about. Undefined where there is none. Total: no value makes it throw.
+ * The text of any thrown value, for operators: at most 1 KB, truncated at a character boundary, with the message's
+ * payload removed. Undefined if there is no text. Never throws.
  */
 export function errorText(error: unknown, payload = ''): string | undefined {
   try {
@@ -17,7 +17,7 @@ export function errorText(error: unknown, payload = ''): string | undefined {
     const text: unknown = typeof inner === 'object' && inner !== null ? (inner as Error).message : inner
     if (typeof text !== 'string' || text === '') return undefined
     const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
-    // A database takes neither halves of a pair nor NUL.
+    // Databases reject lone surrogates and NUL.
     return cut(codePrefix(inner) + bare.replace(quotedJson, ', the text'))
       .toWellFormed()
       .replaceAll('\0', '\uFFFD')
@@ -26,7 +26,10 @@ export function errorText(error: unknown, payload = ''): string | undefined {
   }
 }
 
-/** Codes like `card_declined` or 11000 do not name the failure, which reaches logs and brokers: the text keeps them. */
+/**
+ * Codes like `card_declined` or 11000 are not used as failure codes, which reach logs and brokers, so prefix the text
+ * with them.
+ */
 function codePrefix(error: unknown): string {
   if (typeof error !== 'object' || error === null || error instanceof DOMException) return ''
   const { code } = error as { readonly code?: unknown }

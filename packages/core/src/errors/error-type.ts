@@ -2,24 +2,24 @@ import type { LogFields } from '../ports/logger.ts'
 import { isLiteBusError } from './litebus-error.ts'
 
 /**
- * Code or class of anything thrown, for logs: both come from source code, unlike the text of an error, which may carry
- * a secret. Total: no value makes it throw.
+ * The code or class of any thrown value, for logs. Both come from source code, unlike the error text, which may contain
+ * a secret. Never throws.
  */
 export function errorType(error: unknown): string {
   try {
     if (!(error instanceof Error)) return typeof error
     const { code, name } = error as { readonly code?: unknown } & Error
-    // That of the prototype: an error may have a field of this name.
+    // Read from the prototype: an error may have its own `constructor` field.
     const { constructor } = Object.getPrototypeOf(error) as object
     if (typeof code === 'string' && /^[A-Z0-9_]{1,40}$/.test(code)) return code
-    // Names of these are fixed by the platform, and say more than the one class that they share.
+    // DOMException names are fixed by the platform, and more specific than their shared class.
     return constructor.name === 'DOMException' ? name : constructor.name
   } catch {
     return 'unknown'
   }
 }
 
-/** Codes of faults whose text names services, options and what to do, and never a part of a message. */
+/** Codes of errors whose text is safe to log: it names services, options and remedies, never message content. */
 const explained: ReadonlySet<string> = new Set([
   'STORE_UNAVAILABLE',
   'TRANSPORT_UNAVAILABLE',
@@ -30,7 +30,7 @@ const explained: ReadonlySet<string> = new Set([
 
 const maxReasonLength = 500
 
-/** What a log line says about an error: its kind, and the text of those that say what is wrong with a service. Total. */
+/** The log fields of an error: its type, and its text if the code marks that as safe to log. Never throws. */
 export function errorFields(error: unknown): LogFields {
   const fields = { error: errorType(error) }
   try {

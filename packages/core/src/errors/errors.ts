@@ -10,7 +10,7 @@ export class ArgumentError extends LiteBusError {
 
 /** Options given to a factory are wrong. {@link OptionsError.faults} names every one of them. */
 export class OptionsError extends LiteBusError {
-  /** One sentence a fault: what was expected, what was found. */
+  /** One sentence per fault: what was expected and what was found. */
   readonly faults: readonly string[]
 
   /** Builds the error with code `OPTIONS_INVALID` from all faults found. */
@@ -100,7 +100,7 @@ export class TransportClosedError extends LiteBusError {
   }
 }
 
-/** The broker holds something else than what was declared; the message names both sides. */
+/** The broker's topology differs from the declared one; the error message describes both. */
 export class TopologyMismatchError extends LiteBusError {
   /** Builds the error with code `TOPOLOGY_MISMATCH`. */
   constructor(message: string, options?: LiteBusErrorOptions) {

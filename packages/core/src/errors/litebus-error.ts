@@ -32,8 +32,8 @@ export class LiteBusError extends Error {
 }
 
 /**
- * Tells whether a value is an error of LiteBus, from whichever copy of this package, optionally with one of the
- * given codes. Total: no value makes it throw, proxies and hostile getters included.
+ * Whether a value is a LiteBus error, from any copy of this package, optionally with one of the given codes. Never
+ * throws, even for proxies and throwing getters.
  */
 export function isLiteBusError(value: unknown, ...codes: readonly LiteBusErrorCode[]): value is LiteBusError {
   try {

@@ -56,7 +56,7 @@ function foreignOf(
   { type, id, source, partitionkey, traceparent }: EventAttributes,
   options: ForeignContracts,
 ): ForeignMessage {
-  // A source is a URI reference, which has no spaces: two pairs never have one name.
+  // A source is a URI reference and has no spaces, so different source and id pairs never yield the same name.
   return {
     contract: contractOfType(type, options),
     messageId: `${source} ${id}`,

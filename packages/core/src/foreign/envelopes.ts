@@ -140,7 +140,7 @@ export function fromDebezium(options: ForeignContracts = {}): ContractOf {
 
 const operations: Readonly<Record<string, string>> = { c: 'created', u: 'updated', d: 'deleted', r: 'read' }
 
-/** The event router writes a column of JSON as a JSON text that holds it, unless it is told to expand it. */
+/** The event router writes a JSON column as a JSON-encoded string, unless it is configured to expand it. */
 function textInside({ body }: InboundMessage): string | undefined {
   if (body[0] !== 34) return undefined
   try {
@@ -151,7 +151,7 @@ function textInside({ body }: InboundMessage): string | undefined {
   }
 }
 
-/** Asks one after another: the first that knows the message names it. */
+/** Tries each recognizer in order; the first that recognizes the message wins. */
 export function firstOf(...readers: readonly ContractOf[]): ContractOf {
   return (message) => {
     for (const reader of readers) {

@@ -11,9 +11,9 @@ export interface ContractName {
   readonly version: number
 }
 
-/** What a message of somebody who does not know LiteBus is. */
+/** Describes a message from a publisher that does not use LiteBus. */
 export interface ForeignMessage {
-  /** Its contract; what is not registered is met like any unknown contract. */
+  /** Its contract; an unregistered one is treated like any unknown contract. */
   readonly contract: ContractName
   /** Id that the message keeps when it is sent again. @defaultValue that of the broker */
   readonly messageId?: string | undefined
@@ -28,8 +28,9 @@ export interface ForeignMessage {
 }
 
 /**
- * Names the contract of messages that carry no headers of LiteBus; `undefined` leaves a message as it is. A pure function
- * of the message: it may be asked several times. What it throws is its own fault and not that of the message.
+ * Identifies the contract of messages without LiteBus headers; `undefined` leaves a message unchanged. Must be a pure
+ * function of the message, since it may be called several times. A throw counts as a fault of this function, not of the
+ * message.
  */
 export type ContractOf = (message: InboundMessage) => ForeignMessage | undefined
 
@@ -38,7 +39,7 @@ const encoder = new TextEncoder()
 /**
  * The message with the headers that LiteBus reads. One that has them is left as it is.
  *
- * @throws what `contractOf` throws, and a TypeError where it answers something else than it should.
+ * @throws what `contractOf` throws, and a TypeError if it returns an invalid result.
  */
 export function recognize(message: InboundMessage, contractOf: ContractOf | undefined): InboundMessage {
   if (contractOf === undefined || findHeader(message.headers, wireHeaders.contractName) !== undefined)
@@ -64,7 +65,7 @@ export function recognize(message: InboundMessage, contractOf: ContractOf | unde
   return recognized
 }
 
-/** Passed on, a wrong answer would look like a fault of the message, which is then discarded. */
+/** Unchecked, an invalid result would look like a fault of the message, which would then be discarded. */
 function checked(foreign: ForeignMessage): ForeignMessage {
   const { contract, body } = foreign as {
     contract?: { name?: unknown; version?: unknown } | null
@@ -106,7 +107,7 @@ export function contractOfType(type: string, { contracts = {} }: ForeignContract
 export function jsonBodyOf({
   body,
 }: InboundMessage): { readonly text: string; readonly json: JsonObject } | undefined {
-  // Not even looked into where it begins like something else.
+  // Skip parsing unless the body starts with `{`.
   const first = body.find((byte) => byte !== 32 && byte !== 9 && byte !== 10 && byte !== 13)
   if (first !== 123) return undefined
   try {
@@ -117,7 +118,7 @@ export function jsonBodyOf({
   }
 }
 
-/** An object that somebody else has written. */
+/** A parsed JSON object from an external publisher. */
 export type JsonObject = Readonly<Record<string, unknown>>
 
 /** A member that is text and not empty. */

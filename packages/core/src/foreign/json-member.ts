@@ -1,6 +1,6 @@
 /**
- * The text of a member of a JSON object as it stands, found by the names that lead to it: numbers that JavaScript would
- * round and the order of members stay. Undefined where there is none.
+ * The raw text of the JSON object member at a path of names. Preserves member order and numbers that JavaScript would
+ * round. Undefined if the member is missing.
  *
  * @throws SyntaxError where the text is no JSON.
  */

@@ -3,7 +3,7 @@ import type { Failure } from '../policies/failure.ts'
 import type { Logger } from '../ports/logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
 
-/** What an `onError` is told beside the error; nothing of the payload. */
+/** The context passed to `onError` with the error; contains no payload data. */
 export interface ErrorContext {
   /** Id of the message. */
   readonly messageId: string
@@ -13,7 +13,7 @@ export interface ErrorContext {
   readonly attempt: number
   /** How the error was classified. */
   readonly failure: Failure
-  /** What the library makes of it: another attempt, or none. */
+  /** What happens next: another attempt, or none. */
   readonly next: 'retry' | 'deadLetter'
   /** Tenant of the message. */
   readonly tenantId?: string
@@ -21,7 +21,7 @@ export interface ErrorContext {
   readonly correlationId?: string
 }
 
-/** Hears of each error that a handler or dispatcher threw, for Sentry and the like. */
+/** Receives each error that a handler or dispatcher threw, for error trackers such as Sentry. */
 export type ErrorListener = (error: unknown, context: ErrorContext) => unknown
 
 /** A listener that may throw or reject: that is logged, and changes nothing for the message. */

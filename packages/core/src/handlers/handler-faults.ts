@@ -13,7 +13,7 @@ export function copyHandler<T extends object>(handler: T): T {
   return optionsOf<object>(handler, shape) as T
 }
 
-/** Names what is wrong with a handler, whoever made it: one that is misspelt would run, and not as it was meant. */
+/** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
 export function handlerFaults(given: unknown): readonly string[] {
   const faults = optionFaults('handler.', given as MessageHandler<unknown>, { shape })
   if (faults.length > 0) return faults

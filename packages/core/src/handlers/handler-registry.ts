@@ -30,7 +30,7 @@ export interface HandlerRegistry<TTransaction> {
 }
 
 /**
- * Builds a registry; `find` throws `InboxDispatchError` when nobody handles a contract.
+ * Builds a registry; `find` throws `InboxDispatchError` when a contract has no handler.
  *
  * @throws OptionsError when two handlers share a contract and version, or a name, and when there is none.
  */

@@ -36,8 +36,8 @@ export function reject(options: { readonly code: string }): RejectResult {
 }
 
 /**
- * The failure that a result stands for, with the delay that the handler asked for; `undefined` for success. Total for
- * what untyped code returns: anything but nothing, `retry` and `reject` is a mistake of the handler, not a success.
+ * Maps a handler result to a failure and the requested delay; `undefined` for success. Accepts any value from untyped
+ * code: a result other than nothing, `retry` or `reject` is a handler bug, not a success.
  */
 export function failureOfResult(
   result: HandlerResult,
@@ -46,7 +46,7 @@ export function failureOfResult(
   const { kind, code, afterMs } = ((result as unknown) ?? {}) as Partial<RetryResult>
   if (kind === 'retry') {
     const failure: Failure = { category: 'UNKNOWN', code: failureCode(String(code)) }
-    // Untyped code passes the text of a header, and `null` where there is none.
+    // Untyped code may pass a header's text, or `null` for a missing header.
     const delayMs = Number((afterMs as unknown) ?? Number.NaN)
     return Number.isNaN(delayMs) ? { failure } : { failure, retryAfterMs: boundedDelayMs(delayMs) }
   }

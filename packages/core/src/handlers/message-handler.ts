@@ -7,7 +7,7 @@ export type HandlerReturn = Promise<HandlerResult> | Promise<void> | HandlerResu
 
 /** Handles messages of one contract. */
 export interface MessageHandler<T, TTransaction = unknown> {
-  /** Contract in the version that the handler knows; older stored versions are lifted to it. */
+  /** Contract in the version that the handler knows; older stored versions are upcast to it. */
   readonly contract: MessageContract<T>
   /**
    * Name, unique within the service. Ids of what the handler sends depend on it, so it also has to differ between services
@@ -30,7 +30,7 @@ export interface AnyMessageHandler<TTransaction = unknown> extends Omit<
   readonly handle: (message: never, context: HandlerContext<TTransaction>) => HandlerReturn
 }
 
-/** What a handler knows that opens its own transactions. */
+/** The context of a handler that opens its own transactions. */
 export interface HandlingContext<TTransaction = unknown> extends HandlerContext<TTransaction> {
   /**
    * Completes the message in a transaction of the handler's own, so that its effects happen once: the commit stores both,

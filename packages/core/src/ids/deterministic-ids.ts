@@ -20,17 +20,17 @@ export interface SendIdentity {
 }
 
 /**
- * Id of a message that a handler sends: the same for every run of the handler on the same message, so that a retry
- * creates no new identities. Derived from inbound id, handler, contract and send key; without a key from the body, its
- * address and how often this very body was sent there before: a handler may send one body to several places, in another
- * order each time. Never from the position among all sends: after another branch an
- * index would map one message onto another.
+ * The id of a message that a handler sends. It is the same for every run of the handler on the same message, so that a
+ * retry creates no new ids. Derived from inbound id, handler, contract and send key. Without a key, it uses the body,
+ * its address and the number of earlier sends of that body to that address, since a handler may send one body to
+ * several destinations in varying order. The position among all sends is never used: if a retry took another branch,
+ * different messages would get the same id.
  */
 export function idOfSend({ from, contractName, body, sendKey, address = [] }: SendIdentity): string {
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
   const digest = createHash('sha256').update(body).digest('hex')
-  // Without an address the name is the one that stored messages have.
+  // Omit an empty address, so that ids still match those of stored messages.
   const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
   const counted = [contractName, digest, ...place].join(':')
   const occurrence = from.sent.get(counted) ?? 0
@@ -43,15 +43,15 @@ export function idOfDelivery(destination: string, sourceId: string): string {
   return idsOfDeliveries(destination)(sourceId)
 }
 
-/** The same for many deliveries of one source: most of the name that the id is derived from is written once. */
+/** Like `idOfDelivery`, for many deliveries of one source: the common prefix of the name is built once. */
 export function idsOfDeliveries(destination: string): (sourceId: string) => string {
   const beginning = JSON.stringify(['ingress', destination]).slice(0, -1)
   return (sourceId) => idOfName(`${beginning},${JSON.stringify(sourceId)}]`)
 }
 
 /**
- * Id that a hop (retry copy, dead-letter copy, redrive) carries into a destination that deduplicates. Only a
- * publish of the same hop repeats it: under the id of the message, a copy would be taken for a duplicate and vanish.
+ * The deduplication id of a hop (retry copy, dead-letter copy, redrive). Only a republish of the same hop repeats it.
+ * With the message id instead, a deduplicating destination would drop the copy as a duplicate.
  */
 export function idOfHop(hop: {
   readonly messageId: string

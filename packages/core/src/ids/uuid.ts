@@ -11,7 +11,7 @@ export function isUuid(text: string): boolean {
 }
 
 /**
- * Takes a UUID in any case and answers it in lower case.
+ * Normalizes a UUID to lower case.
  *
  * @throws ArgumentError when it is not one.
  */
@@ -42,12 +42,12 @@ export function uuidV5(namespace: string, name: string): string {
   return nameUuids(namespace)(name)
 }
 
-/** The same for many names of one namespace. */
+/** Creates a UUIDv5 generator for many names in one namespace. */
 export function nameUuids(namespace: string): (name: string) => string {
   const prefix = Buffer.from(normalizeUuid(namespace).replaceAll('-', ''), 'hex')
-  // Written over by each name: names are short, and most of the cost would be in making a buffer for each.
+  // Reused for each name: names are short, so allocating a buffer for each would dominate the cost.
   const scratch = Buffer.concat([prefix, Buffer.alloc(shortNameBytes)])
-  /** The beginning of it that was written to last: names that follow each other are mostly of one length. */
+  /** The most recently used view of `scratch`: consecutive names usually have the same length. */
   let written = scratch
   const bytesOf = (name: string): Buffer => {
     if (name.length * maxBytesPerCharacter > shortNameBytes)
@@ -61,7 +61,7 @@ export function nameUuids(namespace: string): (name: string) => string {
 
 const digitPlaces = Array.from(form.matchAll(/x/g), ({ index }) => index)
 const [versionPlace, variantPlace] = [14, 19]
-/** Written over by each id: joining slices of the digest is slower, and an ingress derives an id for each message. */
+/** Reused for each id: joining slices of the digest is slower, and an ingress derives an id for each message. */
 const characters = Array.from(form, (character) => character.charCodeAt(0))
 
 function versionFiveOf(hex: string): string {

@@ -3,7 +3,7 @@ import type { TraceContext } from './trace-context.ts'
 /** When a message becomes due: at once, at a time, or after a delay counted by the clock of the store. */
 export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 
-/** How a taken idempotency key is met: the stored receipt is returned, or the write fails. */
+/** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
 export type IdempotencyMode = 'returnExisting' | 'strict'
 
 /** Idempotency of one write. Keys are scoped to axis and tenant; a blank tenant is the unscoped partition. */
@@ -47,8 +47,8 @@ export interface NewMessage extends MessageMetadata {
    */
   readonly idIsNew?: boolean
   /**
-   * The id stands for one send of a handler, whatever its body: another attempt, perhaps of another version of the handler,
-   * finds the first one stored and lets it stand.
+   * The id identifies one send of a handler, regardless of its body: a later attempt, even by another version of the
+   * handler, keeps the message that was stored first.
    *
    * @defaultValue false
    */
@@ -75,7 +75,7 @@ export interface StoredMessage extends MessageMetadata {
   readonly contractVersion: number
   /** The payload bytes that were written. */
   readonly body: Uint8Array
-  /** The same as text, from a store that has read it as UTF-8 anyway: whoever parses it need not decode it again. */
+  /** The body as text, if the store has already decoded it as UTF-8; saves decoding it again for parsing. */
   readonly text?: string
   /** Time of the write, by the clock of the store. */
   readonly createdAt: Date

@@ -52,7 +52,7 @@ const backoffShape: OptionShape<BackoffOptions> = {
   jitter: 'any?',
 }
 
-/** Names every fault of backoff options; `name` is where they stand. */
+/** Lists every fault of backoff options; `name` is their path in the options. */
 export function backoffFaults(name: string, options: BackoffOptions): string[] {
   const faults = optionFaults(`${name}.`, options, { shape: backoffShape })
   if (faults.length > 0) return faults

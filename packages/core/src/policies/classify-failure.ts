@@ -3,7 +3,7 @@ import { isLiteBusError } from '../errors/litebus-error.ts'
 import { failureCode, isFailure, type Failure, type FailureCategory } from './failure.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
-/** Names a failure, or leaves it to the next classifier, as one that throws does. */
+/** Classifies a failure, or defers to the next classifier. Throwing also defers. */
 export type FailureClassifier = (error: unknown) => Failure | undefined
 
 const categoryOfCode: Readonly<Record<LiteBusErrorCode, FailureCategory>> = {
@@ -36,7 +36,7 @@ const dependencyCodes: ReadonlySet<string> = new Set([
   'ENETUNREACH',
   'ENETDOWN',
   'UND_ERR_SOCKET',
-  // Of postgres.js and mysql2, whose connection was closed under a query.
+  // Codes of postgres.js and mysql2 for a connection that closed during a query.
   'CONNECTION_CLOSED',
   'CONNECTION_DESTROYED',
   'CONNECTION_ENDED',
@@ -52,8 +52,8 @@ const timeoutCodes: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Names any thrown value, the user's classifier first. Only types and codes are read, never text: a message could
- * carry a secret, and no text may steer a settlement. Total.
+ * Classifies any thrown value, trying the user's classifier first. Reads only types and codes: error text could contain
+ * a secret, and must not influence a settlement. Never throws.
  */
 export function classifyFailure(error: unknown, custom?: FailureClassifier): Failure {
   try {
@@ -65,7 +65,7 @@ export function classifyFailure(error: unknown, custom?: FailureClassifier): Fai
   }
 }
 
-/** A classifier that throws or answers something else leaves the failure to the next one. */
+/** A classifier that throws or returns an invalid result defers to the next one. */
 function namedBy(custom: FailureClassifier, error: unknown): Failure | undefined {
   try {
     const named: unknown = custom(error)
@@ -101,7 +101,7 @@ function classifyOurs(code: unknown): Failure {
   }
 }
 
-/** Errors of PostgreSQL, by the names that its drivers give them: their state says more than their class. */
+/** PostgreSQL errors, by the names that drivers give them: their SQLSTATE is more specific than their class. */
 const databaseErrors: ReadonlySet<string> = new Set(['DATABASEERROR', 'POSTGRESERROR'])
 const conflictStates: ReadonlySet<string> = new Set(['40001', '40P01', '55P03'])
 
@@ -112,8 +112,8 @@ function classifyDatabaseError(error: object): Failure | undefined {
 }
 
 /**
- * A server that cannot work now says so with a state: no connection (08), no resource (53), shutting down or starting
- * (57P), read-only after a failover, a session that it ended (25P03, 25P04), a fault of its system (58).
+ * SQLSTATEs of a temporarily unavailable server: no connection (08), insufficient resources (53), shutting down or
+ * starting (57P), read-only after a failover, session terminated by the server (25P03, 25P04), system error (58).
  */
 const outageStates = /^(?:08|53|57P|58|25006$|25P0[34]$)/u
 
@@ -122,7 +122,7 @@ function categoryOfState(state: string): FailureCategory {
   return outageStates.test(state) ? 'DEPENDENCY' : 'UNKNOWN'
 }
 
-/** An answer of PostgreSQL as ORMs pass it on. */
+/** A PostgreSQL error as ORMs wrap it. */
 interface Wrapped {
   readonly severity?: unknown
   readonly code?: unknown
@@ -165,7 +165,7 @@ export function ownCode(error: object): string | undefined {
 
 /** The name of the class comes from source code; the `name` property could come from anywhere. */
 function className(error: object): string {
-  // That of the prototype: a parsed payload that is thrown may have a field of this name.
+  // Read from the prototype: a thrown parsed payload may have its own `constructor` field.
   const { constructor } = (Object.getPrototypeOf(error) ?? {}) as {
     readonly constructor?: { readonly name?: unknown }
   }

@@ -5,9 +5,9 @@ import { nonRetryableCategories, type Failure } from './failure.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
 /**
- * Names what code of the application threw while it handled a message. An error of LiteBus that is permanent where a
- * message is read says nothing about this one: a contract that a new version forgot to register, or a wrong option, is a
- * fault of the service, and would turn a whole inbox into dead letters at the first attempt. It is tried again.
+ * Classifies an error thrown by application code while handling a message. LiteBus errors that are permanent when
+ * decoding a message are retryable here: an unregistered contract or a wrong option is a fault of the service, and
+ * would otherwise dead-letter a whole inbox on the first attempt.
  */
 export function classifyHandlerFailure(error: unknown, custom?: FailureClassifier): Failure {
   const failure = classifyFailure(error, custom)

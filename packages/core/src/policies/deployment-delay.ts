@@ -2,9 +2,9 @@ const leastMs = 1000
 const mostMs = 60_000
 
 /**
- * How long a message waits that nothing is wrong with and that this instance cannot handle yet: half of its age, between
- * a second and a minute. While a new version is deployed another instance may take it at once; one that waits for longer
- * waits for a deployment, and is looked at less and less.
+ * The delay for a valid message that this instance cannot handle yet: half its age, between a second and a minute.
+ * During a rollout another instance may take the message soon; an older message is waiting for a deployment, so it is
+ * retried less and less often.
  */
 export function deploymentDelayMs(createdAt: Date, nowMs: number): number {
   const ageMs = nowMs - createdAt.getTime()

@@ -8,8 +8,8 @@ import { isFailure, type Failure } from './failure.ts'
 const repeatMs = 10_000
 
 /**
- * A classifier of the application that cannot harm: one that throws, or answers anything but a failure with a known
- * category, leaves the failure to the default classifier. That is logged, at most every 10 s.
+ * Wraps an application's classifier: if it throws, or returns anything but a failure with a known category, the default
+ * classifier decides. Such faults are logged at most every 10 s.
  */
 export function guardClassifier(
   classifier: FailureClassifier | undefined,

@@ -19,7 +19,7 @@ const terminalCodes: readonly LiteBusErrorCode[] = [
 
 /**
  * Decides what happens to a delivery whose acceptance failed: `true` returns it to the queue, `false` discards it.
- * Total: it answers for every value that can be thrown, `undefined` included, and never throws itself.
+ * Accepts any thrown value, including `undefined`, and never throws.
  *
  * Outages ({@link StoreUnavailableError}) and duplicates in flight are neither: the ingress handles them before it
  * asks. Asked anyway, the answer is to requeue.

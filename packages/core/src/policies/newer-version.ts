@@ -3,9 +3,10 @@ import { isLiteBusError } from '../errors/litebus-error.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
 /**
- * Whether a message was refused only because this instance cannot read its version, though it knows the contract: the
- * version is newer than any that is registered, or too old for the upcasters. Its publisher was deployed first, or this
- * instance was, and whoever knows the version is on its way. An unknown name is another matter. Total, like every policy.
+ * Whether a message was rejected only because this instance cannot read its version of a known contract: the version is
+ * newer than any registered one, or too old for the upcasters. This happens during a rollout, when the publisher or
+ * this instance was deployed first, so an instance that can read it is expected. False for an unknown contract name.
+ * Never throws.
  */
 export function isNewerVersion(error: unknown): boolean {
   try {
@@ -17,7 +18,10 @@ export function isNewerVersion(error: unknown): boolean {
   }
 }
 
-/** The same, or the name is unknown too: for messages that a store keeps until somebody knows them. */
+/**
+ * Like `isNewerVersion`, but also true for an unknown name: for messages that a store keeps until an instance registers
+ * their contract.
+ */
 export function isContractUnknownHere(error: unknown): boolean {
   return isNewerVersion(error) || isLiteBusError(error, 'CONTRACT_NOT_REGISTERED')
 }

@@ -48,7 +48,7 @@ export function isRetryable(category: FailureCategory, profile: ResolvedRetryPro
  */
 export function decideRetry({ category, attempt, profile, capabilities }: RetryInput): RetryDecision {
   if (!isRetryable(category, profile)) return { action: profile.onPermanent, step: 1 }
-  // Written so that an attempt that is no number parks instead of retrying for ever.
+  // Written so that a `NaN` attempt dead-letters instead of retrying forever.
   if (!(attempt < profile.maxAttempts)) return { action: 'deadLetter', step: 2 }
   if (profile.ordering === 'preserve' && profile.destinationOrdered && capabilities.orderedStream) {
     return { action: 'pauseAndRetry', step: 3 }

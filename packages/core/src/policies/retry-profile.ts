@@ -7,7 +7,7 @@ import { failureCategories, type FailureCategory } from './failure.ts'
 export type RetryMode =
   'none' | 'inline' | 'blocking' | 'pausePartition' | 'retryDestination' | 'brokerDelayed'
 
-/** How failures of one destination are met. Automatic retry is opt-in. */
+/** How failures at one destination are handled. Automatic retry is opt-in. */
 export interface RetryProfile {
   /** Where a retry happens. @defaultValue 'none' */
   readonly mode?: RetryMode
@@ -85,7 +85,7 @@ type DelayCapabilities = Pick<TransportCapabilities, 'delayedDelivery' | 'maxDel
  * Names every contradiction of a profile, within itself and with the transport. A profile with any is refused at
  * construction, so that a reordering path is never reached by falling through.
  *
- * @param copies - what the place can do that retry copies go to. @defaultValue the capabilities of the source
+ * @param copies - the capabilities of the destination for retry copies. @defaultValue the capabilities of the source
  */
 export function retryProfileFaults(
   profile: RetryProfile,
@@ -157,7 +157,8 @@ export function retryProfileFaults(
     "mode 'retryDestination' needs retryDestination, found none",
   )
   refuse(
-    // Exhausted attempts always park, so every profile can, even one that rejects what is permanent.
+    // Exhausted attempts are always dead-lettered, so every profile needs a destination, even one that rejects
+    // permanent failures.
     blank(profile.deadLetterDestination) && !capabilities.nativeDeadLetter,
     'expected retry.deadLetterDestination, since the transport capability nativeDeadLetter is false, found none: name a queue or topic for dead letters there, or declare a dead-letter place with the source, where its broker has them',
   )

@@ -5,21 +5,24 @@ import type { Clock, Timer } from './clock.ts'
 import { silentLogger, type LogFields, type Logger } from './logger.ts'
 
 /**
- * One part's share in reporting that a storage or a transport is missing at the start. All parts that use it meet the same
- * cause, and only the first of them logs it. A part that has worked once reports its failures by itself.
+ * One component's handle for reporting that a storage or transport is unavailable at startup. All its users hit the
+ * same cause, and only the first logs it. After its first success, a component logs its own failures.
  */
 export interface Absence {
-  /** Whether this part is to log an error; if so, its cause counts as logged for a minute. */
+  /** Whether this component should log the error; if so, its cause counts as logged for a minute. */
   isNews(error: unknown): boolean
-  /** Whether it was logged as missing within a minute, and no part has worked since: what follows from it needs no warning. */
+  /**
+   * Whether the outage was logged in the last minute and no component has succeeded since; resulting errors then need
+   * no warning.
+   */
   isReported(): boolean
   /** This part has worked. */
   end(): void
-  /** Logs the warning unless the timer is cancelled in time: a host behind a firewall refuses nothing. */
+  /** Logs the warning unless the timer is cancelled in time: connecting to a firewalled host hangs instead of failing. */
   warnOfSilence(message: string, fields: LogFields): Timer
   /**
-   * Repeats an attempt while it finds the thing unavailable, and reports for all parts meanwhile: what they miss may be
-   * what the attempt is about to make.
+   * Retries an attempt while the resource is unavailable, and meanwhile reports on behalf of all components: the
+   * attempt may be about to create what they are missing.
    *
    * @throws any other error of the attempt, and the last one when the signal has aborted.
    */
@@ -60,12 +63,12 @@ function sharedOf(thing: object): Shared {
   return shared
 }
 
-/** Makes objects count as the same thing as the first, such as the stores of one storage. */
+/** Makes objects share the outage reports of the first one, such as the stores of one storage. */
 export function shareAbsence(thing: object, members: readonly object[]): void {
   for (const member of members) known.set(member, sharedOf(thing))
 }
 
-/** Gives a part its share in the reports about a store, a schema or a transport. */
+/** Creates one component's handle for outage reports about a store, schema or transport. */
 export function absenceOf(
   thing: object,
   { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
@@ -95,7 +98,7 @@ export function absenceOf(
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted
-      // One that logs nothing cannot report for the others.
+      // A component with a silent logger cannot report for the others.
       const share = logger === silentLogger ? 0 : 1
       shared.retrying += share
       try {
@@ -124,13 +127,13 @@ function isUnavailable(error: unknown): boolean {
 
 const unreachable = 'unreachable'
 
-/** One missing server is refused, reset or silent from one attempt to the next. */
+/** Network errors count as one cause: the same unreachable server may refuse, reset or time out on different attempts. */
 const ofTheNetwork =
   /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|found no connection|socket closed|timeout exceeded|within \d+ ms/i
 
 const maxDepth = 8
 
-/** The text of the innermost error: those around it say what each part was doing. */
+/** The text of the innermost error: its wrappers only describe what each component was doing. */
 function causeOf(error: unknown): string {
   let text = ''
   let link = error

@@ -1,11 +1,11 @@
 import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
 import type { Clock, Timer } from './clock.ts'
 
-/** Log lines that a flood of events cannot multiply. */
+/** Rate-limits log lines, so that a flood of events cannot flood the log. */
 export interface BoundedLines {
   /**
-   * Writes the first lines of a kind at once; when their window is over, one more for the rest of them. `write` gets the
-   * number of events that its line stands for.
+   * Writes the first lines of a kind immediately, and one summary line for the rest when the window ends. `write`
+   * receives the number of events that its line represents.
    */
   tell(kind: string, write: (count: number) => void, count?: number): void
   /** Writes what was not told yet. */
@@ -14,7 +14,7 @@ export interface BoundedLines {
 
 /** How much is written. */
 export interface LineBounds {
-  /** Tells when lines may follow again. */
+  /** Times the rate-limit windows. */
   readonly clock: Clock
   /** Lines of a kind that are written at once. @defaultValue 10 */
   readonly lines?: number
@@ -28,12 +28,12 @@ const shape: OptionShape<LineBounds> = {
   windowMs: 'any?',
 }
 
-/** Kinds that are told apart at a time: codes may come from handlers, so that there can be many. */
+/** Limit on tracked kinds, since handlers can supply any number of codes. */
 const maxKinds = 100
 
 interface Kind {
   lines: number
-  /** The last one that has no line of its own, with the number of those. */
+  /** The last suppressed line, and the number of suppressed lines. */
   withheld: { readonly write: (count: number) => void; readonly count: number } | undefined
   readonly end: Timer
 }

@@ -4,7 +4,7 @@ export interface Timer {
   readonly cancel: () => void
 }
 
-/** Time as the library sees it; passed in so that tests own it. */
+/** The library's source of time; injected so that tests can control it. */
 export interface Clock {
   /** Wall clock, in milliseconds since the epoch. Never decides leases: the store's own clock does. */
   now(): number

@@ -30,8 +30,8 @@ export interface DedupStore<TTransaction = unknown> {
    */
   claim(key: string, leaseMs: number): Promise<DedupClaim>
   /**
-   * Records that the work of a claim is done, in the caller's transaction when one is passed. Can be told twice.
-   * `leaseLost`: another claim holds the key, or it was given back.
+   * Marks a claim as completed, in the caller's transaction if one is passed. Idempotent. `leaseLost`: another claim
+   * holds the key, or this claim was released.
    */
   complete(
     key: string,
@@ -39,19 +39,19 @@ export interface DedupStore<TTransaction = unknown> {
     options?: { readonly transaction?: TTransaction },
   ): Promise<SettleResult>
   /**
-   * Runs work and completion in one transaction. When the claim was lost, or the work throws or is given up by the
-   * signal, everything is taken back; what the work throws is thrown again.
+   * Runs work and completion in one transaction. Rolls back if the claim was lost, the work throws, or the signal
+   * aborts; an error of the work is rethrown.
    */
   completeInTransaction(
     held: DedupHold,
     work: (transaction: TTransaction) => Promise<void>,
     options?: { readonly signal?: AbortSignal },
   ): Promise<SettleResult>
-  /** Gives a claim back; does nothing when it was lost or completed. */
+  /** Releases a claim; does nothing if it was lost or completed. */
   release(key: string, generation: string): Promise<void>
-  /** Forgets what was completed long ago, and claims whose lease expired as long ago. Answers how many keys. */
+  /** Deletes old completed keys, and claims whose lease expired equally long ago. Returns the number of deleted keys. */
   runRetention(request?: Pick<RetentionRequest, 'dedupRetentionMs' | 'limit'>): Promise<number>
-  /** Whether what it holds ends with the process, so that nothing has to be deleted. @defaultValue false */
+  /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /** Resolves when the store can be used; throws `StoreUnavailableError` otherwise. */
   probe(): Promise<void>

@@ -4,7 +4,7 @@ import type { InboundMessage } from './transport-message.ts'
  * What became of a settlement call.
  *
  * - `settled`: the broker has it, as far as the protocol can tell.
- * - `notSent`: refused on our side of a living channel; the authority is intact.
+ * - `notSent`: refused locally while the channel is still open; the authority is intact.
  * - `unknown`: it may have reached the broker; the authority is spent, redelivery decides.
  * - `revoked`: the authority was spent before, or its channel, session or assignment is gone; nothing was sent.
  */
@@ -18,7 +18,7 @@ export interface ReturnOptions {
   readonly attempt?: number
   /** First failure, for transports that carry it across a return. */
   readonly firstFailureAt?: Date
-  /** Called once the return is on its way, before it is answered: from then on the message may come again. */
+  /** Called when the requeue has been sent, before the broker responds: from then on the message may be redelivered. */
   readonly onSent?: () => void
 }
 
@@ -32,13 +32,13 @@ export interface Delivery {
   /** Id under which the broker delivers it, stable over redeliveries, where there is one. */
   readonly deliveryId?: string
   /**
-   * Tells its message from all others where `deliveryId` does not: another publish of one message would have another, and
-   * a log that is made again gives those of the old one again. @defaultValue deliveryId
+   * Identifies the message where `deliveryId` cannot: a republished message gets a new delivery id, and a recreated log
+   * reuses the ids of the old one. @defaultValue deliveryId
    */
   readonly identity?: string
-  /** What an earlier version of the transport may have been given as the identity of this message. */
+  /** The identity that an earlier version of the transport may have reported for this message. */
   readonly formerIdentity?: string
-  /** True where its source still has it under `deliveryId` after it was settled, for a while, as a log does. */
+  /** True if the source keeps the message under `deliveryId` for a while after settlement, as a log does. */
   readonly staysReadable?: boolean
   /** True when the broker says that it was delivered before. It says nothing about earlier work. */
   readonly redelivered: boolean
@@ -59,9 +59,9 @@ export interface Delivery {
   /** Extends the time for which it may be held, where the broker limits it. */
   extend?(holdMs: number): Promise<void>
   /**
-   * Whether its own lock or visibility timeout is known to be lost, so that another consumer may have the message. Absent
-   * where deliveries are only lost together, which `onRevoked` of the subscription reports. On an ordered
-   * source the deliveries behind it of its key are lost with it, or not handed out.
+   * Whether this delivery's lock or visibility timeout is known to be lost, so that another consumer may have the
+   * message. Absent if deliveries are only lost together, which the subscription's `onRevoked` reports. On an ordered
+   * source, later deliveries of the same key are lost with it, or not handed out.
    */
   isLost?(): boolean
 }

@@ -9,8 +9,8 @@ import type { InstrumentId, Telemetry, TelemetryScope } from './telemetry.ts'
 /**
  * What became of a message that goes no further by itself: `discarded` (taken off its source without a copy),
  * `deadLettered` (kept where an operator can see it), `skipped` (passed over, it stays where it is), `dropped`
- * (a write that was refused after its caller had stopped waiting) or `unresolved` (nobody knows what the broker made of
- * it: it may come again, also beside a copy that was taken).
+ * (a write that was refused after its caller had stopped waiting) or `unresolved` (the outcome at the broker is
+ * unknown: it may be redelivered, even in addition to a confirmed copy).
  */
 export type GivenUpAs = 'discarded' | 'deadLettered' | 'skipped' | 'dropped' | 'unresolved'
 
@@ -28,7 +28,7 @@ export interface GivenUpMessage extends Failure {
   readonly fields?: LogFields
 }
 
-/** The one place through which everything goes that the library gives up: a log line and a count for each. */
+/** Logs and counts every message that the library gives up on. */
 export interface GivenUpLog {
   /** Counts it, and logs it: ten lines of a kind within ten seconds, then one for the rest of them. */
   report(message: GivenUpMessage): void
@@ -44,7 +44,7 @@ export interface GivenUpLogOptions {
   readonly telemetry: Telemetry
   /** Scope of that counter. */
   readonly scope: TelemetryScope
-  /** Tells when lines may follow again. */
+  /** Times the rate-limit windows. */
   readonly clock: Clock
 }
 

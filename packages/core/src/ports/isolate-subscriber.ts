@@ -3,12 +3,12 @@ import { ignoreRejection } from '../time/ignore-rejection.ts'
 import type { Logger } from './logger.ts'
 import type { SubscribeOptions } from './transport.ts'
 
-/** What a subscriber is told, without its wishes. */
+/** The callbacks of a subscribe request, without its settings. */
 export type SubscriberEvents = Required<Pick<SubscribeOptions, 'onFailure' | 'onRevoked' | 'onStateChange'>>
 
 /**
- * The callbacks of a subscriber, for a transport to call: whatever they throw or reject with is logged, and the
- * subscription goes on. A transport calls them where nobody waits, and a throw there would end the process.
+ * Wraps a subscriber's callbacks for a transport: throws and rejections are logged, and the subscription continues.
+ * Transports call them without awaiting them, so an uncaught error would end the process.
  */
 export function isolateSubscriber(request: SubscribeOptions, logger: Logger): SubscriberEvents {
   const guarded = (callback: string, call: () => unknown): void => {

@@ -3,10 +3,10 @@ import { silentLogger, type Logger } from './logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
 import { noTelemetry, type Span, type Telemetry } from './telemetry.ts'
 
-/** Runs a call into code of the application that must not matter: what it throws or rejects with is reported once. */
+/** Runs application code whose failure must not affect the caller: a throw or rejection is reported once. */
 type Guard = <T>(call: () => T) => T | undefined
 
-/** A port as untyped code implements it: what returns nothing may return a promise. */
+/** A port as untyped code may implement it: a void method may return a promise. */
 type Answering<T> = {
   readonly [K in keyof T]: T[K] extends (...args: infer A) => infer R
     ? (...args: A) => [R] extends [void] ? unknown : R
@@ -14,8 +14,8 @@ type Answering<T> = {
 }
 
 /**
- * A logger that never throws. A line that the given one cannot write is lost; the first time a warning of the process
- * says so, since there is no other place left to say it.
+ * Wraps a logger so that it never throws. A line that fails to be written is lost; the first failure emits a process
+ * warning, since there is nowhere else to report it.
  */
 export function isolateLogger(given: Logger): Logger {
   if (given === silentLogger || isIsolated(given)) return given
@@ -41,12 +41,12 @@ export function isolateLogger(given: Logger): Logger {
   })
 }
 
-/** Pino, also as Fastify has it, takes the fields first and would drop those that come after the message. */
+/** Pino, including Fastify's, takes the fields first and would drop fields passed after the message. */
 function isPino(logger: object): boolean {
   return 'bindings' in logger && typeof logger.bindings === 'function'
 }
 
-/** Telemetry that never throws, likewise: a measurement that the given one cannot take is lost. */
+/** Wraps telemetry so that it never throws: a measurement that fails is lost. */
 export function isolateTelemetry(given: Telemetry): Telemetry {
   if (given === noTelemetry || isIsolated(given)) return given
   const telemetry: Answering<Telemetry> = given
@@ -79,7 +79,7 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
   })
 }
 
-/** Marks what is isolated, so that a part that is handed the ports of a whole does not wrap them again. */
+/** Marks isolated ports, so that a component that receives them from its parent does not wrap them again. */
 const isolated = Symbol('isolated')
 
 function branded<T extends object>(port: T): T {
@@ -107,7 +107,10 @@ function isolateSpan(span: Answering<Span>, guarded: Guard): Span {
   }
 }
 
-/** Runs work within what telemetry makes of it. Where that fails the work still runs, once, and what it throws is its own. */
+/**
+ * Runs work inside a telemetry wrapper. If the wrapper fails, the work still runs exactly once; errors of the work
+ * propagate unchanged.
+ */
 function runOnce<T>(work: () => T, within: (inner: () => void) => unknown, guarded: Guard): T {
   let answer: { readonly value: T } | { readonly error: unknown } | undefined
   guarded(() =>
@@ -129,7 +132,7 @@ function createGuard(port: string): Guard {
   const report = (error: unknown): void => {
     if (reported) return
     reported = true
-    // Once: whatever fails here fails for every message.
+    // Report only once: a failure here repeats for every message.
     process.emitWarning(
       `the ${port} given to LiteBus failed (${errorType(error)}); further failures of it are not reported`,
       { code: 'LITEBUS_PORT_FAILED' },
@@ -138,7 +141,7 @@ function createGuard(port: string): Guard {
   return (call) => {
     try {
       const result = call()
-      // An async implementation of a port that returns nothing rejects where nobody waits.
+      // An async implementation of a void method would cause an unhandled rejection.
       ignoreRejection(result, report)
       return result
     } catch (error) {

@@ -37,7 +37,7 @@ export interface LeasedEnvelope {
   readonly attempt: number
   /** When the message failed for the first time. */
   readonly firstFailureAt?: Date
-  /** True when the message lost its last leases, and runs alone since it may be what ends its process. */
+  /** True if the message lost its last leases. It runs alone, since it may be crashing its process. */
   readonly suspect: boolean
 }
 
@@ -81,13 +81,13 @@ export interface LeaseBatch {
   readonly envelopes: readonly LeasedEnvelope[]
   /** Messages parked by this call because their attempts were used up by expired leases, or their key is parked. */
   readonly parked: number
-  /** Those of them that the store can name. @defaultValue none */
+  /** The parked messages that the store can identify. @defaultValue none */
   readonly parkedMessages?: readonly ParkedMessage[]
   /** True when due rows were left because of the limit: ask again at once. */
   readonly more: boolean
   /**
-   * True while messages wait for a suspect, or a suspect for them. Some may be due although none came: this is no empty
-   * store. Ask again when `waitForWork` says so.
+   * True while messages wait for a suspect, or a suspect waits for them. An empty batch then does not mean an empty
+   * store: messages may be due. Poll again when `waitForWork` resolves.
    */
   readonly withheld?: boolean
   /** Milliseconds until the next scheduled row is due, when the store knows it. */
@@ -126,8 +126,8 @@ export type SettleOutcome =
 /** Whether a settle took effect: `leaseLost` means that owner or generation no longer match; nothing was written. */
 export type SettleResult = 'applied' | 'leaseLost'
 
-/** A completion in a transaction that the store does not end. */
+/** A completion in a transaction that the caller commits or rolls back. */
 export interface OpenCompletion {
-  /** What became of the transaction; asked once its owner says that it has ended. */
+  /** The outcome of the transaction; call it after the transaction's owner reports that it has ended. */
   outcome(): Promise<'committed' | 'rolledBack' | 'unknown'>
 }

@@ -2,7 +2,7 @@ import type { MessageState } from '../messages/message-state.ts'
 import type { StoredMessage } from '../messages/new-message.ts'
 import type { FailureRecord } from './lease.ts'
 
-/** Which messages an operator means. Every given field narrows; times are by creation. */
+/** An operator's message filter. All given fields must match; times refer to creation. */
 export interface MessageFilter {
   /** Exactly these ids. */
   readonly ids?: readonly string[]
@@ -24,7 +24,7 @@ export interface MessageFilter {
 
 /** One page request: keyset pagination, newest last. */
 export interface MessageQuery extends MessageFilter {
-  /** Rows a page, 1 to 1000. @defaultValue 100 */
+  /** Rows per page, 1 to 1000. @defaultValue 100 */
   readonly limit?: number
   /** Cursor of the page before; absent for the first. */
   readonly after?: string
@@ -88,7 +88,7 @@ export interface RetentionRequest {
   readonly retentionMs?: number
   /** Their identity and key are forgotten after this, in milliseconds. @defaultValue 30 days */
   readonly dedupRetentionMs?: number
-  /** Most payloads a run, and most identities. @defaultValue 10 000 */
+  /** Limit per run on payloads, and separately on identities. @defaultValue 10 000 */
   readonly limit?: number
 }
 

@@ -51,7 +51,10 @@ export interface AppendResult {
 export interface AppendOptions<TTransaction> {
   /** The caller's own open transaction; absent: a transaction of the store's own. */
   readonly transaction?: TTransaction
-  /** `commit`: producers of one ordering key take turns, so that their messages keep commit order. @defaultValue 'happensBefore' */
+  /**
+   * `commit`: producers of one ordering key are serialized, so that their messages keep commit order. @defaultValue
+   * 'happensBefore'
+   */
   readonly ordering?: 'happensBefore' | 'commit'
   /** Ends the call early; what was written then is unknown unless a transaction was passed. */
   readonly signal?: AbortSignal
@@ -60,7 +63,7 @@ export interface AppendOptions<TTransaction> {
 /** Writes messages. */
 export interface MessageAppender<TTransaction> {
   /**
-   * Writes all messages or none, in one statement, and answers slot by slot.
+   * Writes all messages or none, in one statement, and returns one result per slot.
    *
    * @throws IdempotencyConflictError when a slot conflicts; nothing is written, the transaction is usable.
    * @throws DuplicateInFlightError when a key is being written by another transaction; likewise.
@@ -74,8 +77,9 @@ export interface MessageAppender<TTransaction> {
     options?: AppendOptions<TTransaction>,
   ): Promise<readonly AppendResult[]>
   /**
-   * The same for messages that are still being prepared, in the caller's transaction as it is now: when they are ready it
-   * may have ended, if the caller did not wait. @defaultValue `append`, as soon as they are ready
+   * Like `append`, for messages that are still being prepared. Binds to the caller's transaction immediately, since it
+   * may have ended by the time they are ready if the caller did not await the write. @defaultValue `append`, as soon as
+   * they are ready
    */
   appendWhenReady?(
     messages: Promise<readonly NewMessage[]>,
@@ -93,11 +97,11 @@ export interface SettleOptions {
 export interface MessageLeaser<TTransaction> {
   /** Leases due messages; see {@link LeaseRequest}. */
   lease(request: LeaseRequest): Promise<LeaseBatch>
-  /** Extends leases by `leaseMs` from now, in one statement; answers slot by slot. */
+  /** Extends leases by `leaseMs` from now, in one statement; returns one result per lease. */
   renew(leases: readonly Lease[], leaseMs: number): Promise<readonly RenewResult[]>
-  /** Records outcomes in one round trip; answers slot by slot. Settling the same lease twice is `leaseLost`. */
+  /** Records outcomes in one round trip; returns one result per outcome. Settling the same lease twice is `leaseLost`. */
   settle(outcomes: readonly SettleOutcome[], options?: SettleOptions): Promise<readonly SettleResult[]>
-  /** Gives leases back together with their attempts; lost ones are ignored. */
+  /** Releases leases without using their attempts; lost leases are ignored. */
   release(leases: readonly Lease[], options?: { readonly delayMs?: number }): Promise<void>
   /**
    * Runs `work` and the fenced completion of `lease` in one transaction of the store. A throw of `work` rolls
@@ -174,11 +178,11 @@ export interface MessageStore<TTransaction = unknown>
   extends MessageAppender<TTransaction>, MessageLeaser<TTransaction>, MessageAdministration, WorkSignal {
   /** Which axis this store holds. */
   readonly axis: Axis
-  /** Whether what it holds ends with the process, so that nothing has to be deleted. @defaultValue false */
+  /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**
-   * Hears where a processor of this store records, so that instrumentations of its driver do not record what it does for
-   * processors. @defaultValue they do
+   * Receives the telemetry of a processor of this store, so that driver instrumentation can be suppressed for the
+   * store's work for processors. @defaultValue they do
    */
   recordedBy?(telemetry: Telemetry): void
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */

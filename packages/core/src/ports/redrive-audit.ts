@@ -1,7 +1,7 @@
 /**
  * How far a dead letter has come in a redrive.
  *
- * - `intended`: it is about to be published. Where nothing follows, nobody knows whether it was.
+ * - `intended`: it is about to be published. If no entry follows, the outcome is unknown.
  * - `published`: its copy was confirmed; the dead letter is still in its place.
  * - `settled`: it has left its place, or counts as gone where a log keeps it.
  * - `kept`: it stays where it is; the outcome says why.
@@ -12,7 +12,7 @@ export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept'
 export interface RedriveRecord {
   /** The redrive. */
   readonly redriveId: string
-  /** When, by the clock of who wrote it. */
+  /** When the entry was written, by the writer's clock. */
   readonly at: Date
   /** Who approved it. */
   readonly approver: string
@@ -20,7 +20,7 @@ export interface RedriveRecord {
   readonly reason: string
   /** Where the dead letter lay. */
   readonly place: string
-  /** Tells it from the others of its place. */
+  /** Identifies the dead letter within its dead-letter queue. */
   readonly letterId: string
   /** Id of its message. */
   readonly messageId: string

@@ -22,9 +22,9 @@ export interface MissingBrokerOptions {
 const message = 'the broker is not available yet; work begins when it is'
 
 /**
- * Probes a broker once, and warns if it refuses or stays silent, unless `over` has aborted by then or another part has
- * said so. For the start of a service: clients wait far longer for a host behind a firewall, and an idle relay would not
- * connect at all. Never rejects.
+ * Probes a broker once, and warns if it refuses or does not respond, unless `over` has aborted or another component has
+ * already warned. For service startup: clients take far longer to time out on a firewalled host, and an idle relay
+ * would not connect at all. Never rejects.
  */
 export async function reportMissingBroker(
   { transport, logger, telemetry, clock }: MissingBrokerOptions,

@@ -14,8 +14,8 @@ export type HeaderValue =
 export type Headers = Readonly<Record<string, HeaderValue | undefined>>
 
 /**
- * What a broker carries beside headers, such as the correlation id of AMQP, by its names there. Only the transport that read
- * it understands it; copies carry it on.
+ * Broker properties other than headers, such as the AMQP correlation id, under the broker's names. Only the transport
+ * that read them interprets them; copies preserve them.
  */
 export type BrokerProperties = Readonly<Record<string, string | number>>
 
@@ -44,7 +44,7 @@ export interface OutboundMessage {
   readonly deduplicationId?: string
   /** Delay before delivery, for destinations with `delayedDelivery`. */
   readonly delayMs?: number
-  /** For a copy, those of its original. @defaultValue none */
+  /** For a copy, the broker properties of its original. @defaultValue none */
   readonly brokerProperties?: BrokerProperties
 }
 
@@ -64,6 +64,6 @@ export interface InboundMessage {
   readonly orderingKey?: string
   /** Time of the publish, where the broker carries it. */
   readonly timestamp?: Date
-  /** Those that a copy has to keep, where there are any. */
+  /** Broker properties that a copy must preserve, if any. */
   readonly brokerProperties?: BrokerProperties
 }

@@ -32,7 +32,10 @@ export interface TransportCapabilities {
   readonly parksBeyondLimit?: boolean
   /** Nothing can be published to it, as to the subscription of a topic. @defaultValue false */
   readonly receiveOnly?: boolean
-  /** A publish to it may be confirmed and reach nobody, as with a topic without subscriptions. @defaultValue false */
+  /**
+   * A publish to it may be confirmed but not routed to any queue, as with a topic without subscriptions.
+   * @defaultValue false
+   */
   readonly mayDropUnrouted?: boolean
   /**
    * How long a delivery may be held before it should go back, in milliseconds: less than what the broker allows by
@@ -86,18 +89,19 @@ export interface SubscribeOptions {
   /** Deliveries that the broker may push ahead. @defaultValue maxInFlight */
   readonly prefetch?: number
   /**
-   * Names what a message keeps its order with, undefined for one that keeps none: where a source has an order of its own,
-   * one that went back then holds up those of its name only. @defaultValue everything keeps the order of the source
+   * Returns the key within which a message is ordered, or undefined if it is unordered. On an ordered source, a
+   * requeued message then blocks only messages with the same key. @defaultValue everything keeps the order of the
+   * source
    */
   readonly orderOf?: ((delivery: Pick<Delivery, 'message'>) => string | undefined) | undefined
   /**
-   * Whoever subscribes has a span for each delivery, so that instrumentations of the client should not see them.
+   * The subscriber records a span for each delivery, so the client's own instrumentation should not.
    * @defaultValue false
    */
   readonly recorded?: boolean
   /**
-   * Whoever subscribes holds up to `maxInFlight` deliveries for long, as a redrive does: of a message that was handed out,
-   * the transport should keep only what settles it. @defaultValue false
+   * The subscriber holds up to `maxInFlight` deliveries for a long time, as a redrive does. After handing out a
+   * message, the transport should keep only what it needs to settle it. @defaultValue false
    */
   readonly holdsMany?: boolean
   /** Called when the subscription ended for good without being stopped; the reason names what to do. */
@@ -130,8 +134,8 @@ export interface Subscription {
   resume(): Promise<void>
   /**
    * Stops intake, waits up to `budgetMs` for the deliveries handed out to be settled on the same channel or
-   * generation, then revokes the rest and closes. Stopping again returns the same report, and may bring the end
-   * forward but never put it off.
+   * generation, then revokes the rest and closes. Stopping again returns the same report, and may shorten the deadline
+   * but never extend it.
    */
   stop(options: { readonly budgetMs: number }): Promise<StopReport>
 }
@@ -151,8 +155,8 @@ export interface TransportConsumer {
 /** Looks at messages without taking them, for redrive. */
 export interface TransportBrowser {
   /**
-   * Up to `limit` messages of a source; fewer where their bodies exceed `maxBytes`. A browser may hand them to `onDelivery`
-   * as they come instead: it keeps none then, and answers with none. @defaultValue no such bound
+   * Returns up to `limit` messages of a source; fewer if their bodies exceed `maxBytes`. A browser may instead stream
+   * them to `onDelivery`; it then keeps none and returns none. @defaultValue no such bound
    */
   browse(
     source: string,
@@ -170,9 +174,9 @@ export interface Transport extends AsyncDisposable {
   /** What a destination can do. */
   capabilitiesOf(destination: string): TransportCapabilities
   /**
-   * Names who reads a source by this transport, so that two readers which each get all of its messages have two names,
-   * and every instance of one has the same, also after a restart: a virtual host and its queue, a consumer group and
-   * its topic. @defaultValue the source is its only reader
+   * Identifies the reader of a source: for example a virtual host and its queue, or a consumer group and its topic.
+   * Readers that each receive all messages have different names. All instances of one reader have the same name, also
+   * across restarts. @defaultValue the source is its only reader
    */
   readerOf?(source: string): string
   /** Publishes with confirmation. */
@@ -182,8 +186,8 @@ export interface Transport extends AsyncDisposable {
   /** Looks without taking, where the broker can. */
   readonly browser?: TransportBrowser
   /**
-   * For redrive: a consumer that keeps no message that it has handed out. Only where the next subscription brings again
-   * what was not accepted, before newer messages of the same queue or partition.
+   * For redrive: a consumer that does not retain messages after handing them out. Available only if the next
+   * subscription redelivers unacked messages before newer ones of the same queue or partition.
    */
   readonly scanner?: TransportConsumer
   /**

@@ -17,8 +17,8 @@ export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'conten
    */
   readonly body?: Uint8Array
   /**
-   * True: the caller has decoded and validated `body` under this contract itself, as an ingress does before it accepts,
-   * so that it is not done twice; `maxMessageBytes` is its own matter, too. @defaultValue false
+   * True if the caller has already decoded and validated `body` under this contract, as an ingress does, so that this
+   * is not repeated. The caller must then also enforce `maxMessageBytes`. @defaultValue false
    */
   readonly bodyIsValidated?: boolean
   /**
@@ -86,7 +86,7 @@ export interface OutboxReceipt extends Receipt {
 export interface Inbox<TTransaction = unknown> {
   /** What it accepts, for checks at construction. @defaultValue not known before a message is written */
   readonly contracts?: readonly Pick<MessageContract<unknown>, 'name' | 'version'>[]
-  /** Whether each write needs the caller's transaction, which an ingress has none of. @defaultValue false */
+  /** Whether each write requires the caller's transaction, which an ingress does not have. @defaultValue false */
   readonly requiresTransaction?: boolean
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
   accept<T>(
@@ -94,7 +94,7 @@ export interface Inbox<TTransaction = unknown> {
     message: T,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<InboxReceipt>
-  /** Stores all messages or none, in one statement; one receipt a slot. */
+  /** Stores all messages or none, in one statement; one receipt per slot. */
   acceptBatch(
     items: readonly WriteItem[],
     options?: BatchOptions<TTransaction>,
@@ -109,7 +109,7 @@ export interface Outbox<TTransaction = unknown> {
     message: T,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<OutboxReceipt>
-  /** Stores all messages or none, in one statement; one receipt a slot. */
+  /** Stores all messages or none, in one statement; one receipt per slot. */
   enqueueBatch(
     items: readonly WriteItem[],
     options?: BatchOptions<TTransaction>,

@@ -1,8 +1,8 @@
 import type { OutboundMessage } from '../ports/transport-message.ts'
 
 /**
- * Whether a message is of the types that it should be of; callers without types pass anything. A transport asks before it
- * sends, since one that a client cannot write would take the others of its request along.
+ * Whether a message's fields have the right types, since untyped callers can pass anything. Transports check this
+ * before sending: one message that the client cannot encode would fail its whole request.
  */
 export function hasMessageShape(message: OutboundMessage): boolean {
   const given: { readonly [Part in keyof OutboundMessage]: unknown } = message
@@ -19,7 +19,7 @@ export function hasMessageShape(message: OutboundMessage): boolean {
   )
 }
 
-/** Also those of another realm, which `instanceof` does not know. */
+/** Also accepts values from another realm, which `instanceof` does not recognize. */
 function isBytes(value: unknown): boolean {
   return ArrayBuffer.isView(value) && 'BYTES_PER_ELEMENT' in value && value.BYTES_PER_ELEMENT === 1
 }

@@ -37,7 +37,7 @@ export const publishFailures: Readonly<
   delayUnsupported: { category: 'CONFIGURATION', code: 'DELAY_UNSUPPORTED' },
   /** The broker refused this message, for example because a queue is full. */
   brokerRefused: { category: 'THROTTLED', code: 'BROKER_REFUSED' },
-  /** The broker holds something else than what was declared for the destination; nothing was sent. */
+  /** The broker's topology differs from the destination's declaration; nothing was sent. */
   topologyMismatch: { category: 'CONFIGURATION', code: 'TOPOLOGY_MISMATCH' },
   /** No answer in time. */
   timeout: { category: 'TIMEOUT', code: 'PUBLISH_TIMEOUT' },
@@ -45,7 +45,7 @@ export const publishFailures: Readonly<
   cancelled: { category: 'CANCELLED', code: 'PUBLISH_CANCELLED' },
   /** There is no connection, or it went away before the answer. */
   connectionLost: { category: 'DEPENDENCY', code: 'CONNECTION_LOST' },
-  /** The broker takes no publishes now and did not change its mind in time. */
+  /** The broker is blocking publishes, and did not unblock in time. */
   connectionBlocked: { category: 'THROTTLED', code: 'CONNECTION_BLOCKED' },
   /** An earlier message of the same ordering key was not confirmed; nothing was sent. */
   orderHeld: { category: 'DEPENDENCY', code: 'ORDER_HELD' },

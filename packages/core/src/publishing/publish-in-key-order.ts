@@ -13,7 +13,7 @@ export function publishInKeyOrder(
   messages: readonly OutboundMessage[],
   send: (message: OutboundMessage, answer: (outcome: PublishOutcome) => void) => void,
 ): Promise<readonly PublishOutcome[]> {
-  // Callbacks and not a promise for each message: a relay publishes many thousands a second.
+  // Uses callbacks instead of a promise per message: a relay publishes many thousands a second.
   return new Promise((resolve) => {
     const outcomes: PublishOutcome[] = messages.map(() => held)
     let unanswered = messages.length

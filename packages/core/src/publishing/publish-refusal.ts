@@ -5,8 +5,8 @@ import { hasMessageShape } from './has-message-shape.ts'
 import { publishFailures } from './publish-failures.ts'
 
 /**
- * Why a message is not even sent to a destination: it is none, it has a header or id that the protocol cannot carry, it is
- * larger than the destination takes, or its delay is longer. Undefined where it may be sent.
+ * Why a message cannot be sent to a destination: it is malformed, has a header or id that the protocol cannot carry, or
+ * exceeds the destination's size or delay limit. Undefined if it may be sent.
  */
 export function publishRefusal(
   message: OutboundMessage,

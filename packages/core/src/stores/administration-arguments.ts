@@ -51,8 +51,8 @@ export function readMessageFilter(filter: MessageFilter): MessageFilter {
 }
 
 /**
- * Names what was given as `undefined`. Where messages are deleted, moved or handled, a value that turned out missing must not
- * mean those of everybody.
+ * Lists the fields given as `undefined`. When messages are deleted, moved or handled, an accidentally missing value
+ * must not widen the filter to all messages.
  */
 function missingValues(given: object): string[] {
   return Object.entries(given)
@@ -106,14 +106,14 @@ export function readRequeue(
  * Reads what is to be deleted.
  *
  * @throws ArgumentError that names every fault.
- * @throws InvalidOperationError when that is everything, and nobody said so.
+ * @throws InvalidOperationError when the filter matches everything and `all` is not true.
  */
 export function readPurge(
   filter: MessageFilter,
   options: { readonly all?: boolean; readonly limit?: number } = {},
 ): { readonly filter: MessageFilter; readonly limit: number } {
   refuseNoObject('purge', options)
-  // Code without types may pass anything that counts as true.
+  // Untyped code may pass any truthy value.
   const { all, limit = Number.MAX_SAFE_INTEGER }: { readonly all?: unknown; readonly limit?: number } =
     options
   const read = readMessageFilter(filter)
@@ -185,7 +185,7 @@ function valueFaults(filter: MessageFilter): string[] {
   return checks.faults
 }
 
-/** Also of the gaps of a list, which its own methods step over. */
+/** Also checks the holes of a sparse array, which `every` skips. */
 function everyOf(list: readonly unknown[] = [], isRight: (value: unknown) => boolean): boolean {
   return Array.from(list).every(isRight)
 }

@@ -76,7 +76,7 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // The caller has to hear of the dead letters; a fault that lasts fails its next call.
+        // Still report the dead letters to the caller; a persistent fault fails its next call.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -25,7 +25,7 @@ export function assertLeaseRequest(request: LeaseRequest): void {
   if (checks.faults.length > 0) throw new ArgumentError(`lease request: ${checks.faults.join('; ')}`)
 }
 
-/** Names a processor to a {@link SuspectGate}: who asks, and for which messages. */
+/** Identifies a processor to a {@link SuspectGate} by its axis, owner and message filter. */
 export function claimantOf(axis: string, request: LeaseRequest): string {
   return JSON.stringify([axis, request.owner, request.tenants, request.contracts])
 }

@@ -1,8 +1,8 @@
 import { InboxStorageError, StoreUnavailableError } from '../errors/errors.ts'
 
 /**
- * Refuses a write that would take a store over its own limit of pending rows. Nothing is wrong with the messages: there is
- * room again when others have ended, so it is an outage like others.
+ * Refuses a write that would exceed a store's limit on pending rows. The messages are valid, and capacity returns as
+ * other rows finish, so this is reported as an outage.
  *
  * @throws StoreUnavailableError when there is no room now.
  * @throws InboxStorageError when there never is: the batch alone is larger than the limit.

@@ -5,15 +5,15 @@ import { sleep } from '../time/sleep.ts'
 
 /** What {@link runRetentionLoop} works with; `TAges` says how old what is deleted has to be. */
 export interface RetentionLoopOptions<TAges extends object = object> {
-  /** True: with the ages of the store. False: somebody else does it. Absent: nobody has said so. */
+  /** True: use the store's default ages. False: another service runs retention. Absent: not configured. */
   readonly retention: boolean | TAges | undefined
-  /** What is cleaned. One that ends with its process needs no warning. */
+  /** The store to clean. One whose data is lost when the process ends needs no warning. */
   readonly store: { readonly isVolatile?: boolean }
   /** Says that nothing is deleted. */
   readonly warn: () => void
-  /** Deletes at most `limit` of each kind, and answers how many of the larger one. */
+  /** Deletes at most `limit` of each kind, and returns the larger count. */
   readonly run: (request: Partial<TAges> & { readonly limit: number }) => Promise<number>
-  /** Hears of each failure; the loop goes on. */
+  /** Called for each failure; the loop continues. */
   readonly onError: (error: unknown) => void
   /** Whose traces it stays out of. */
   readonly telemetry: Telemetry
@@ -21,19 +21,20 @@ export interface RetentionLoopOptions<TAges extends object = object> {
   readonly signal: AbortSignal
   /** Time. */
   readonly clock: Clock
-  /** Uniform in [0, 1): instances that start together take turns. */
+  /** Uniform in [0, 1); staggers instances that start together. */
   readonly random: () => number
 }
 
 /** Small, so that no statement holds up others. */
 const batchSize = 1000
-/** Between two looks that found nothing more. */
+/** Delay after a run that found nothing more to delete. */
 const intervalMs = 60_000
-/** While there is more, it takes at most this share of the time of one connection. */
+/** While there is a backlog, retention uses at most this fraction of one connection's time. */
 const share = 0.2
 
 /**
- * Deletes what is old enough in small batches, until the signal aborts, or says once that nothing does. Never rejects.
+ * Deletes old data in small batches until the signal aborts, or warns once that retention is not configured. Never
+ * rejects.
  */
 export async function runRetentionLoop<TAges extends object>(
   options: RetentionLoopOptions<TAges>,

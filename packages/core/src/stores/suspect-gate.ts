@@ -186,7 +186,7 @@ export class SuspectGate {
     }
     const sinceMs = this.#claims.get(claimant) ?? nowMs
     this.#claims.set(claimant, sinceMs)
-    // A processor that asks seldom may have begun to wait in an earlier turn.
+    // A processor that polls rarely may have started waiting in an earlier turn.
     const waitedMs = nowMs - Math.min(sinceMs, this.#closedSinceMs)
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }

@@ -33,7 +33,7 @@ export class TransactionEndedByHandlerError extends InvalidOperationError {
   }
 }
 
-/** Tells such an error from others, from whichever copy of this package. */
+/** Recognizes this error, from any copy of this package. */
 export function isTransactionEndedByHandler(error: unknown): boolean {
   return isLiteBusError(error, 'INVALID_OPERATION') && error.name === byHandler
 }

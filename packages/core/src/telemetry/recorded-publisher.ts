@@ -79,7 +79,7 @@ interface Recorded {
   readonly error: string | undefined
 }
 
-/** Attributes are made once for each destination; a service that answers to a queue of each caller has many. */
+/** Caches attributes per destination. Bounded, since a service with a reply queue per caller has many destinations. */
 function byDestination(
   make: (destination: string) => TelemetryAttributes,
 ): (destination: string) => TelemetryAttributes {

@@ -1,4 +1,4 @@
-/** How the instrumentations of OpenTelemetry mark a function that they have put in the place of another. */
+/** How OpenTelemetry instrumentations mark a function that wraps another. */
 interface Patch {
   readonly __original: (...given: unknown[]) => unknown
   readonly __wrapped: true

@@ -1,13 +1,13 @@
 import type { Telemetry } from '../ports/telemetry.ts'
 
-/** Runs work by `unrecorded` of telemetry, or as it is where there is none. */
+/** Runs work through `telemetry.unrecorded`, or directly if the telemetry lacks it. */
 export function unrecorded<T>(telemetry: Telemetry, work: () => T, ended?: AbortSignal): T {
   return telemetry.unrecorded === undefined ? work() : telemetry.unrecorded(work, ended)
 }
 
 /**
- * The same for work on connections that the application shares: one that is opened for it is silent only until the work has
- * ended.
+ * Like `unrecorded`, for connections shared with the application: a connection opened for the work is unrecorded only
+ * until the work ends.
  */
 export async function unrecordedWhile<T>(telemetry: Telemetry, work: () => Promise<T>): Promise<T> {
   if (telemetry.unrecorded === undefined) return work()

@@ -35,7 +35,7 @@ export const headerBounds: HeaderBounds = Object.freeze({
 export function checkHeaderBounds(headers: Headers, bounds: HeaderBounds = headerBounds): void {
   let count = 0
   let total = 0
-  // No list of the names is made: each message comes through here.
+  // Avoids allocating an array of names: this runs for every message.
   for (const name in headers) {
     const value = Object.hasOwn(headers, name) ? headers[name] : undefined
     if (value === undefined || isBrokerHeader(name)) continue

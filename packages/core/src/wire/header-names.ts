@@ -104,7 +104,7 @@ export function isReservedHeader(name: string): boolean {
 
 /** Tells whether a broker added the header on its way. */
 export function isBrokerHeader(name: string): boolean {
-  // Each name of each message is asked about, and hardly any begins like this.
+  // Check the prefix first: this runs for every header of every message, and few names match.
   return (name.startsWith('x-') || name.startsWith('X-')) && brokerHeader.test(name.toLowerCase())
 }
 

@@ -6,7 +6,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true })
 /** Finds a header by name: exactly first, then in any case. */
 export function findHeader(headers: Headers, name: string): HeaderValue | undefined {
   if (Object.hasOwn(headers, name)) return headers[name]
-  // Most headers are absent and asked for in every message: this makes no list, and the length tells most apart.
+  // Most lookups are for absent headers, on every message: avoid allocating an array, and compare lengths first.
   for (const candidate in headers) {
     if (candidate.length !== name.length || candidate.toLowerCase() !== name.toLowerCase()) continue
     if (Object.hasOwn(headers, candidate)) return headers[candidate]
@@ -73,7 +73,7 @@ export function textOf(value: HeaderValue): string | undefined {
   return typeof value === 'object' ? undefined : String(value)
 }
 
-/** A decoder that refuses what is not UTF-8 is several times slower than one that marks it, which is rare. */
+/** Strict UTF-8 decoding is several times slower, so use it only if the result has a replacement character. */
 function textOfBytes(bytes: Uint8Array): string | undefined {
   const buffer = Buffer.isBuffer(bytes)
     ? bytes

@@ -2,17 +2,18 @@ import type { HeaderValue } from '../ports/transport-message.ts'
 import { textOf } from './header-readers.ts'
 
 /**
- * Any header value as the text that handlers see: tables and lists become JSON, with bytes in them as text, or as
- * base64 where they are none; bytes alone that are no text become the JSON text of their base64. Only `null` has none.
+ * Converts a header value to the text that handlers see. Tables and lists become JSON, with nested bytes as text, or as
+ * base64 if they are not text. Top-level bytes that are not text become a JSON string of their base64. Only `null` has
+ * no text.
  */
 export function headerText(value: HeaderValue): string | undefined {
   return value === null ? undefined : (textOf(value) ?? JSON.stringify(value, jsonValue))
 }
 
-/** What a publisher writes as text has none of these; numbers in bytes mostly do. */
+/** Control characters: absent from real text, but common in binary-encoded numbers. */
 const controls = /\p{Cc}/u
 
-/** Reads from the holder: a `Buffer` makes an object of itself before anybody is asked. */
+/** Reads the raw value from its parent, since `Buffer.toJSON` runs before the replacer. */
 function jsonValue(this: Readonly<Record<string, HeaderValue>>, name: string, value: unknown): unknown {
   const raw = this[name]
   if (raw instanceof Uint8Array) {

@@ -55,10 +55,10 @@ export interface ReadHeadersOptions {
 }
 
 /**
- * Reads the headers of a delivery. Only the contract can refuse it, and for trusted publishers the tenant: whatever else
- * is unreadable or too long was written by somebody who knows nothing of LiteBus. It is left out, and of a header that
- * was written several times the last one counts. Ids and keys that are too long are replaced by their hash, so that they
- * still tell messages apart and keep their order.
+ * Reads the headers of a delivery. Only the contract headers, and the tenant of a trusted publisher, can cause a
+ * rejection. Other unreadable or overlong headers are assumed to come from a publisher that does not use LiteBus, and
+ * are omitted. If a header is repeated, its last value counts. Overlong ids and keys are replaced by their hash, which
+ * preserves identity and ordering.
  *
  * @throws InboxIngressError when a required header is missing or malformed. The message names the header, never its value.
  */
@@ -100,7 +100,8 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   const trace = readTrace(headers)
   const application = applicationHeaders(message.headers)
   const metadata: Mutable<WireMetadata> = { contractName, contractVersion, headers: application.headers }
-  // Due at once is better than due never, and somebody should know.
+  // An unreadable due time makes the message due immediately rather than never. Count it as omitted, so that it is
+  // logged.
   const isUnread = visibility === 'unreadable'
   const omitted = application.omitted + (isUnread ? 1 : 0)
   if (omitted > 0) metadata.omittedHeaders = omitted
@@ -111,7 +112,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   if (visibility !== undefined && !isUnread) metadata.visibility = visibility
   if (trace !== undefined) metadata.trace = trace
   if (!options.trustApplicationHeaders) return metadata
-  // A tenant that cannot be read must not become that of everybody.
+  // An unreadable tenant must throw instead of falling back to the unscoped partition.
   const tenantId = readText(headers, wireHeaders.tenantId)
   const idempotencyKey = id(wireHeaders.idempotencyKey)
   if (tenantId !== undefined) metadata.tenantId = tenantId
@@ -120,13 +121,13 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
 }
 
 /**
- * An id or key as a store takes it. One that is too long, or no text that a store keeps, becomes a hash of itself: the
- * same everywhere, so that order and identity hold. A blank one is none.
+ * Converts an id or key to a storable form. An overlong or unstorable one is replaced by its deterministic hash, which
+ * preserves identity and ordering. A blank one counts as absent.
  */
 export function storableId(text: string | undefined): string | undefined {
   if (text === undefined || text === '') return undefined
   if (text.length <= longestId && isStorableText(text)) return text
-  // In UTF-16: half of a surrogate pair has no bytes of its own in UTF-8.
+  // Hash as UTF-16: a lone surrogate has no UTF-8 encoding.
   return `sha256:${createHash('sha256').update(Buffer.from(text, 'utf16le')).digest('hex')}`
 }
 
@@ -135,10 +136,10 @@ function withoutMark(key: string | undefined): string | undefined {
   return key?.startsWith('\ufeff') === true ? key.slice(1) : key
 }
 
-/** Shorter than a key of a store, which may have a prefix. */
+/** Shorter than a store's key limit, to leave room for a prefix. */
 const longestId = 400
 
-/** Most messages have no list among their headers, and keep theirs. */
+/** Keeps the last value of each repeated LiteBus header. Copies the headers only if one is repeated, which is rare. */
 function withLastOfRepeated(headers: Headers): Headers {
   let changed: Record<string, HeaderValue | undefined> | undefined
   for (const name in headers) {

@@ -14,7 +14,7 @@ export function readVisibility(headers: Headers, nowMs: number): Visibility | un
   return visibility === 'unreadable' ? undefined : visibility
 }
 
-/** The same, telling a value that is ignored from none. */
+/** Reads when a message becomes due, distinguishing an ignored value (`unreadable`) from an absent one. */
 export function visibilityOf(headers: Headers, nowMs: number): Visibility | 'unreadable' | undefined {
   const delay = findHeader(headers, wireHeaders.visibleAfterDelay)
   const time = findHeader(headers, wireHeaders.visibleAfter)
@@ -37,8 +37,8 @@ const iso8601 =
   /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?)(?:Z|([+-]\d{2})(?::?(\d{2}))?)?)?$/
 
 /**
- * A time without a zone is UTC, as a date alone is: Python and .NET write such, and the zone of this machine says nothing
- * about them. PostgreSQL writes a blank before the time, and hours alone as zone.
+ * A time without a zone is UTC, like a plain date: Python and .NET write such times, and this machine's zone is
+ * irrelevant to them. Also accepts PostgreSQL's format: a space before the time, and an offset of hours only.
  */
 function parseTime(text: string | undefined): number | undefined {
   if (text === undefined) return undefined

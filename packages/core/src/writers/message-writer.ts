@@ -26,11 +26,11 @@ export interface WriterOptions<TTransaction> {
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
-   * `commit`: producers of one ordering key take turns, so that their messages keep commit order.
+   * `commit`: producers of one ordering key are serialized, so that their messages keep commit order.
    * @defaultValue 'happensBefore'
    */
   readonly ordering?: 'happensBefore' | 'commit'
-  /** Messages without a trace context of their own carry that of what writes them. @defaultValue none */
+  /** Messages without their own trace context get that of the code that writes them. @defaultValue none */
   readonly telemetry?: Telemetry
   /** Refuses to write without the caller's transaction, which is forgotten easily. @defaultValue false */
   readonly requireTransaction?: boolean
@@ -114,11 +114,11 @@ export function createMessageWriter<TTransaction>(
     for (const item of items) {
       if (item.options !== undefined) refuseMisspelt(axis, item.options, slotNames)
     }
-    // Nothing is awaited before the store is asked, or a transaction whose caller does not wait might have ended.
+    // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
     const messages = prepareAll(items, settings)
     const options = transaction === undefined ? { ordering } : { ordering, transaction }
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
-    // A store that refuses the transaction never awaits the messages, which may be refused too.
+    // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.
     messages.catch(() => undefined)
     return transaction === undefined || store.appendWhenReady === undefined
       ? store.append(await messages, options)
@@ -138,7 +138,7 @@ export function createMessageWriter<TTransaction>(
   }
 }
 
-/** A promise only where one of the messages has to be waited for. */
+/** Returns a promise only if a message is prepared asynchronously. */
 function prepareAll(
   items: readonly WriteItem[],
   settings: WriterSettings,
@@ -149,7 +149,7 @@ function prepareAll(
   try {
     for (const item of items) prepared.push(prepareNow(item, settings))
   } catch (error) {
-    // Others may be refused as well, and nobody asks for them any more.
+    // Avoid unhandled rejections: other messages may fail too, and are no longer awaited.
     all().catch(() => undefined)
     throw error
   }
@@ -161,9 +161,9 @@ function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessa
 }
 
 /**
- * Hands the answer of a write to its caller. A write whose transaction was rolled back before it is refused, logged by
- * its store, and no loss. Who did not await it hears no more of it: by Node's default, an error that nobody handles would
- * end the process at each such rollback.
+ * Returns the result of a write to its caller, marking a `TransactionEndedError` as handled. A write whose transaction
+ * was already rolled back is refused and logged by its store, and loses nothing. If the caller did not await it, the
+ * unhandled rejection would by default end the Node.js process at each such rollback.
  */
 export function toCaller<T>(writing: Promise<T>): Promise<T> {
   const answer = writing.catch((error: unknown) => {

@@ -2,7 +2,7 @@ import { unknownName } from '../options/likely-name.ts'
 import { OptionsError } from '../errors/errors.ts'
 import type { BatchOptions, WriteItem, WriteOptions } from '../ports/writers.ts'
 
-/** The names of a set of options; the compiler sees to it that none is forgotten. */
+/** The names of a set of options; the compiler checks that none is missing. */
 type Names<T> = Readonly<Record<keyof Required<T>, true>>
 
 const slotParts: Readonly<Record<string, true>> = {
@@ -37,7 +37,7 @@ export const slotNames: Names<WriteOptions> = {
 export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...slotNames, ...batchNames }
 
 /**
- * Refuses what is no object of named fields.
+ * Rejects a value that is not an object with named fields.
  *
  * @throws OptionsError saying what was expected.
  */
@@ -48,7 +48,7 @@ function refuseOthers(axis: string, value: unknown, expected: string): void {
 }
 
 /**
- * Refuses what is no batch, and options that stand beside a message: they would be ignored, a transaction among them.
+ * Rejects an invalid batch, and options placed directly on a batch item: they would be ignored, even a transaction.
  *
  * @throws OptionsError naming the first fault.
  */
@@ -72,16 +72,16 @@ function refuseMisshapenSlot(axis: string, slot: WriteItem): void {
 }
 
 /**
- * Refuses what would silently change where and how a message is written: a name that does not exist, and a name that is
- * given as `undefined`. A transaction that is not there would mean a write of its own, which stays when the rest of the
- * caller's work is rolled back.
+ * Rejects unknown options and options given as `undefined`, which would silently change where and how a message is
+ * written. With an undefined transaction, the write would commit on its own and survive a rollback of the caller's
+ * work.
  *
  * @throws OptionsError naming every fault.
  */
 export function refuseMisspelt(axis: string, options: object, names: Readonly<Record<string, true>>): void {
   refuseOthers(axis, options, 'an object of write options')
   const faults: string[] = []
-  // Each message of a batch comes through here: no list of its options is made for the sake of what is wrong with none.
+  // Avoids allocating an array of option names: this runs for each message of a batch, and faults are rare.
   for (const name in options) {
     const value = (options as Readonly<Record<string, unknown>>)[name]
     if ((names[name] === true && value !== undefined) || !Object.hasOwn(options, name)) continue

@@ -11,7 +11,10 @@ import { ignoreRejection } from '../time/ignore-rejection.ts'
  */
 export type PayloadInspector = (contract: MessageContract<unknown>, message: unknown) => void
 
-/** Messages of one contract whose dates are sent through its schema where nothing is refused: that costs a second write. */
+/**
+ * In non-strict mode, how many messages per contract have their dates checked against the schema. Each check costs a
+ * second serialization.
+ */
 const trials = 100
 
 /** Refuses what JSON would change, or logs the first such message of each contract. */
@@ -26,7 +29,7 @@ export function createPayloadInspector({
   const tried = new Map<string, number>()
   return (contract, message) => {
     const { name, version, serializer } = contract
-    // Its own serializer may carry everything.
+    // A custom serializer may support any value.
     if (serializer !== undefined) return
     if (strict) {
       const loss = lossOf(contract, message, { triesDates: true })
@@ -49,7 +52,7 @@ export function createPayloadInspector({
   }
 }
 
-/** What the other end would miss; undefined where it gets what was written. */
+/** Describes what the receiver would lose; undefined if the message arrives unchanged. */
 function lossOf(
   { schema }: MessageContract<unknown>,
   message: unknown,
@@ -63,12 +66,12 @@ function lossOf(
   return !triesDates || restoresDates(schema, message) ? undefined : losses.join(', ')
 }
 
-/** Whether the schema makes dates of their texts again, as `z.coerce.date()` does. */
+/** Whether the schema converts the date strings back to dates, as `z.coerce.date()` does. */
 function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, message: unknown): boolean {
   try {
     const sent = JSON.stringify(message)
     const answer = schema['~standard'].validate(JSON.parse(sent))
-    // A schema that has to be waited for is not asked: the write would wait for it twice.
+    // Ignore the result of an asynchronous schema: the write would have to await it twice.
     ignoreRejection(answer)
     if (!('value' in answer)) return false
     return (

@@ -39,7 +39,7 @@ export async function prepareMessage(item: WriteItem, settings: WriterSettings):
   return prepareNow(item, settings)
 }
 
-/** The same without a promise where nothing has to be waited for; it throws then where `prepareMessage` rejects. */
+/** Like `prepareMessage`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
 export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   if (isValidated(item)) return prepareValidated(item, settings)
   const { contract, message, options = {} } = item
@@ -55,25 +55,25 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
     return encoded instanceof Promise ? encoded.then(finish) : finish(encoded)
   }
   refuseTooLarge(body, settings)
-  // What is accepted here and cannot be read at the other end would be lost there, after the sender heard of success.
+  // Decode now: a body that the receiver cannot read would be lost after the sender was told that the write succeeded.
   const decoded = settings.registry.decodeNow(contract.name, contract.version, body)
   return decoded instanceof Promise ? decoded.then(() => finish(body)) : finish(body)
 }
 
-/** A message that brings the body that was validated. */
+/** An item with a body that the caller has already validated. */
 type ValidatedItem = WriteItem & { readonly options: WriteOptions & { readonly body: Uint8Array } }
 
-/** Whether a message brings the body that was validated. */
+/** Whether an item has a body that the caller has already validated. */
 function isValidated(item: WriteItem): item is ValidatedItem {
   const { options } = item
   return options?.body !== undefined && options.bodyIsValidated === true
 }
 
-/** The same for such a message: nothing has to be waited for. */
+/** Prepares an item with an already validated body; always synchronous. */
 function prepareValidated({ contract, options }: ValidatedItem, settings: WriterSettings): NewMessage {
   const { body } = options
   refuseFaults(options)
-  // Whoever has validated it has let it in by a limit of his own: refused here, a delivery would be lost behind it.
+  // No size check: the caller has applied its own limit, and rejecting the body here would lose an admitted delivery.
   settings.registry.resolve(contract.name, contract.version)
   return newMessage(contract, { options, body, settings })
 }
@@ -145,8 +145,8 @@ function serialize(
 }
 
 /**
- * Whether a handler uses a send key for the first time in this run, or for the same body and topic again. Two bodies or topics
- * under one key are a mistake of the handler, of which the second would vanish.
+ * Whether a handler uses a send key for the first time in this run, or again with the same body and topic. Reusing a
+ * key for another body or topic is a handler bug: the second message would be dropped as a duplicate.
  */
 function isFirstOfItsKey(
   contractName: string,
@@ -162,7 +162,7 @@ function isFirstOfItsKey(
   return isFirst
 }
 
-/** The id that is given, or that a send has by its place; `undefined`: any new one will do. */
+/** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */
 function givenId(contractName: string, options: WriteOptions, body: Uint8Array): string | undefined {
   if (options.messageId !== undefined) return normalizeUuid(options.messageId)
   const { from, sendKey, topic, tenantId, orderingKey } = options

@@ -47,7 +47,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
   return faults
 }
 
-/** Whether a value is an object of named fields: an array or a `Map` would pass for one without any. */
+/** Whether a value is an object with named fields; an array or a `Map` would otherwise pass as an empty one. */
 function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Map)
 }
