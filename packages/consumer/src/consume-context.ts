@@ -12,39 +12,39 @@ import type { UnderWay } from './under-way.ts'
 export interface ConsumeContext {
   /** Options of the consumer. */
   readonly options: ResolvedConsumerOptions
-  /** How failures are met. */
+  /** The retry profile. */
   readonly retry: ResolvedRetryProfile
   /** Handlers by contract. */
   readonly handlers: HandlerRegistry<unknown>
   /** Keeps handlers from running twice, where a store is given. */
   readonly dedup: Deduplication | undefined
-  /** How many may be parked for want of an answer; undefined: any number. */
+  /** Limits dead letters caused by an unresponsive dependency; undefined: no limit. */
   readonly timeouts: TimeoutBudget | undefined
-  /** Holds deliveries while none may. */
+  /** Holds deliveries while the timeout budget is used up. */
   readonly outage: DependencyOutage | undefined
   /** Says which headers dead letters carry. */
   readonly carries: HeaderRule
   /** Publishes copies. */
   readonly handoff: Handoff
-  /** Keeps what only a newer deployment can handle. */
+  /** Defers messages that only a newer deployment can handle. */
   readonly deployment: DeploymentWait
-  /** Told what is given up. */
+  /** Logs dead-lettered, discarded and unresolved messages. */
   readonly givenUp: GivenUpLog
-  /** Told when a dead letter has no place to go to. */
+  /** Notified when the dead-letter destination is missing. */
   readonly missingPlace: MissingPlace
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
-  /** Aborts when the grace of a stop is over. */
+  /** Aborts when the grace period of a stop ends. */
   readonly forcing: AbortSignal
-  /** Aborts when the deliveries held now are lost; those that come later have another one. */
+  /** Returns the signal that aborts when the current deliveries are revoked. Later deliveries get a new signal. */
   readonly revoked: () => AbortSignal
-  /** Runs of deliveries that were lost meanwhile. */
+  /** Tracks running handlers, so that a redelivery waits for the run of its lost delivery. */
   readonly underWay: UnderWay
   /** Runs deliveries close to their limit one at a time. */
   readonly suspects: Suspects
-  /** Tells of headers that no handler sees. */
+  /** Logs headers that were omitted. */
   readonly tellOmitted: TellOmitted
-  /** Told what `contractOf` throws. */
+  /** Logs and counts errors thrown by `contractOf`. */
   readonly countContractFault: CountContractFault
   /** Settlement budget. */
   readonly budget: SettlementBudget

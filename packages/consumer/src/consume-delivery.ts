@@ -28,7 +28,7 @@ import { handOff, park, type Failed } from './park-delivery.ts'
 import { runHandler } from './run-handler.ts'
 
 interface Admitted {
-  /** As it is handled; copies are made of what was delivered. */
+  /** The message as the handler sees it; copies are made from the delivered original. */
   readonly message: InboundMessage
   readonly metadata: WireMetadata
   readonly attempt: Attempt
@@ -37,7 +37,7 @@ interface Admitted {
 const unhandled = { attempt: 1, copies: 0, delayMs: 0 } as const
 const overLimit: Failure = { category: 'UNKNOWN', code: 'DELIVERY_LIMIT_EXCEEDED' }
 
-/** Pause before a delivery comes again for which `contractOf` threw. */
+/** Requeue delay after `contractOf` threw. */
 const faultDelayMs = 1000
 
 /** Admits, handles and settles one delivery. */
@@ -52,7 +52,7 @@ export async function consumeDelivery(
   try {
     message = oversize ? delivery.message : recognize(delivery.message, options.contractOf)
   } catch (error) {
-    // What this callback throws says nothing about the delivery: it goes back, as often as after any fault here.
+    // An error of `contractOf` is not the delivery's fault: requeue it, up to `maxDeliveries` times.
     const faults = context.countContractFault(delivery, error)
     if (!isOverLimit && faults <= options.maxDeliveries)
       return settleDelivery(delivery, { act: 'return', options: { delayMs: faultDelayMs } }, context.budget)
@@ -96,7 +96,7 @@ function idOf(delivery: Delivery, message: InboundMessage): string {
     : messageIdOf({ ...delivery, message })
 }
 
-/** What the headers say, or why they are refused; any refusal is the fault of the delivery. */
+/** Reads the headers, or returns why the delivery is rejected; any rejection counts as the delivery's fault. */
 function readDelivery(
   delivery: Delivery,
   message: InboundMessage,
@@ -146,12 +146,13 @@ async function handleUntilSettled(
     if (outcome.kind === 'succeeded' || outcome.kind === 'duplicate') {
       return settleDelivery(delivery, { act: 'accept' }, context.budget)
     }
-    // A success keeps its turn until it is acked, since the next suspect may end the process. Nothing else does.
+    // A successful suspect keeps its turn until it is acked, since the next one may crash the process. Other outcomes
+    // end the turn now.
     endTurn?.()
     if (outcome.kind === 'awaited') {
       return context.deployment.wait(delivery, { takenAtMs: context.takenAtMs, attempt })
     }
-    // What was lost comes again: a copy of it would be one too many.
+    // A revoked delivery is redelivered, so a retry or dead-letter copy would be a duplicate.
     if (outcome.kind !== 'failed' || revoked.aborted) {
       const delayMs = outcome.kind === 'heldTooLong' ? heldTooLongDelayMs : 0
       return settleDelivery(delivery, { act: 'return', options: { delayMs } }, context.budget)
@@ -185,8 +186,8 @@ function isLost(delivery: Delivery): boolean {
 }
 
 /**
- * Does what the decision engine says. `nextAttempt` runs the handler once more here; so does `sameAttempt`, after an
- * attempt that an outage of a dependency took, which is given back.
+ * Applies the retry decision. `nextAttempt` reruns the handler in this process. So does `sameAttempt`, but without
+ * using an attempt, since the failure was due to a dependency outage.
  */
 async function meet(
   delivery: Delivery,
@@ -208,7 +209,7 @@ async function meet(
     profile: retry,
     capabilities: { orderedStream, delayedDelivery },
   })
-  // What is permanent by its category parks in any case: waiting does not change it.
+  // Non-retryable failures are always dead-lettered: waiting would not help.
   const waits = action === 'deadLetter' && step !== 1 && standsStill(failed, context)
   decided((action === 'deadLetter' && !waits) || action === 'reject' ? 'deadLetter' : 'retry')
   switch (action) {
@@ -221,7 +222,7 @@ async function meet(
         ? settleDelivery(delivery, { act: 'return', options: carried(failed) }, budget)
         : retryHere(delivery, failed, context)
     case 'publishToRetryDestination': {
-      // What the broker cannot delay, all of it where it delays nothing, is waited for here: no copy is early.
+      // Wait here for the part of the delay that the broker cannot apply, so that the copy is never delivered early.
       const restMs = failed.delayMs - (delayedDelivery ? maxDelayMs : 0)
       if (restMs > 0 && ((await waitHere(restMs, context)) === 'interrupted' || isLost(delivery)))
         return settleDelivery(delivery, { act: 'return' }, budget)
@@ -232,10 +233,13 @@ async function meet(
   }
 }
 
-/** Pause before the broker may deliver again what was held for as long as it may. */
+/** Requeue delay for a delivery that reached its hold limit. */
 const heldTooLongDelayMs = 1000
 
-/** Waits here, with what comes behind it in its lane. What may not be held for so long goes back once. */
+/**
+ * Waits for an inline retry, which blocks the rest of the lane. If the delay exceeds the hold limit, the delivery is
+ * requeued at that limit.
+ */
 async function retryHere(
   delivery: Delivery,
   failed: Failed,
@@ -247,7 +251,7 @@ async function retryHere(
   return settleDelivery(delivery, { act: 'return', options: carried({ ...failed, delayMs }) }, context.budget)
 }
 
-/** Waits as long as it may hold the delivery, unless a stop or the loss of the delivery interrupts it. */
+/** Waits for the delay, at most until the hold limit. A stop or a revocation interrupts the wait. */
 async function waitHere(
   delayMs: number,
   { options: { clock, holdLimitMs }, stopping, revoked, takenAtMs }: ConsumeContext,
@@ -263,13 +267,13 @@ async function waitHere(
 function carried({ delayMs, attempt, copies, firstFailureAt }: Failed): ReturnOptions {
   return {
     delayMs,
-    // What copies made is in the header of the message and must not be counted twice.
+    // Attempts made through retry copies are already in the message's header, and must not be counted twice.
     attempt: attempt - copies,
     ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
   }
 }
 
-/** Whether a message may not be parked now, because others were for want of an answer. */
+/** Whether dead-lettering is suspended for this failure, because the timeout budget is used up. */
 function standsStill({ failure }: Failed, { timeouts }: ConsumeContext): boolean {
   return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take()
 }

@@ -34,18 +34,19 @@ export interface Consumer extends AsyncDisposable {
   /**
    * Resolves while it consumes, for health checks.
    *
-   * @throws TransportUnavailableError when it stands still, or has no subscription.
+   * @throws TransportUnavailableError when intake is paused, or it has no subscription.
    */
   probe(): Promise<void>
   /** Deliveries by terminal. */
   counts(): SettlementCounts
-  /** Why intake stands still now; empty when it does not. */
+  /** Why intake is paused; empty if it is not. */
   readonly pausedBy: readonly PauseReason[]
-  /** Subscribes. Resolves as well when the broker cannot be reached yet: it goes on trying. */
+  /** Subscribes. Also resolves if the broker is unreachable; retries then continue in the background. */
   start(): Promise<void>
   /**
-   * Stops intake, lets handlers finish within the grace, aborts their signal, and leaves to redelivery what has not
-   * ended within the budget. Every call gets the same report; a later one can only bring deadline and grace forward.
+   * Stops intake, lets handlers finish within the grace period, then aborts them. Deliveries that are unsettled when
+   * the budget ends are left to redelivery. Every call gets the same report; a later call can only shorten the deadline
+   * and the grace period.
    */
   stop(options?: StopOptions): Promise<DeliveryStopReport>
 }
@@ -56,7 +57,7 @@ export interface Consumer extends AsyncDisposable {
  * @throws OptionsError naming every fault of options, handlers and retry profile.
  */
 export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TTransaction>): Consumer {
-  // Store and handlers agree on the type of the transaction; nothing in between looks at one.
+  // Store and handlers agree on the transaction type; the code in between never inspects a transaction.
   const options = resolveConsumerOptions(given as unknown as ConsumerOptions)
   const handlers = createHandlerRegistry(options.handlers)
   const pipeline = createDeliveryPipeline({

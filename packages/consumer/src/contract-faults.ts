@@ -3,13 +3,13 @@ import type { Logger } from '@litebus/core'
 import { errorFields, type BoundedLines, type Delivery } from '@litebus/core/adapter'
 import { messageIdOf } from '@litebus/delivery'
 
-/** Logs that `contractOf` threw for a delivery, and answers how often it has in this process. */
+/** Logs that `contractOf` threw for a delivery, and returns how often it has thrown for that delivery in this process. */
 export type CountContractFault = (delivery: Delivery, error: unknown) => number
 
-/** Deliveries that are remembered; more are forgotten, the oldest first. */
+/** Limit on tracked deliveries; the oldest are evicted first. */
 const remembered = 10_000
 
-/** Kafka and classic queues of RabbitMQ count no deliveries: without a count of its own, one would go back for ever. */
+/** Counts locally, since Kafka and RabbitMQ classic queues have no delivery count: a message would be requeued forever. */
 export function countContractFaults(options: {
   readonly source: string
   readonly maxDeliveries: number
@@ -31,7 +31,7 @@ export function countContractFaults(options: {
     const { deliveryId = '', message } = delivery
     const key = createHash('sha256').update(deliveryId).update(message.body).digest('base64')
     const count = (faults.get(key) ?? 0) + 1
-    // It is parked now: after a redrive it starts anew.
+    // The message is dead-lettered now: reset its count for a later redrive.
     if (count > maxDeliveries) faults.delete(key)
     else faults.set(key, count)
     const [oldest = key] = faults.keys()

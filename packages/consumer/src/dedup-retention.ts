@@ -1,7 +1,7 @@
 import { errorFields, runRetentionLoop } from '@litebus/core/adapter'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
-/** Forgets what was done long ago for as long as a consumer runs, or says that nothing does. */
+/** Deletes old dedup keys while the consumer runs, or warns that retention is not configured. */
 export async function forgetOldKeys(options: ResolvedConsumerOptions, signal: AbortSignal): Promise<void> {
   const { dedup, logger, source } = options
   if (dedup === undefined) return

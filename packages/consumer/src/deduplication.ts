@@ -14,11 +14,11 @@ import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { ResolvedDedup } from './dedup-options.ts'
 import { runHandler, type HandlerOutcome, type HandlerRun, type InTransaction } from './run-handler.ts'
 
-/** Keeps the handlers of a consumer from running twice for one message, as far as its store reaches. */
+/** Prevents a consumer's handlers from running twice for one message, within the scope of its dedup store. */
 export interface Deduplication {
   /**
-   * Runs the handler of a message once its key is claimed. While another one works on the message, or the store is out
-   * of reach, the delivery is held and no attempt is spent; `heldTooLong` when it may be held no longer.
+   * Claims the message's key and runs its handler. While another consumer holds the claim, or the store is unavailable,
+   * the delivery is held without using an attempt; returns `heldTooLong` at the hold limit.
    */
   run(run: HandlerRun, heldUntil: number): Promise<HandlerOutcome>
 }
@@ -31,7 +31,7 @@ export interface DeduplicationOptions {
   readonly dedup: ResolvedDedup
   /** Handlers by contract. */
   readonly handlers: HandlerRegistry<unknown>
-  /** What is known about the store. */
+  /** Outage state of the store. */
   readonly outage: StoreOutage
   /** Aborts when the consumer stops. */
   readonly stopping: AbortSignal
@@ -39,18 +39,18 @@ export interface DeduplicationOptions {
 
 const firstRepeatMs = 50
 
-/** Builds it over the store of the options. */
+/** Creates the deduplication for the configured store. */
 export function createDeduplication(parts: DeduplicationOptions): Deduplication {
   const { options, handlers, outage, stopping } = parts
   const { store, leaseMs, scope } = parts.dedup
   const { source, clock, logger } = options
-  /** A claim that is answered later would leave its handler less than the rest of the lease. */
+  /** A slower claim would leave less of the lease than the handler's execution budget. */
   const claimBudgetMs = Math.min(answerMs, leaseMs - options.executionBudgetMs)
 
   const answered = <T>(call: Promise<T>, limitMs: number): Promise<T> =>
     inTime(call, { clock, limitMs, onLate: unanswered })
 
-  /** Without it, duplicates wait until the lease ends. */
+  /** Releases a claim; otherwise duplicates would wait until its lease expires. */
   const release = async ({ key, generation }: DedupHold): Promise<void> => {
     try {
       await answered(store.release(key, generation), options.settlementBudgetMs)
@@ -61,7 +61,7 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
       })
     }
   }
-  /** The work is done, and running it again would not make it more so: without an answer it counts as done. */
+  /** Records completion, with retries. If that fails, the work still counts as done, since rerunning it would not help. */
   const record = async ({ key, generation }: DedupHold): Promise<void> => {
     const deadline = clock.monotonic() + options.settlementBudgetMs
     for (let waitMs = firstRepeatMs; ; waitMs *= 2) {
@@ -103,12 +103,13 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
     try {
       return await answered(claiming, claimBudgetMs)
     } catch (error) {
-      // It may still be granted: nobody would work on it, and everybody would wait for it.
+      // The claim may still be granted. Release it then, or redeliveries would wait for a claim that has no running
+      // handler.
       late = true
       throw error
     }
   }
-  /** What an earlier version has handled, or is handling, under another id. */
+  /** Checks whether an earlier version has handled, or is handling, the message under its former id. */
   const findFormer = async (formerId: string): Promise<DedupClaim['state']> => {
     const key = idOfDelivery(scope, formerId)
     const { state, generation } = await claim(key)
@@ -133,11 +134,12 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
       const outcome = await runClaimed(run, { key, generation })
       return outcome.kind === 'undecided' ? 'deferred' : outcome
     } catch (error) {
-      // Whatever it says, it is the store that failed: to go back for it would spend the deliveries of the message.
+      // Treat any error as a store failure: requeuing would use up the message's delivery limit.
       if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) {
         logger.error('a claim failed unexpectedly; the delivery is held', { source, ...errorFields(error) })
       }
-      // A claim of what was given up fails late: by then the store may be back, and nobody would be left to say so.
+      // Ignore a late failure of an abandoned delivery: the store may be back, and no delivery would be left to end the
+      // outage.
       if (!givenUp.aborted) outage.began()
       return 'unavailable'
     }
@@ -166,8 +168,8 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/iu
 
 /**
- * What tells a message from others. An id that is no UUID may name a thing and not a message: `order-7` is placed, and
- * later cancelled.
+ * The dedup identity of a message. A non-UUID id may identify an entity instead of a message, so the contract is added:
+ * `order-7` may be placed and later cancelled.
  */
 function identityOf({ messageId, metadata }: HandlerRun): string {
   return uuid.test(messageId) ? messageId : JSON.stringify([messageId, metadata.contractName])
@@ -177,7 +179,7 @@ function unanswered(): StoreUnavailableError {
   return new StoreUnavailableError('expected the dedup store to answer in time')
 }
 
-/** Rolls back what a handler did that asks for a retry or rejects; never seen outside. */
+/** Internal: rolls back the transaction of a handler that returns a retry or a rejection. */
 class RolledBack extends Error {}
 
 async function completeWith(
@@ -197,7 +199,7 @@ async function completeWith(
     return result === 'applied' ? { kind: 'succeeded' } : { kind: 'undecided' }
   } catch (error) {
     if (error instanceof RolledBack && progress.outcome !== undefined) return progress.outcome
-    // The store failed, not the handler; whether anything was committed is what the next claim finds.
+    // The store failed, not the handler; the next claim shows whether the transaction was committed.
     if (progress.at !== 'work' && isLiteBusError(error, 'STORE_UNAVAILABLE')) return { kind: 'undecided' }
     throw error
   }

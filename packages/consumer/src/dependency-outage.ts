@@ -2,9 +2,9 @@ import type { Clock, Failure, Logger } from '@litebus/core'
 import { backoffDelayMs, sleep, type Delivery, type TimeoutBudget } from '@litebus/core/adapter'
 import { createGivingUp, type Intake } from '@litebus/delivery'
 
-/** Holds deliveries while something that handlers depend on is out of reach, with intake standing still. */
+/** Holds deliveries and pauses intake while a dependency of the handlers is unavailable. */
 export interface DependencyOutage {
-  /** Waits before the handler is tried again; `goBack`: for a stop, or since it may be held no longer. */
+  /** Waits before the handler is retried. Returns `goBack` on a stop or at the hold limit. */
   hold(delivery: Delivery, failure: Failure, heldUntil: number): Promise<'again' | 'goBack'>
   /** The delivery is held no longer. */
   release(delivery: Delivery): void
@@ -14,7 +14,7 @@ export interface DependencyOutage {
 export interface DependencyOutageOptions {
   /** Paused while anything is held. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
-  /** Says when one may be parked again. */
+  /** Determines when the next message may be dead-lettered. */
   readonly budget: TimeoutBudget
   /** Aborts when the consumer stops. */
   readonly stopping: AbortSignal

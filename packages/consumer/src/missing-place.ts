@@ -1,9 +1,9 @@
 import type { Clock, Logger, Transport } from '@litebus/core'
 import { createGivingUp, type Intake, untilProbed } from '@litebus/delivery'
 
-/** Keeps a source from being drained into a dead-letter place that is not there. */
+/** Keeps a source from being drained into a missing dead-letter queue. */
 export interface MissingPlace {
-  /** A dead letter has no place to go to: everything goes back once, and intake waits until the place is there. */
+  /** Reports that the dead-letter queue is missing: requeues all deliveries once, and suspends intake until it exists. */
   met(): void
 }
 
@@ -13,7 +13,7 @@ export interface MissingPlaceOptions {
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'probe'>
   /** Queue, topic or subscription whose dead-letter place it is. */
   readonly source: string
-  /** Suspended while there is none. */
+  /** Suspended while the dead-letter queue is missing. */
   readonly intake: Pick<Intake, 'suspend'>
   /** Where log lines go. */
   readonly logger: Logger

@@ -1,6 +1,6 @@
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
-/** Warns where retries give up the order that a source keeps, unless the profile says that they may. */
+/** Warns if retries would reorder an ordered source, unless the profile allows that. */
 export function tellOvertakenRetries({ transport, retry, source, logger }: ResolvedConsumerOptions): void {
   if (retry.mode !== 'brokerDelayed' || retry.ordering !== undefined) return
   if (!transport.capabilitiesOf(source).orderedStream) return

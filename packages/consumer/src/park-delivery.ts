@@ -16,7 +16,7 @@ import { referringHandoff } from './reference-copy.ts'
 export interface Failed extends Attempt {
   /** Id of its message. */
   readonly messageId: string
-  /** Why. */
+  /** Why it failed. */
   readonly failure: Failure
   /** Delay before another attempt. */
   readonly delayMs: number
@@ -69,7 +69,7 @@ export interface HandoffRequest {
   readonly failed: Failed
 }
 
-/** Copy, confirmation, and only then the original is accepted; without a confirmation it goes back. */
+/** Publishes a copy, and acks the original only after the copy is confirmed; otherwise requeues the original. */
 export async function handOff(
   delivery: Delivery,
   request: HandoffRequest,

@@ -1,12 +1,12 @@
 import { hopHeaders, type Delivery } from '@litebus/core/adapter'
 import type { Handoff } from '@litebus/delivery'
 
-/** Header of a dead letter without its body: the delivery id under which its source still has it. */
+/** Header of a dead letter that omits its body: the delivery id under which the source still has the message. */
 export const referenceHeader = 'litebus-dead-letter-reference'
 
 /**
- * A handoff for a delivery that stays where it is after it was settled, as in a log: where its dead letter is too large for
- * its place, one without the body says where to find it. Held, it would stop everything behind it for ever.
+ * A handoff for sources that keep settled messages, such as a log. If a dead letter is too large for its destination,
+ * publishes a reference to the original without the body. Holding the original would block later messages forever.
  */
 export function referringHandoff(
   handoff: Handoff,

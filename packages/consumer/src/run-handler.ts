@@ -27,7 +27,7 @@ import type { ResolvedConsumerOptions } from './consumer-options.ts'
  * - `duplicate`: it did not run, the work was done before.
  * - `cancelled`: it ended early because of a stop, or did not run at all, which is not a failure.
  * - `heldTooLong`: it did not run, and its delivery may not wait any longer for its turn.
- * - `undecided`: its transaction was taken back, or nobody knows whether it was committed.
+ * - `undecided`: its transaction was rolled back, or the result of its commit is unknown.
  * - `awaited`: it did not run, its version is newer than any that has a handler here.
  */
 export type HandlerOutcome =
@@ -60,11 +60,11 @@ export interface HandlerRun {
   readonly attempt: number
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
-  /** Aborts when the grace of a stop is over. */
+  /** Aborts when the grace period of a stop ends. */
   readonly forcing: AbortSignal
-  /** Aborts when the delivery is lost and comes again, perhaps to somebody else. */
+  /** Aborts when the delivery is revoked; it is then redelivered, possibly to another consumer. */
   readonly revoked: AbortSignal
-  /** Knows whether it alone was lost, as with its lock. */
+  /** Reports whether this delivery was lost individually, for example because its lock expired. */
   readonly delivery: Pick<Delivery, 'isLost'>
   /** For handlers that are transactional. */
   readonly inTransaction?: InTransaction
@@ -82,7 +82,7 @@ export async function runHandler(
   { clock, executionBudgetMs, abortWaitMs, classifier, logger, source }: ResolvedConsumerOptions,
 ): Promise<HandlerOutcome> {
   const { stopping, forcing, revoked } = run
-  // Lost while it waited: somebody else may have handled it by now, and the later messages of its key.
+  // Lost while waiting: another consumer may already have handled this message and later ones of its key.
   if (revoked.aborted || run.delivery.isLost?.() === true) return { kind: 'cancelled' }
   const controller = new AbortController()
   const abort = (): void => {
@@ -100,7 +100,7 @@ export async function runHandler(
   revoked.removeEventListener('abort', abort)
   if (outcome === timedOut) {
     abort()
-    // What it does late would come beside its own retry and the next message of its key.
+    // Wait for the aborted handler, or it would run concurrently with its own retry and the next message of its key.
     const ended = await withinOr(handled, { clock, limitMs: abortWaitMs, otherwise: undefined })
     if (ended?.kind === 'succeeded') outcome = ended
     if (ended === undefined) {

@@ -13,11 +13,11 @@ export interface Suspects {
   turn(delivery: Delivery, signal: AbortSignal): Promise<() => void>
 }
 
-/** So many deliveries before the limit are suspects: two rounds, and two more for acks that a crash loses. */
+/** The last deliveries before the limit are suspects: two rounds, plus two for acks lost in a crash. */
 const lastDeliveries = 4
-/** Deliveries that are no suspects under any limit, since one or two returns are common. */
+/** The first deliveries are never suspects, whatever the limit, since one or two requeues are common. */
 const firstDeliveries = 3
-/** How long the first suspect waits for those that are delivered with it. */
+/** How long the first suspect waits for other suspects delivered with it. */
 const gatherMs = 100
 
 /** Starts without suspects. */

@@ -1,11 +1,14 @@
 import type { HandlerOutcome, HandlerRun } from './run-handler.ts'
 
 /**
- * Runs whose delivery was lost while they went on: a handler that blocks its process, or outlives its connection or its
- * lock, would be run beside itself when the broker delivers the message again.
+ * Tracks handler runs that outlive their delivery. A handler that blocks its process, or outlives its connection or
+ * lock, would otherwise run concurrently with the redelivery of its message.
  */
 export interface UnderWay {
-  /** Runs a handler, after an earlier run of the same message here has ended; a success of that one is the answer. */
+  /**
+   * Runs a handler, after any run for a lost delivery of the same message has ended. If that run succeeded, returns
+   * `duplicate` instead.
+   */
   run(
     name: string,
     of: Pick<HandlerRun, 'message' | 'revoked' | 'delivery'>,
@@ -24,10 +27,10 @@ export function createUnderWay(): UnderWay {
   return {
     async run(name, { message: { body }, revoked, delivery }, work) {
       const earlier = runs.get(name)
-      // Messages that share an id are none of each other's business while both deliveries stand.
+      // Wait only if the earlier delivery was lost: live deliveries that share an id are independent.
       if (earlier !== undefined && (earlier.revoked.aborted || earlier.delivery.isLost?.() === true)) {
         const outcome = await earlier.outcome
-        // Publishers may give several messages one id, and a log that is made again repeats its places.
+        // Compare bodies too: publishers may reuse an id, and a recreated log reuses its offsets.
         const isDone = outcome.kind === 'succeeded' && Buffer.compare(earlier.body, body) === 0
         if (isDone) return { kind: 'duplicate' }
       }
