@@ -9,11 +9,11 @@ import { inTime, type Timer } from '@litebus/core/adapter'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { withoutOwnKey } from './row-names.ts'
 
-/** A mapped delivery, and who is told what became of it. */
+/** A mapped delivery and its failure callback. */
 export interface Accepting {
   /** What the inbox accepts. */
   readonly item: WriteItem
-  /** The inbox did not accept it, with what it threw; nothing of it is stored, or it may be tried again. */
+  /** Called with the error if the accept failed; the message was not stored, or can safely be retried. */
   failed(error: unknown): void
 }
 
@@ -21,7 +21,7 @@ export interface Accepting {
 export interface Acceptor<Entry extends Accepting> {
   /** Accepts one. */
   accept(entry: Entry): void
-  /** Sends what is gathered and waits for it no longer. */
+  /** Sends the pending batch immediately. */
   flush(): void
 }
 
@@ -33,9 +33,9 @@ const eventFellBack = 3006
 export interface AcceptorSetup<Entry> {
   /** Options of the ingress. */
   readonly options: ResolvedIngressOptions
-  /** Aborts as soon as a stop is asked for: nothing is gathered any more. */
+  /** Aborts as soon as a stop is requested; batching ends then. */
   readonly stopping: AbortSignal
-  /** These are committed, in one call what one statement wrote. */
+  /** Called with committed entries, once per statement. */
   readonly accepted: (entries: readonly Entry[]) => void
 }
 
@@ -61,14 +61,14 @@ async function acceptOne(inbox: Inbox<never>, item: WriteItem): Promise<InboxRec
   try {
     return await inbox.accept(item.contract, item.message, item.options)
   } catch (error) {
-    // One message may have had two keys, by an earlier version and by this one: then its id says that it is the same.
+    // An earlier version may have stored this message under another idempotency key: retry, deduplicating by id alone.
     const byId = isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') ? withoutOwnKey(item) : undefined
     if (byId === undefined) throw error
     return inbox.accept(byId.contract, byId.message, byId.options)
   }
 }
 
-/** An accept that takes too long may still commit; tried again, its identity absorbs it. */
+/** An accept that times out may still commit; the retry is then deduplicated by the message's identity. */
 function acceptInTime<T>(
   work: Promise<T>,
   { clock, executionBudgetMs: limitMs }: ResolvedIngressOptions,
@@ -113,7 +113,7 @@ function createBatchAcceptor<Entry extends Accepting>(
     }
     if (stored.length > 0) accepted(stored)
     if (stored.length === entries.length) return
-    // An inbox that answers for fewer has broken its contract: what it says nothing about is tried again.
+    // Returning fewer receipts violates the inbox's contract: retry the entries that have none.
     const answered = new Set(stored)
     for (const entry of entries) {
       if (!answered.has(entry))
@@ -123,7 +123,7 @@ function createBatchAcceptor<Entry extends Accepting>(
   const flushFailed = (entries: readonly Entry[], error: unknown): void => {
     const facts = { source, size: entries.length }
     logger.error('batch flush failed', { eventId: eventFlushFailed, ...facts })
-    // An outage is the same for each of them; anything else is the fault of one, which the others must not pay for.
+    // An outage affects all entries. Any other error is caused by one entry, which must not fail the others.
     if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
       for (const entry of entries) entry.failed(error)
       return

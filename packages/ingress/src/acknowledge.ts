@@ -10,13 +10,13 @@ import type { Discarder } from './discard.ts'
 import type { Ingesting } from './ingest-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 
-/** What telling the broker works with. */
+/** The dependencies of {@link acknowledge}. */
 export interface AcknowledgeContext {
   /** Options of the ingress. */
   readonly options: Pick<ResolvedIngressOptions, 'telemetry' | 'logger' | 'source'>
-  /** Told that something was accepted. */
+  /** Notified of each accept, which resets the count of consecutive discards. */
   readonly discarder: Pick<Discarder, 'accepted'>
-  /** Told that the store answers. */
+  /** Notified that the store is available. */
   readonly outage: Pick<StoreOutage, 'ended'>
   /** Settlement budget. */
   readonly budget: SettlementBudget
@@ -24,10 +24,10 @@ export interface AcknowledgeContext {
   readonly lines: BoundedLines
 }
 
-/** Log event: the broker was not told that an accepted message is done. */
+/** Log event: the ack failed for a message that the inbox has stored. */
 const eventAckFailed = 3004
 
-/** Accepts stored deliveries at the broker. Their rows stand; what the broker cannot be told comes again and meets them. */
+/** Acks stored deliveries. If an ack fails, the row remains and the redelivery is deduplicated against it. */
 export function acknowledge(
   stored: readonly Pick<Ingesting, 'delivery' | 'ended'>[],
   { options, discarder, outage, budget, lines }: AcknowledgeContext,

@@ -1,7 +1,7 @@
 /**
- * A callback of the application failed by itself: what it threw says nothing about the delivery, whatever class it has.
- * A `SyntaxError`, which the policy takes for a body that cannot be parsed, may come from an error page that some service
- * answered.
+ * An error of an application callback. Whatever its class, it does not mean that the delivery is invalid. For example,
+ * the ack policy treats a `SyntaxError` as an unparsable body, but here it may come from parsing another service's
+ * error page.
  */
 export class CallbackFault extends Error {
   /** Wraps what the callback threw. */

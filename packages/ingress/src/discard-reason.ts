@@ -14,8 +14,8 @@ const parts: Readonly<Record<DeliveryPart, true>> = {
 const maxExpectedLength = 120
 
 /**
- * What was wrong with a delivery, as fields of a log line: `reason`, and where they are known `header`, `expected` and
- * `found`. Bounded, whoever built the error: callbacks of the application may throw errors of LiteBus too. Total.
+ * What was wrong with a delivery, as log fields: `reason` and, if known, `header`, `expected` and `found`. The values
+ * are bounded, since application callbacks may throw LiteBus errors too. Never throws.
  */
 export function discardReason(error: unknown): LogFields {
   try {

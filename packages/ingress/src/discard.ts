@@ -15,13 +15,13 @@ import { classifyFailure, sleep, type Delivery, type GivenUpLog } from '@litebus
 import { discardReason } from './discard-reason.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 
-/** Takes deliveries off their source that can never be accepted. */
+/** Removes deliveries that can never be accepted from their source. */
 export interface Discarder {
-  /** Discards one, after a confirmed copy where one is asked for. */
+  /** Discards a delivery, after a confirmed dead-letter copy if one is configured. */
   discard(delivery: Delivery, error: unknown, takenAtMs: number): Promise<SettlementTerminal>
-  /** Something was accepted: discards in a row start again. */
+  /** Resets the count of consecutive discards after an accept. */
   accepted(): void
-  /** An operator has looked: discards in a row start again. */
+  /** Resets the count of consecutive discards and resumes intake, at an operator's request. */
   startAgain(): void
 }
 
@@ -37,7 +37,7 @@ export interface DiscarderOptions {
   readonly stopping: AbortSignal
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** Told what is given up. */
+  /** Logs dead-lettered, discarded and unresolved messages. */
   readonly givenUp: GivenUpLog
 }
 
@@ -50,7 +50,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
   const { clock, logger, onDiscard, pauseAfterConsecutiveDiscards: limit, source, transport } = options
   const carries = headerRuleOf(options.deadLetterHeaders)
   let inARow = 0
-  /** There while intake stands still for too many discards; aborts when it goes on. */
+  /** Set while intake is paused for too many discards; aborts when it resumes. */
   let standing: AbortController | undefined
 
   const park = (delivery: Delivery, error: unknown, takenAtMs: number): Promise<SettlementTerminal> => {
@@ -90,8 +90,8 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
     standing = undefined
   }
   /**
-   * Counts one before it is done, since by the time the broker has answered the next ones are here. Deliveries that
-   * were in flight when intake stopped wait for the operator too. False: they may not any longer.
+   * Counts a discard in advance, since more deliveries arrive before the broker responds. Deliveries in flight when
+   * intake paused also wait for the operator. Returns false at the hold limit or on a stop.
    */
   const mayDiscard = async (takenAtMs: number): Promise<boolean> => {
     while (standing !== undefined) {

@@ -30,15 +30,15 @@ export interface IngestContext {
   readonly map: MapDelivery
   /** Writes into the inbox. */
   readonly acceptor: Acceptor<Ingesting>
-  /** Takes off what can never be accepted. */
+  /** Discards deliveries that can never be accepted. */
   readonly discarder: Discarder
-  /** Keeps what only a newer deployment can take. */
+  /** Defers messages that only a newer deployment can accept. */
   readonly deployment: DeploymentWait
-  /** Gives back what failed in a way that may pass. */
+  /** Requeues deliveries after a transient failure. */
   readonly end: Pick<QueueEnd, 'giveBack'>
-  /** Tells what goes back. */
+  /** Logs requeues. */
   readonly requeues: RequeueLog
-  /** What is known about the store. */
+  /** Outage state of the store. */
   readonly outage: StoreOutage
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
@@ -52,14 +52,14 @@ export interface IngestContext {
 export interface Ingesting extends Accepting {
   /** The delivery. */
   readonly delivery: Delivery
-  /** It is stored, and this is its end. */
+  /** Called with the terminal once the message is stored. */
   ended(terminal: SettlementTerminal | Promise<SettlementTerminal>): void
 }
 
 /**
- * Maps one delivery, tries until the inbox has it, and only then accepts it at the broker; unless the policy decides
- * otherwise, the hold limit is over, or a stop is asked for. It may be held from `takenAtMs` of the monotonic clock on,
- * when it came. Where all goes well it costs one promise: thousands come in a second.
+ * Maps one delivery, retries until the inbox has stored it, and only then acks it. The ack policy, the hold limit or a
+ * stop can end this earlier. The hold limit counts from `takenAtMs`, the monotonic time of receipt. The success path
+ * costs one promise, since thousands of deliveries arrive per second.
  */
 export function ingestDelivery(
   delivery: Delivery,
@@ -84,7 +84,7 @@ export function ingestDelivery(
 interface Arrival {
   readonly delivery: Delivery
   readonly takenAtMs: number
-  /** Aborts when what came with it must go back; a later subscription gets another one. */
+  /** Aborts when the deliveries of its subscription must be requeued. A later subscription gets a new signal. */
   readonly givenUp: AbortSignal
 }
 
@@ -94,7 +94,7 @@ function acceptFirst(arrival: Arrival, item: WriteItem, context: IngestContext):
   })
 }
 
-/** A class, like all that is kept for each delivery: V8 may allocate a literal in the old generation. */
+/** A class, like all per-delivery state: V8 may allocate an object literal in the old generation. */
 class FirstAttempt implements Ingesting {
   readonly delivery: Delivery
   readonly item: WriteItem
@@ -131,7 +131,7 @@ interface Held extends Arrival {
   readonly error: unknown
 }
 
-/** Decides what follows from a failed attempt, and makes the other ones. */
+/** Handles a failed first attempt: holds and retries the delivery, or applies the ack policy. */
 async function holdDelivery(held: Held, context: IngestContext): Promise<SettlementTerminal> {
   const { delivery, takenAtMs, givenUp } = held
   const { options, outage, stopping, budget } = context
@@ -142,9 +142,10 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
     const failure = IngressAckPolicy.unwrapException(error)
     const metOutage = unavailable
     unavailable = isLiteBusError(failure, 'STORE_UNAVAILABLE')
-    // What was given up fails late: by then the store may be back, and nobody would be left to say so.
+    // Ignore a late failure of an abandoned delivery: the store may be back, and no delivery would be left to end the
+    // outage.
     if (unavailable && !givenUp.aborted) outage.began()
-    // Whoever met the outage says that it is over, whatever the answer now is: nobody else might.
+    // A delivery that saw the outage ends it on any other result, since no other delivery may be left to do so.
     else if (metOutage && !unavailable) outage.ended()
     const isHeld = unavailable || isLiteBusError(failure, 'DUPLICATE_IN_FLIGHT')
     if (!isHeld) return byPolicy(held, error, context)
@@ -188,12 +189,12 @@ function acceptHeld(delivery: Delivery, item: WriteItem, { acceptor }: IngestCon
   })
 }
 
-/** Asked again after a wait, which type checking does not see. */
+/** A function, so that TypeScript does not narrow a value that changes across awaits. */
 function isAborted(signal: AbortSignal): boolean {
   return signal.aborted
 }
 
-/** Callbacks and schemas are code of the application: one that never answers must not keep a delivery for ever. */
+/** Callbacks and schemas are application code: a hung call must not hold a delivery forever. */
 function mappedInTime(
   mapping: Promise<WriteItem>,
   { clock, executionBudgetMs: limitMs }: ResolvedIngressOptions,
@@ -221,7 +222,7 @@ function requeue(
   { options, end, requeues }: IngestContext,
 ): Promise<SettlementTerminal> {
   requeues.wentBack(delivery, error)
-  // A broker that does not count deliveries carries what is counted here.
+  // If the broker has no delivery count, the transport carries this attempt count across the requeue.
   const attempt = delivery.deliveryCount ?? (delivery.attempt ?? 0) + 1
   const delayMs = backoffDelayMs(attempt, options.requeueBackoff, options.random)
   return end.giveBack(delivery, { failure: classifyFailure(error), delayMs, attempt })

@@ -27,24 +27,24 @@ import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts
 export interface Ingress extends AsyncDisposable {
   /** State of its subscription. */
   readonly state: IntakeState
-  /** Why intake stands still now; empty when it does not. */
+  /** Why intake is paused; empty if it is not. */
   readonly pausedBy: readonly PauseReason[]
   /**
-   * Resolves while it consumes, or stands still because an operator asked for it, for health checks.
+   * Health check: resolves if intake is consuming, or paused only by an operator.
    *
-   * @throws TransportUnavailableError when it stands still for another reason, or has no subscription.
+   * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
    */
   probe(): Promise<void>
   /** Deliveries by terminal. */
   counts(): SettlementCounts
-  /** Subscribes. Resolves as well when the broker cannot be reached yet: it goes on trying. */
+  /** Subscribes. Also resolves if the broker is unreachable; retries then continue in the background. */
   start(): Promise<void>
   /** Lets an operator stop intake. */
   pause(): void
-  /** Takes back a pause of an operator, and one for too many discards. */
+  /** Ends a pause by an operator, and a pause for too many discards. */
   resume(): void
   /**
-   * Stops intake, accepts or returns what is held, leaves to redelivery what has not ended within the budget.
+   * Stops intake, and accepts or requeues held deliveries. Those unsettled when the budget ends are left to redelivery.
    * Idempotent.
    */
   stop(options?: StopOptions): Promise<DeliveryStopReport>
@@ -123,7 +123,7 @@ export function createIngress(given: IngressOptions): Ingress {
       await pipeline.start()
       void checkCopyPlaces(options, { 'onDiscard.deadLetter': options.onDiscard?.deadLetter })
       await assertSeenPlaces({ ...options, parks: false }, pipeline)
-      // Only now: a start that fails may be tried again, and would leave a watch behind each time.
+      // Start the watch last: a failed start may be retried, and would leak a watch each time.
       if (options.backlog !== undefined) {
         void watchBacklog(options.backlog, { ...options, probe: options.probe, intake, stopping })
       }

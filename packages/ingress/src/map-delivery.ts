@@ -34,7 +34,7 @@ import { nameRows, type RowNames } from './row-names.ts'
  * headers, contract, body and schema, metadata. The received bytes are stored as they are.
  *
  * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; and what the
- * authorization callback throws, wrapped; and the error of a service that the contract asks and that is away.
+ * authorization callback throws, wrapped; and the error of an unavailable service that the contract calls.
  */
 export type MapDelivery = (delivery: Delivery) => WriteItem | Promise<WriteItem>
 
@@ -73,9 +73,9 @@ interface ItemParts {
   readonly metadata: WireMetadata
   readonly body: Uint8Array
   readonly sourceId: string | undefined
-  /** What operators find it by at its source. */
+  /** The id by which operators can find the message at its source. */
   readonly calledBySource: string | undefined
-  /** What an earlier version may have stored it as. */
+  /** The id under which an earlier version may have stored the message. */
   readonly storedAs: string | undefined
 }
 
@@ -96,7 +96,7 @@ function itemOf(
   return shortLived({ contract: { name, version }, message: payload, options })
 }
 
-/** What is there and not empty; most deliveries carry nothing of it. */
+/** Copies the metadata fields that are present and not empty; most deliveries have none. */
 function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   const { tenantId, orderingKey, correlationId, causationId, trace, headers, visibility } = metadata
   if (tenantId !== undefined && tenantId !== '') options.tenantId = tenantId
@@ -108,7 +108,7 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (visibility !== undefined) options.visibility = visibility
 }
 
-/** The message as it is read, and its id if `contractOf` names one, which may be the one that it carries anyway. */
+/** The recognized message, and its id if `contractOf` supplies one, even if that equals the id it already had. */
 function recognized(
   delivered: InboundMessage,
   contractOf: ContractOf,
@@ -122,7 +122,7 @@ function recognized(
   }
 }
 
-/** A tenant that no row can carry must not become that of everybody. */
+/** Rejects a tenant that cannot be stored, instead of falling back to the unscoped partition. */
 function checkTenant({ tenantId }: WireMetadata): void {
   const { tenantLength } = storeLimits
   if (tenantId === undefined || (tenantId.length <= tenantLength && isStorableText(tenantId))) return
@@ -133,7 +133,7 @@ function checkTenant({ tenantId }: WireMetadata): void {
   )
 }
 
-/** An id that `contractOf` names outlives a second publish, which that of the delivery may not. */
+/** Prefers an id from `contractOf`: it survives a republish, while the delivery id may not. */
 function sourceIdOf(
   delivery: Delivery,
   named: string | undefined,
@@ -167,7 +167,7 @@ async function authorize(
       ? new InvocationError('authorizeDelivery failed', { cause })
       : new CallbackFault('authorizeDelivery', cause)
   }
-  // Neither let in nor lost for the mistake of a callback that forgot its answer: it goes back.
+  // A callback that returns no boolean has a bug: requeue the delivery instead of accepting or discarding it.
   if (typeof allowed !== 'boolean') {
     const cause = new TypeError(`expected true or false, found ${typeof allowed}`)
     throw new InvocationError('authorizeDelivery gave no answer', { cause })

@@ -3,13 +3,13 @@ import { errorType, IngressAckPolicy, type BoundedLines, type Delivery } from '@
 import { messageIdOf } from '@litebus/delivery'
 import { CallbackFault } from './callback-fault.ts'
 
-/** Tells that deliveries go back by policy. */
+/** Logs deliveries that the ack policy requeues. */
 export interface RequeueLog {
-  /** A delivery goes back because of this; the kind of error is logged, never its text. */
+  /** Logs a requeue with the error's type, never its text. */
   wentBack(delivery: Delivery, error: unknown): void
 }
 
-/** Starts with nothing told. */
+/** Creates the rate-limited log. */
 export function createRequeueLog(options: {
   readonly source: string
   readonly logger: Logger

@@ -1,20 +1,20 @@
 import type { WriteItem } from '@litebus/core'
 import { idsOfDeliveries, storeLimits } from '@litebus/core/adapter'
 
-/** What the row of a delivery is known by, of the id that the source calls it by. */
+/** Derives the id and idempotency key of a delivery's row from its source id. */
 export interface RowNames {
   /** Id of the row. */
   readonly idOf: (sourceId: string) => string
   /**
-   * Idempotency key. Readable while it fits and only one source can mean it: `b:c` from `a` is not `c` from `a:b`. The
-   * id of the row says the same of any source and length.
+   * The idempotency key. Human-readable if it fits and is unambiguous: id `b:c` from source `a` must differ from id `c`
+   * from source `a:b`. Otherwise it is built from the row id, which works for any source and length.
    */
   readonly keyOf: (sourceId: string) => string
 }
 
 const keyPrefix = 'ingress:'
 
-/** The write without a key that was made of the id of its delivery; undefined where its key is another one, or none. */
+/** The write without its idempotency key, if the ingress derived that key; otherwise undefined. */
 export function withoutOwnKey(item: WriteItem): WriteItem | undefined {
   const { idempotency, ...options } = item.options ?? {}
   return idempotency?.key.startsWith(keyPrefix) === true ? { ...item, options } : undefined
