@@ -18,19 +18,19 @@ import type { ResolvedBreakerOptions } from './breaker-options.ts'
  * and an outcome of an older one changes nothing.
  */
 export interface DestinationBreaker {
-  /** Generation in which messages are admitted now; undefined while none are. */
+  /** The current generation while messages are admitted; undefined while the breaker is open. */
   readonly admitting: number | undefined
   /** True while open or half-open. */
   readonly open: boolean
   /** Failures in a row. */
   readonly failureCount: number
-  /** Milliseconds until messages may go; 0 when they may. Probes when the time for it has come. */
+  /** Milliseconds until messages may be sent; 0 if they may now. Runs a probe when one is due. */
   waitMs(): Promise<number>
-  /** Whether the destination can be reached: asks it while closed, and keeps to the times of the probes while open. */
+  /** Whether the destination is reachable. Probes immediately while closed, and follows the probe schedule while open. */
   reachable(): Promise<boolean>
   /** The broker answered. */
   succeeded(generation: number): void
-  /** The broker failed; answers the milliseconds to wait before the message is tried again. */
+  /** Records a broker failure; returns the delay in milliseconds before the message is retried. */
   failed(generation: number): Promise<number>
 }
 
@@ -38,7 +38,7 @@ export interface DestinationBreaker {
 export interface DestinationBreakerOptions extends ResolvedBreakerOptions {
   /** Resolves when the destination can be used. */
   readonly probe: () => Promise<void>
-  /** Called when it breaks and when it closes. */
+  /** Called when the breaker opens or closes. */
   readonly onChange: (open: boolean) => void
   /** Time. */
   readonly clock: Clock
@@ -62,8 +62,8 @@ export function createDestinationBreaker(options: DestinationBreakerOptions): De
   /** Whether the probe that is under way was answered in time. */
   let probing: Promise<boolean> | undefined
 
-  // The library counts its breaks by the time of day, which jumps. It is told that each break is over at once, and
-  // executes nothing before the monotonic clock says so.
+  // Cockatiel times its open state by the wall clock, which can jump. So it is given a duration that has always
+  // elapsed, and `probeAt` enforces the wait by the monotonic clock.
   const backoff: Backoff = {
     duration: Number.NEGATIVE_INFINITY,
     next({ attempt }) {
@@ -80,18 +80,18 @@ export function createDestinationBreaker(options: DestinationBreakerOptions): De
     options.onChange(isOpen)
   })
 
-  /** True when it did not throw; what it threw is the library's to count. */
+  /** Returns true if the work did not throw; cockatiel counts the failures. */
   const execute = (work: () => Promise<void>): Promise<boolean> =>
     policy.execute(work).then(
       () => true,
       () => false,
     )
-  /** Many messages want to know at once: one question answers all of them. */
+  /** Concurrent callers share one probe. */
   const ask = (question: () => Promise<boolean>): Promise<boolean> =>
     (asking ??= question().finally(() => {
       asking = undefined
     }))
-  /** After an await it may have changed. */
+  /** A function, so that TypeScript does not narrow a value that changes across awaits. */
   const isBroken = (): boolean => isOpen
   const leftMs = (): number => Math.max(0, Math.ceil(probeAt - clock.monotonic()))
   const waitMs = async (): Promise<number> => {
@@ -129,7 +129,7 @@ export function createDestinationBreaker(options: DestinationBreakerOptions): De
       )
     },
     succeeded(admitted) {
-      // Almost always there is nothing to forget, and the library need not be asked for every message.
+      // There is rarely a failure count to reset, so avoid calling cockatiel for every message.
       if (admitted === generation && counter.state > 0) void execute(() => Promise.resolve())
     },
     async failed(admitted) {

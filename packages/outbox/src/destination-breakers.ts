@@ -20,9 +20,9 @@ export interface DestinationBreakersOptions extends Omit<DestinationBreakerOptio
   readonly system: string
   /** Resolves when the destination can be used. */
   readonly probe: (destination: string) => Promise<void>
-  /** Called when the breaker of a destination breaks and when it closes. */
+  /** Called when the breaker of a destination opens or closes. */
   readonly onChange: (destination: string, open: boolean) => void
-  /** Destinations that answer and refuse, such as full queues: the gauge counts them as open. */
+  /** Reachable destinations that reject messages, such as full queues: the gauge counts them as open. */
   readonly refusing: () => readonly string[]
   /** Where the gauges go. */
   readonly telemetry: Telemetry
@@ -52,7 +52,7 @@ export function createDestinationBreakers(options: DestinationBreakersOptions): 
     telemetry.observe(transportInstruments.breakerOpen, countOpen, attributes),
     telemetry.observe(transportInstruments.breakerFailures, countFailures, attributes),
   ]
-  /** A service may answer to a queue of each of its callers: what works has nothing to remember. */
+  /** Evicts healthy breakers, which hold no state: a service may have a reply queue per caller. */
   const forgetSound = (): void => {
     for (const [destination, { open, failureCount }] of breakers) {
       if (!open && failureCount === 0) breakers.delete(destination)

@@ -45,7 +45,7 @@ export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly publishTimeoutMs?: number
   /** Contracts against which payloads are validated before they are published. @defaultValue no validation */
   readonly validate?: readonly MessageContract<unknown>[]
-  /** When a destination whose broker fails is left alone, and how it is probed. */
+  /** When the circuit breaker of a failing destination opens, and how the destination is probed. */
   readonly circuitBreaker?: CircuitBreakerOptions
 }
 

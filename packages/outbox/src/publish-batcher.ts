@@ -11,9 +11,9 @@ export interface Outgoing {
   readonly message: OutboundMessage
 }
 
-/** Gathers what is published in one turn of the event loop into one call of the transport. */
+/** Batches the publishes of one event loop turn into one transport call. */
 export interface PublishBatcher<T extends Outgoing> {
-  /** Publishes one message; it is answered once. */
+  /** Publishes one message; `answer` is called once with its outcome. */
   publish(outgoing: T): void
   /** Publishes one message in a call of its own; never rejects. */
   publishAlone(message: OutboundMessage): Promise<PublishOutcome>
@@ -23,7 +23,7 @@ export interface PublishBatcher<T extends Outgoing> {
 export interface PublishBatcherOptions<T extends Outgoing> {
   /** The transport. */
   readonly publisher: TransportPublisher
-  /** A signal that aborts when a publish has taken too long; called once a batch. */
+  /** Creates a signal that aborts when a publish times out; called once per batch. */
   readonly deadline: () => { readonly signal: AbortSignal; readonly cancel: () => void }
   /** Most messages of one call. */
   readonly maxBatch: number
@@ -89,7 +89,10 @@ const unanswered: PublishOutcome = {
   failure: { category: 'UNKNOWN', code: 'PUBLISH_UNANSWERED' },
 }
 
-/** What is no outcome, from a publisher without types, says nothing about its message, and is not for the others to pay. */
+/**
+ * Sanitizes an outcome from an untyped publisher: an invalid one counts as ambiguous, and does not affect other
+ * messages.
+ */
 function sound(outcome: PublishOutcome | undefined, signal: AbortSignal): PublishOutcome {
   if (outcome == null) return unanswered
   if (outcome.status === 'confirmed') return outcome
@@ -104,7 +107,7 @@ const unconfirmed: ReadonlySet<unknown> = new Set<PublishOutcome['status']>([
   'ambiguous',
 ])
 
-/** Only the deadline cancels a publish here, which is a broker too slow to answer, not a caller who gave up. */
+/** Reports a cancellation as a timeout: only the deadline cancels a publish here, so the broker was too slow. */
 function inTime(
   outcome: Exclude<PublishOutcome, { readonly status: 'confirmed' }>,
   signal: AbortSignal,

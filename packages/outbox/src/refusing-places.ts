@@ -2,21 +2,24 @@ import type { BackoffOptions, Clock, Failure, FailureCategory, Logger } from '@l
 import { backoffDelayMs, type OutboundMessage } from '@litebus/core/adapter'
 
 /**
- * Keeps messages away from places that refuse whatever comes: a full queue, an exchange that is not there yet, a missing
- * permission. Such a refusal is the state of the destination and not the fault of a message, so it spends no attempt.
- * One message at a time finds out whether the place takes messages again; a probe could not, since a full queue exists.
+ * Holds back messages for destinations that reject all publishes: a full queue, a missing exchange, a missing
+ * permission. Such a rejection is not the message's fault, so it uses no attempt. One trial message at a time tests
+ * whether the destination has recovered; a probe could not, since a full queue still exists.
  */
 export interface RefusingPlaces {
   /** Milliseconds until this message may be sent; 0 when it may. */
   waitMs(message: OutboundMessage): number
-  /** The message was refused. Milliseconds until it is due again, or undefined where the message itself is to blame. */
+  /**
+   * Records a rejection. Returns the milliseconds until the message is due again, or undefined if the message is at
+   * fault.
+   */
   refused(message: OutboundMessage, failure: Failure): number | undefined
   /**
-   * The message was sent twice and the place answered neither time, though it can be reached: a queue whose leader is
-   * gone does so. Each message that follows would leave copies there, so one at a time finds out when it answers.
+   * Records that a reachable destination answered neither of two publishes of a message, as with a queue that has lost
+   * its leader. Each further message would leave duplicates there, so only one trial message at a time is sent.
    */
   silent(message: OutboundMessage, failure: Failure): void
-  /** The message was taken. */
+  /** Records that the message was confirmed. */
   taken(message: OutboundMessage): void
   /** Destinations that refuse messages now. */
   destinations(): readonly string[]
@@ -54,11 +57,11 @@ interface Place {
   refusals: number
   /** Monotonic time of the next trial. */
   trialAt: number
-  /** The message that finds out. */
+  /** Id of the current trial message. */
   trial: string | undefined
   /** All trials since the last refusal: the confirm of one may come after the next one has begun. */
   readonly trials: Set<string>
-  /** Whether this refusal was logged: only then is its end. */
+  /** Whether this refusal was logged; only then is the recovery logged too. */
   wasLogged: boolean
 }
 
@@ -67,8 +70,8 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
   const { waits, clock, random, logger } = options
   const places = new Map<string, Place>()
   /**
-   * How often each message was refused: one that is too large for its queue alone is refused for ever, and would stop
-   * the others each time that it comes.
+   * Rejections per message. A message that by itself exceeds its queue's capacity is always rejected, and would block
+   * the others on each retry.
    */
   const refusalsOf = new Map<string, number>()
   /** By destination, since each message may have a routing key of its own. */
@@ -76,7 +79,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
   let refusing = 0
   let forgetAtSize = maxPlaces
 
-  /** Where a trial is long overdue, no message waits any more: another instance may have sent them all. */
+  /** A long overdue trial means that no message is waiting: another instance may have sent them all. */
   const isAwaited = ({ isRefusing, trialAt }: Place, now: number): boolean =>
     isRefusing && trialAt > now - (waits.maxDelayMs ?? 0) - overdueMs
   const forgetUnused = (): void => {
@@ -139,7 +142,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       place.trial = message.messageId
       if (place.trials.size >= maxRefusedMessages) place.trials.clear()
       place.trials.add(message.messageId)
-      // The others wait for its answer; should there be none, the next one is tried.
+      // Other messages wait for this trial's result; if none arrives in time, the next trial starts.
       place.trialAt = now + backoffDelayMs(place.refusals + 1, waits, random)
       return 0
     },
@@ -151,7 +154,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
       const refusals = (refusalsOf.get(messageId) ?? 0) + 1
       if (refusalsOf.size >= maxRefusedMessages) refusalsOf.clear()
       refusalsOf.set(messageId, refusals)
-      // Later than the next trial, so that another message makes it.
+      // Due after the next trial, so that a different message is used for that trial.
       return Math.ceil(
         Math.max(1, place.trialAt - clock.monotonic()) + backoffDelayMs(refusals, waits, random),
       )
@@ -172,7 +175,7 @@ export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPl
   }
 }
 
-/** One routing key of an exchange may lead nowhere while the others work. */
+/** Includes the routing key: one key of an exchange may be unroutable while the others work. */
 function nameOf({ destination, routingKey }: OutboundMessage): string {
   return routingKey === undefined ? destination : JSON.stringify([destination, routingKey])
 }

@@ -10,7 +10,10 @@ export interface Route {
 
 /** How routes are found. */
 export interface RoutingOptions {
-  /** Decides for each message; `undefined` leaves it to topic and contract name. What makes it throw waits, with its attempt. */
+  /**
+   * Chooses the route of each message; `undefined` falls back to topic and contract name. If it throws, the message is
+   * deferred without using an attempt.
+   */
   readonly resolve?: (message: StoredMessage) => Route | undefined
   /** Turns a destination into that of a tenant, for example by a prefix. @defaultValue no difference */
   readonly forTenant?: (route: Route, tenantId: string) => Route
@@ -24,7 +27,7 @@ export function routeOf(message: StoredMessage, { resolve, forTenant }: RoutingO
     : route
 }
 
-/** A wrong resolver is a fault of the service and not of its messages, which another attempt may send. */
+/** An invalid route is a fault of the service, not of the message, which may still be sent later. */
 function checked(route: Route): Route {
   const { destination } = route as { readonly destination?: unknown }
   if (typeof destination === 'string' && destination !== '') return route

@@ -38,13 +38,13 @@ export interface TransportDispatcherOptions extends RoutingOptions {
   readonly publishTimeoutMs: number
   /** Most messages of one call of the transport. */
   readonly maxBatch: number
-  /** When a destination is left alone. */
+  /** Settings of the circuit breakers. */
   readonly breaker: ResolvedBreakerOptions
   /** Time. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
-  /** Where destinations that come and go are logged. */
+  /** Logs when destinations fail and recover. */
   readonly logger: Logger
   /** Where the gauges of the breakers go. */
   readonly telemetry: Telemetry
@@ -93,7 +93,10 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     kind: 'unavailable',
     delayMs: await breaker.failed(admitted),
   })
-  /** Whether the broker took it is open. If the broker can be reached, the message is to blame: once more, alone. */
+  /**
+   * Handles an ambiguous publish. If the broker is reachable, the message may be the cause: publish it once more,
+   * alone.
+   */
   const onceMore = async (sent: Sent): Promise<DispatchOutcome> => {
     const { message, breaker } = sent
     if (!(await breaker.reachable())) return unavailable(sent)
@@ -107,7 +110,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       if (outcome.status !== 'ambiguous')
         return outcomeOf(outcome, { message, breaker, context: sent.context, admitted })
       await breaker.failed(admitted)
-      // A connection that is lost over it says something about the message; no answer, about its destination.
+      // A lost connection suggests a fault of the message; a timeout suggests a fault of its destination.
       if (outcome.failure.category === 'TIMEOUT') places.silent(message, outcome.failure)
       return failed(outcome.failure)
     })
@@ -124,7 +127,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       }
       case 'unavailable': {
         if (outcome.failure.code === publishFailures.closed.code) {
-          // No breaker opens for it, and it does not pass.
+          // Report it explicitly: a closed transport opens no breaker, and never recovers.
           givenUp.report({
             ...outcome.failure,
             as: 'skipped',
@@ -149,10 +152,11 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     const delayMs = await breaker.waitMs()
     const admitted = breaker.admitting
     if (delayMs > 0 || admitted === undefined) return { kind: 'unavailable', delayMs }
-    // Whoever has the message now publishes it; a copy of ours would come behind later ones of its key.
+    // If the lease was lost, its new owner publishes the message; a duplicate from here would follow later messages of
+    // its key.
     return context.begin() ? send({ ...waiting, admitted }) : notBegun
   }
-  /** A callback that throws is a fault of this version of the service: its messages wait for the next one. */
+  /** A throwing routing callback is a bug in this version of the service: its messages wait for the next deployment. */
   const withoutRoute = ({ message }: LeasedEnvelope, error: unknown): DispatchOutcome => {
     givenUp.report({
       as: 'skipped',
@@ -201,7 +205,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   }
 }
 
-/** A message with the breaker of its destination, and the generation of it in which it was sent. */
+/** A message with its destination's breaker, and the breaker generation in which it was sent. */
 interface Sent {
   readonly message: OutboundMessage
   readonly context: DispatchContext
@@ -209,7 +213,7 @@ interface Sent {
   readonly admitted: number
 }
 
-/** With the one who waits for it. A class, since V8 may allocate a literal in the old generation. */
+/** A sent message with its result callback. A class, since V8 may allocate an object literal in the old generation. */
 class Waiting implements Sent {
   readonly message: OutboundMessage
   readonly context: DispatchContext
@@ -227,8 +231,8 @@ class Waiting implements Sent {
 }
 
 /**
- * What was not sent for a reason on this side says nothing about the broker: held behind a message of its key that was
- * not confirmed, given up by the caller, or the transport closed by its owner.
+ * Retry delays for messages that were not sent for a local reason, which does not count against the broker: an earlier
+ * message of the key is unconfirmed, the caller cancelled, or the transport was closed.
  */
 const delaysOfOurs: Readonly<Record<string, number>> = {
   [publishFailures.orderHeld.code]: 0,
@@ -252,7 +256,7 @@ async function payloadFailure(
     await contracts.decode(message.contractName, message.contractVersion, message.text ?? message.body)
     return undefined
   } catch (error) {
-    // A newer version of the service has written it, and has validated it then.
+    // An unknown contract passes: a newer version of the service wrote the message, and validated it then.
     return isContractUnknownHere(error) ? undefined : { failure: classifyFailure(error), error }
   }
 }

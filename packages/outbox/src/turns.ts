@@ -1,7 +1,7 @@
-/** Runs work of one name one after another, and of different names side by side. */
+/** Runs work sequentially per name, and different names concurrently. */
 export type Turns = <T>(name: string, work: () => Promise<T>) => Promise<T>
 
-/** Starts with nobody waiting. */
+/** Starts with no work queued. */
 export function createTurns(): Turns {
   const last = new Map<string, Promise<unknown>>()
   return (name, work) => {
