@@ -12,17 +12,20 @@ export interface TransactionalDispatch<TTransaction> {
   readonly context: DispatchContext
   /** Runs the handler. */
   readonly handle: (transaction: TTransaction) => Promise<DispatchOutcome>
-  /** Hears why the store had no transaction. */
+  /** Called with the error if the store could not open a transaction. */
   readonly onNoTransaction: (lease: Lease, error: unknown) => void
 }
 
-/** Not begun, since the dispatch or its lease ended while it waited for its transaction: others may take the message. */
+/**
+ * Not started: the dispatch was aborted or its lease expired while waiting for a transaction. Another processor may
+ * lease the message.
+ */
 const cancelled: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
-/** Not begun, since the store had no transaction for it: nothing is wrong with the message. */
+/** Not started: the store could not open a transaction, which is not the message's fault. */
 const noTransaction: DispatchOutcome = { kind: 'unavailable', delayMs: 1000 }
 
-/** Thrown through the store to roll back what a handler that asks for a retry or rejects has done. */
+/** Thrown through the store to roll back the transaction of a handler that returns a retry or a rejection. */
 class RolledBack extends Error {
   readonly outcome: DispatchOutcome
   constructor(outcome: DispatchOutcome) {
@@ -69,7 +72,7 @@ export async function dispatchInTransaction<TTransaction>({
     if (error instanceof RolledBack) return error.outcome
     if (progress.at === 'beginning' && ending.signal.aborted) return cancelled
     if (progress.at === 'work' || !isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
-    // Once the handler was done, it is unknown whether the commit took place, so nothing may be written about it.
+    // The result of the commit is unknown, so no outcome may be written.
     if (progress.at === 'commit') return { kind: 'persistFailed' }
     onNoTransaction(lease, error)
     return noTransaction

@@ -24,17 +24,17 @@ export interface HandlerDispatcherOptions<TTransaction> {
   readonly registry: HandlerRegistry<TTransaction>
   /** Store whose transactions complete messages. */
   readonly store: Pick<MessageStore<TTransaction>, 'completeIn' | 'completeInTransaction'>
-  /** Tells how old a message is. */
+  /** Used to compute a message's age. */
   readonly clock: Clock
-  /** Where messages are logged that nobody handles here, or not now. */
+  /** Logs messages that are skipped because their contract is unknown or no transaction is available. */
   readonly givenUp: GivenUpLog
-  /** Where it is logged what goes wrong behind a completed message. */
+  /** Logs errors that occur after a handler has called `completeIn`. */
   readonly logger: Logger
-  /** Names why a message cannot be read. */
+  /** Classifies decoding failures. */
   readonly classifier?: FailureClassifier | undefined
 }
 
-/** Dispatches leased messages to handlers. Without async functions: it waits for nothing but the handler and its schema. */
+/** Dispatches leased messages to handlers. Avoids async functions, so that only the handler and its schema are awaited. */
 export function createHandlerDispatcher<TTransaction>({
   registry,
   store,
@@ -44,7 +44,7 @@ export function createHandlerDispatcher<TTransaction>({
   classifier,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
   const lines = createBoundedLines({ clock })
-  /** Leases go on working while other handlers keep the connections, so nothing else would tell. */
+  /** Report it explicitly: leasing still works while other handlers hold the connections, so nothing else would show it. */
   const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
@@ -78,7 +78,7 @@ export function createHandlerDispatcher<TTransaction>({
       },
     )
   }
-  /** The transaction of the handler decides, if it has completed the message there. */
+  /** If the handler completed the message in its own transaction, that transaction determines the outcome. */
   const completed = async (
     { completion, messageId, handler }: MessageContext<TTransaction>,
     answered: DispatchOutcome,
@@ -105,7 +105,7 @@ export function createHandlerDispatcher<TTransaction>({
     tellFailedAfterwards(logger, messageId, error)
     return outcome
   }
-  /** A message that cannot be read; or, where its schema asks a service, not now. */
+  /** The outcome of a decoding failure, which may be transient if the schema calls a service. */
   const unreadable = (error: unknown): DispatchOutcome => ({
     kind: 'failed',
     failure: classifyFailure(error, classifier),
@@ -143,7 +143,7 @@ export function createHandlerDispatcher<TTransaction>({
   }
 }
 
-/** Handlers may answer with promises of other libraries. */
+/** Handlers may return promises of other libraries. */
 function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result is Promise<HandlerResult> {
   return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function'
 }

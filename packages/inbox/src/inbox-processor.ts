@@ -28,7 +28,7 @@ import { recordedDispatcher } from './recorded-dispatcher.ts'
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   /** Inbox face of a store. */
   readonly store: MessageStore<TTransaction>
-  /** Handlers, one a contract and version. */
+  /** Handlers, one per contract and version. */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
 }
 

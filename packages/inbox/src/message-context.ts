@@ -5,7 +5,7 @@ import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
 /** What a context is made of besides handler and message. */
 export interface ContextParts<TTransaction> extends Omit<CompletionTerms<TTransaction>, 'lease'> {
-  /** The one that completes the message, if there is one. */
+  /** The transaction that completes the message, if any. */
   readonly transaction?: TTransaction
 }
 
@@ -31,7 +31,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
-  /** There once the handler has asked for it. */
+  /** Created when the handler first reads `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
   /** Copies what the message says. */
@@ -62,7 +62,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     return this.#dispatch.signal
   }
 
-  /** A function that stands alone, since handlers take their context apart. */
+  /** Returns a bound function, since handlers destructure their context. */
   get completeIn(): (transaction: TTransaction) => Promise<void> {
     const terms = { store: this.#store, lease: this.#lease, dispatch: this.#dispatch }
     const completion = (this.completion ??= new HandlerCompletion(terms))

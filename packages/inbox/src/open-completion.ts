@@ -32,7 +32,7 @@ export class HandlerCompletion<TTransaction> {
   /** Completes the message; a throw tells the handler to roll back. */
   completeIn(transaction: TTransaction): Promise<void> {
     const answer = toCaller(this.#complete(transaction))
-    // A call that the commit has overtaken is not awaited: `outcome` reports it, and it must not end the process.
+    // A call that arrives after the commit was not awaited: `outcome` reports it, so avoid an unhandled rejection.
     this.#completion?.catch((error: unknown) => {
       if (isLiteBusError(error, 'INVALID_OPERATION')) answer.catch(() => undefined)
     })
@@ -64,8 +64,8 @@ export class HandlerCompletion<TTransaction> {
   }
 
   /**
-   * What became of the message: the transaction decides, whatever the handler answered or threw afterwards. Undefined where
-   * the answer of the handler counts, since it has completed nothing.
+   * The outcome of the message, as determined by the transaction, whatever the handler returned or threw afterwards.
+   * Undefined if the handler completed nothing, so that its own result counts.
    */
   async outcome(
     handler: 'succeeded' | 'failed',
@@ -73,7 +73,7 @@ export class HandlerCompletion<TTransaction> {
   ): Promise<DispatchOutcome | undefined> {
     const [called] = await Promise.allSettled([this.#completion])
     if (called.status === 'rejected') {
-      // What it wrote went with the transaction, whatever the handler made of the error.
+      // `completeIn` failed, so the message is not completed, even if the handler swallowed the error.
       const error: unknown = called.reason
       if (handler === 'failed') return undefined
       onUnnoticed?.(error)
@@ -92,7 +92,7 @@ export class HandlerCompletion<TTransaction> {
   }
 }
 
-/** Says that a handler threw although its message may be done: the error changes nothing. */
+/** Logs that a handler threw after its message may have been completed; the error does not affect the outcome. */
 export function tellFailedAfterwards(logger: Logger, messageId: string, error: unknown): void {
   logger.error(
     'a handler failed after it had completed its message in its own transaction, which decides what becomes of it',
