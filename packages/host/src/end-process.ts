@@ -1,8 +1,8 @@
 import type { Logger } from '@litebus/core'
 
 /**
- * Gives the process its exit code, and ends it when something still keeps it alive after a while. The timer itself
- * keeps nothing alive: a process that has nothing left to do ends at once.
+ * Sets the exit code, and forces an exit if the process is still alive after `exitAfterMs`. The timer is unreferenced,
+ * so an idle process exits immediately.
  */
 export function endProcess(
   succeeded: boolean,

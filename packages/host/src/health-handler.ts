@@ -9,9 +9,8 @@ export interface HealthHandlerOptions {
 }
 
 /**
- * Answers the probes of an orchestrator; undefined for requests to any other path. Alive is a process that answers: one
- * whose database is gone must not be killed for it, since its successor would find no other. Ready is one whose parts can
- * all do their work.
+ * Serves an orchestrator's probes; returns undefined for any other path. Liveness only requires a response: restarting
+ * a process would not fix a database outage. Readiness requires all parts to be healthy.
  */
 export function healthHandler(
   host: Pick<Host, 'health'>,

@@ -34,13 +34,13 @@ export interface ShutdownReport {
 
 /** Health of one part, or of all. */
 export interface HealthReport {
-  /** `up` from the end of the start to the begin of the stop, while every part can do its work. */
+  /** `up` between the end of the start and the beginning of the stop, while every part is healthy. */
   readonly status: 'up' | 'down'
   /** Parts with a probe. */
   readonly parts: readonly {
     readonly name: string
     readonly status: 'up' | 'down'
-    /** It does its work, and something about it should be looked at. */
+    /** The part works, but needs an operator's attention. */
     readonly degraded?: true
     readonly error?: string
   }[]
@@ -59,9 +59,9 @@ export interface Host extends AsyncDisposable {
   /** Probes all parts at once. */
   health(): Promise<HealthReport>
   /**
-   * Starts, waits for one of the signals, also while it starts, and stops. A second signal changes nothing: the
-   * deadline stands. The exit code of the process is 1 when a part failed or left work behind; what keeps the process
-   * alive after that is given `exitAfterMs`.
+   * Starts, waits for one of the signals (also during the start), and stops. A second signal does not change the
+   * deadline. The exit code is 1 if a part failed or left unfinished work. If the process is still alive `exitAfterMs`
+   * later, it is forced to exit.
    */
   run(signals?: readonly NodeJS.Signals[]): Promise<ShutdownReport>
 }
@@ -83,7 +83,7 @@ export function createHost(given: HostOptions): Host {
 
   const start = async (): Promise<void> => {
     for (const part of parts) {
-      // Counted before it is started: a part that fails half-way may hold something too.
+      // Recorded before it starts: a part that fails half-way may hold resources too.
       started.push(part)
       const done = startOf(part)
       beginning = { part, done }
@@ -105,7 +105,7 @@ export function createHost(given: HostOptions): Host {
       throw error
     }
   }
-  /** A part that finishes its start after its stop would run on: it is stopped again then, and keeps nobody waiting. */
+  /** A part whose start finishes after its stop would keep running, so it is stopped again then, in the background. */
   const stopStarted = (part: HostedPart, budget: StopBudget): unknown => {
     if (beginning?.part === part) {
       beginning.done
@@ -196,7 +196,7 @@ export function createHost(given: HostOptions): Host {
       for (const signal of signals) process.on(signal, onSignal)
       try {
         const running = host.start()
-        // A part that cannot start must not keep the process from ending: the signal counts at once.
+        // Handle a signal immediately: a part that hangs in its start must not keep the process from exiting.
         const cause = await Promise.race([running.then(() => 'started'), promise.then(() => 'signal')])
         running.catch(() => undefined)
         if (cause === 'started') await promise
@@ -218,7 +218,7 @@ export function createHost(given: HostOptions): Host {
   return host
 }
 
-/** A part may throw at once. */
+/** Turns a synchronous throw into a rejection. */
 async function startOf(part: HostedPart): Promise<void> {
   await part.start?.()
 }
@@ -234,7 +234,10 @@ function outcomeOf(reports: readonly PartReport[]): ShutdownReport['outcome'] {
   return said.includes('forced') ? 'forced' : 'graceful'
 }
 
-/** Processors and pipelines say in their reports whether they ended by themselves, and what did not end at all. */
+/**
+ * Derives an outcome from a part's report: processors and pipelines state whether they stopped gracefully, and what is
+ * unfinished.
+ */
 function whatPartSays(report: unknown): ShutdownReport['outcome'] {
   if (typeof report !== 'object' || report === null) return 'graceful'
   const { outcome, graceful, unresolved, unsettled } = report as Partial<Record<string, unknown>>

@@ -1,9 +1,9 @@
 import type { HostedPart } from './host-options.ts'
 
 /**
- * Milliseconds that the next part may take: its own budget if it has one, otherwise an even share of what is left when
- * the budgets of the others are kept back. So one part that does not end cannot take the time of the others, and what a
- * quick one leaves is theirs.
+ * The stop budget of the next part in milliseconds: its own budget if it has one, otherwise an equal share of the time
+ * left after reserving the other parts' budgets. So a hung part cannot use up the others' time, and time that a quick
+ * part saves goes to the rest.
  */
 export function stopShareMs(
   part: HostedPart,

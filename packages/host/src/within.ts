@@ -7,7 +7,7 @@ export type TimedResult<T> =
   | { readonly status: 'failed'; readonly error: unknown }
   | { readonly status: 'late' }
 
-/** Runs something within a limit. Never rejects; what comes late is ignored. */
+/** Runs work with a timeout. Never rejects; a late result is ignored. */
 export function within<T>(
   clock: Clock,
   limitMs: number,
