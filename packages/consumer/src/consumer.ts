@@ -34,7 +34,7 @@ export interface Consumer extends AsyncDisposable {
   /**
    * Resolves while it consumes, for health checks.
    *
-   * @throws TransportUnavailableError when intake is paused, or it has no subscription.
+   * @throws TransportUnavailableError when it stands still, or has no subscription.
    */
   probe(): Promise<void>
   /** Deliveries by terminal. */

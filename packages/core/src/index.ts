@@ -1,4 +1,4 @@
-/**
+/*
  * The API for applications. Authors of stores, transports and engines find the rest in `@litebus/core/adapter`; names
  * that were moved there are still exported here.
  */

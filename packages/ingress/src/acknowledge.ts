@@ -10,7 +10,7 @@ import type { Discarder } from './discard.ts'
 import type { Ingesting } from './ingest-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 
-/** The dependencies of {@link acknowledge}. */
+/** The dependencies of `acknowledge`. */
 export interface AcknowledgeContext {
   /** Options of the ingress. */
   readonly options: Pick<ResolvedIngressOptions, 'telemetry' | 'logger' | 'source'>

@@ -34,7 +34,7 @@ import { nameRows, type RowNames } from './row-names.ts'
  * headers, contract, body and schema, metadata. The received bytes are stored as they are.
  *
  * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; and what the
- * authorization callback throws, wrapped; and the error of an unavailable service that the contract calls.
+ * authorization callback throws, wrapped; and the error of a service that the contract asks and that is away.
  */
 export type MapDelivery = (delivery: Delivery) => WriteItem | Promise<WriteItem>
 

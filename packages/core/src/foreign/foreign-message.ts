@@ -39,7 +39,7 @@ const encoder = new TextEncoder()
 /**
  * The message with the headers that LiteBus reads. One that has them is left as it is.
  *
- * @throws what `contractOf` throws, and a TypeError if it returns an invalid result.
+ * @throws what `contractOf` throws, and a TypeError where it answers something else than it should.
  */
 export function recognize(message: InboundMessage, contractOf: ContractOf | undefined): InboundMessage {
   if (contractOf === undefined || findHeader(message.headers, wireHeaders.contractName) !== undefined)

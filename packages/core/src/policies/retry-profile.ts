@@ -85,7 +85,7 @@ type DelayCapabilities = Pick<TransportCapabilities, 'delayedDelivery' | 'maxDel
  * Names every contradiction of a profile, within itself and with the transport. A profile with any is refused at
  * construction, so that a reordering path is never reached by falling through.
  *
- * @param copies - the capabilities of the destination for retry copies. @defaultValue the capabilities of the source
+ * @param copies - what the place can do that retry copies go to. @defaultValue the capabilities of the source
  */
 export function retryProfileFaults(
   profile: RetryProfile,

@@ -78,8 +78,8 @@ export interface MessageAppender<TTransaction> {
   ): Promise<readonly AppendResult[]>
   /**
    * Like `append`, for messages that are still being prepared. Binds to the caller's transaction immediately, since it
-   * may have ended by the time they are ready if the caller did not await the write. @defaultValue `append`, as soon as
-   * they are ready
+   * may have ended by the time they are ready if the caller did not await the write.
+   * @defaultValue `append`, as soon as they are ready
    */
   appendWhenReady?(
     messages: Promise<readonly NewMessage[]>,
@@ -181,8 +181,8 @@ export interface MessageStore<TTransaction = unknown>
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**
-   * Receives the telemetry of a processor of this store, so that driver instrumentation can be suppressed for the
-   * store's work for processors. @defaultValue they do
+   * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's
+   * work for processors. @defaultValue they do
    */
   recordedBy?(telemetry: Telemetry): void
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */

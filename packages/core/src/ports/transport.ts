@@ -90,8 +90,8 @@ export interface SubscribeOptions {
   readonly prefetch?: number
   /**
    * Returns the key within which a message is ordered, or undefined if it is unordered. On an ordered source, a
-   * requeued message then blocks only messages with the same key. @defaultValue everything keeps the order of the
-   * source
+   * requeued message then blocks only messages with the same key.
+   * @defaultValue everything keeps the order of the source
    */
   readonly orderOf?: ((delivery: Pick<Delivery, 'message'>) => string | undefined) | undefined
   /**

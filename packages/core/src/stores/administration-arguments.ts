@@ -106,7 +106,7 @@ export function readRequeue(
  * Reads what is to be deleted.
  *
  * @throws ArgumentError that names every fault.
- * @throws InvalidOperationError when the filter matches everything and `all` is not true.
+ * @throws InvalidOperationError when that is everything, and nobody said so.
  */
 export function readPurge(
   filter: MessageFilter,
