@@ -21,7 +21,7 @@ export function countContractFaults(options: {
   return (delivery, error) => {
     lines.tell('contractOf', (count) => {
       const messageId = messageIdOf(delivery)
-      logger.error('contractOf threw: the delivery goes back, and is parked after maxDeliveries', {
+      logger.error('contractOf threw: the delivery is requeued, and is parked after maxDeliveries', {
         source,
         messageId,
         ...errorFields(error),

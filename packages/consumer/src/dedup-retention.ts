@@ -13,7 +13,7 @@ export async function forgetOldKeys(options: ResolvedConsumerOptions, signal: Ab
     signal,
     warn() {
       logger.warn(
-        'nothing forgets what was handled long ago, so that the dedup store grows: set dedup.retention to true, or to false where another service does it',
+        'old dedup records are never deleted, so the dedup store grows: set dedup.retention to true, or to false where another service does it',
         { source },
       )
     },

@@ -67,7 +67,8 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
     for (let waitMs = firstRepeatMs; ; waitMs *= 2) {
       try {
         const result = await answered(store.complete(key, generation), deadline - clock.monotonic())
-        if (result === 'leaseLost') logger.warn('another consumer claimed a message at work', { source })
+        if (result === 'leaseLost')
+          logger.warn('another consumer claimed a message while its handler was running', { source })
         return
       } catch (error) {
         if (clock.monotonic() + waitMs >= deadline) {

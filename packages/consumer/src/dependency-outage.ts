@@ -39,14 +39,14 @@ export function createDependencyOutage(options: DependencyOutageOptions): Depend
 
   const begin = ({ category, code }: Failure): void => {
     intake.pause('dependency')
-    logger.error('no more messages are parked for this: intake stands still and handlers are tried again', {
+    logger.error('the timeout budget is used up: intake is paused and handlers are retried', {
       source,
       category,
       code,
     })
   }
   const giveUp = (): void => {
-    logger.error('a dependency was out of reach for as long as deliveries may be held: they go back', {
+    logger.error('a dependency was unavailable for the whole hold limit: deliveries are requeued', {
       source,
     })
     givingUp.giveUp((signal) => sleep(clock, Math.max(waits.maxDelayMs, budget.untilToken()), signal))

@@ -39,7 +39,7 @@ export function createMissingPlace(options: MissingPlaceOptions): MissingPlace {
       if (waiting) return
       waiting = true
       logger.error(
-        'a dead letter has no place to go to: deliveries go back, and none is taken until the dead-letter place of the source exists and is bound; create it, or set retry.deadLetterDestination',
+        'a dead letter has no destination: deliveries are requeued, and intake pauses until the dead-letter queue of the source exists and is bound; create it, or set retry.deadLetterDestination',
         { source },
       )
       givingUp.giveUp(async (signal) => {

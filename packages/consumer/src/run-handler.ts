@@ -104,7 +104,7 @@ export async function runHandler(
     const ended = await withinOr(handled, { clock, limitMs: abortWaitMs, otherwise: undefined })
     if (ended?.kind === 'succeeded') outcome = ended
     if (ended === undefined) {
-      logger.error('a handler did not end when it was told to: it runs on beside what comes next', {
+      logger.error('a handler ignored its abort signal: it keeps running alongside the next deliveries', {
         source,
         messageId: run.messageId,
         contractName: run.metadata.contractName,

@@ -55,7 +55,7 @@ describe('a native dead letter', () => {
       2,
       0,
     ])
-    expect(logged.filter(({ message }) => message.includes('has no place to go to'))).toHaveLength(1)
+    expect(logged.filter(({ message }) => message.includes('has no destination'))).toHaveLength(1)
     place.isThere = true
     await clock.advance(60_000)
     expect([subject.state, waiting('orders.dead').length]).toEqual(['consuming', 2])

@@ -35,9 +35,9 @@ describe('parking after timeouts and dependency failures', () => {
       expect([subject.state, subject.pausedBy]).toEqual(['paused', ['dependency']])
       expect(ids(waiting('orders.dead'))).toEqual(ten)
       expect(broker.count('orders')).toMatchObject({ ready: 1, unsettled: 1 })
-      expect(logged.filter(({ message }) => message.startsWith('no more messages are parked'))).toHaveLength(
-        1,
-      )
+      expect(
+        logged.filter(({ message }) => message.startsWith('the timeout budget is used up')),
+      ).toHaveLength(1)
       await subject.stop()
       expect(broker.count('orders').ready).toBe(2)
     },

@@ -24,7 +24,7 @@ export async function checkCopyPlaces(
     try {
       if (transport.capabilitiesOf(destination).mayDropUnrouted === true) {
         logger.warn(
-          'a place for copies may be a topic, which confirms and drops what no subscription takes: name a queue, and declare it as one',
+          'a retry or dead-letter destination may be a topic, which confirms and drops messages that match no subscription: name a queue, and declare it as one',
           fields,
         )
       }
@@ -33,7 +33,7 @@ export async function checkCopyPlaces(
       // Broker outages are logged elsewhere.
       if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) continue
       logger.error(
-        'a place for copies does not exist: intake will stop at the first failure; create it',
+        'a retry or dead-letter destination does not exist: intake will stop at the first failure; create it',
         fields,
       )
     }

@@ -12,7 +12,7 @@ export function endProcess(
   if (exitAfterMs === false) return
   setTimeout(() => {
     const resources = [...new Set(process.getActiveResourcesInfo())].join(' ')
-    logger.warn('something keeps the process alive after its parts have stopped: it is ended', { resources })
+    logger.warn('open handles keep the process alive after its parts have stopped: exiting', { resources })
     process.exit()
   }, exitAfterMs).unref()
 }

@@ -99,7 +99,7 @@ export function createHost(given: HostOptions): Host {
       await start()
     } catch (error) {
       if (stopped === undefined) {
-        logger.error('a part failed to start: everything stops again', { ...errorFields(error) })
+        logger.error('a part failed to start: all parts are stopped', { ...errorFields(error) })
       }
       await stopOnce()
       throw error

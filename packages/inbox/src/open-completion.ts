@@ -48,7 +48,7 @@ export class HandlerCompletion<TTransaction> {
       )
     }
     if (this.#completion !== undefined) {
-      throw new InvalidOperationError('expected one call of completeIn a message, found a second one')
+      throw new InvalidOperationError('expected one call of completeIn per message, found a second one')
     }
     this.#completion = store.completeIn(lease, transaction)
     if ((await this.#completion) === undefined) {
@@ -95,7 +95,7 @@ export class HandlerCompletion<TTransaction> {
 /** Logs that a handler threw after its message may have been completed; the error does not affect the outcome. */
 export function tellFailedAfterwards(logger: Logger, messageId: string, error: unknown): void {
   logger.error(
-    'a handler failed after it had completed its message in its own transaction, which decides what becomes of it',
+    'a handler failed after completing its message in its own transaction: the outcome of that transaction stands',
     {
       messageId,
       ...errorFields(error),

@@ -117,7 +117,7 @@ function createBatchAcceptor<Entry extends Accepting>(
     const answered = new Set(stored)
     for (const entry of entries) {
       if (!answered.has(entry))
-        entry.failed(new StoreUnavailableError('expected one receipt a slot, found fewer'))
+        entry.failed(new StoreUnavailableError('expected one receipt per message, found fewer'))
     }
   }
   const flushFailed = (entries: readonly Entry[], error: unknown): void => {

@@ -82,7 +82,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
     if (limit === undefined || inARow < limit || standing !== undefined) return
     standing = new AbortController()
     intake.pause('discards')
-    logger.error('intake stands still: too many discards in a row', { source, discards: inARow })
+    logger.error('intake is paused: too many consecutive discards', { source, discards: inARow })
   }
   const goOn = (): void => {
     intake.resume('discards')

@@ -23,7 +23,7 @@ export function createRequeueLog(options: {
       const error = errorType(IngressAckPolicy.unwrapException(thrown))
       lines.tell(`went back ${error}`, (count) => {
         const messageId = messageIdOf(delivery)
-        logger.warn('deliveries go back: they failed in a way that may pass', {
+        logger.warn('deliveries are requeued after a transient failure', {
           source,
           error,
           messageId,

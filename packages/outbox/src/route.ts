@@ -32,6 +32,6 @@ function checked(route: Route): Route {
   const { destination } = route as { readonly destination?: unknown }
   if (typeof destination === 'string' && destination !== '') return route
   throw new TypeError(
-    `expected routing to answer { destination }, found ${route instanceof Promise ? 'a promise; it has to answer at once' : typeof route}`,
+    `expected routing to return { destination }, found ${route instanceof Promise ? 'a promise; routing must be synchronous' : typeof route}`,
   )
 }

@@ -92,7 +92,7 @@ export async function leasePass<TTransaction>(
     // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
     // be late too.
     demand.failed()
-    const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases over when they came`
+    const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases expired on arrival`
     trouble.report('starting a batch', new StoreUnavailableError(fault))
   }
   // With `park`, the cause may also be an earlier dead letter of the same key.

@@ -309,7 +309,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     async drain(timeoutMs = 30_000) {
       refuseAfterStop()
       if (loop === undefined)
-        throw new InvalidOperationError(`processor ${options.name} is not started: nothing drains`)
+        throw new InvalidOperationError(`processor ${options.name} is not started: start it before draining`)
       const drained = drains.ask()
       enter('draining')
       return withinOr(drained, { clock, limitMs: timeoutMs, otherwise: false })

@@ -44,7 +44,7 @@ export function sharedGroup(
 ): TopologyMismatchError {
   return new TopologyMismatchError(
     `expected every member of group ${group} to consume ${topic}, found members that consume ${others.join(', ')}: ` +
-      'each would be given partitions of the other topics, which nobody reads then; use a groupId for each topic, ' +
+      'each would be given partitions of the other topics, which would then go unread; use a groupId for each topic, ' +
       'such as groupId: (topic) => `billing-${topic}`',
   )
 }

@@ -177,7 +177,7 @@ function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown
 function accepted<T>(contract: MessageContract<T>, result: StandardSchemaV1.Result<T>): unknown {
   if (!isResult(result)) {
     throw new PayloadError(
-      `expected the schema of ${label(contract)} to answer a value or issues, found another answer; correct the schema`,
+      `expected the schema of ${label(contract)} to return a value or issues, found another result; correct the schema`,
     )
   }
   if (result.issues === undefined) return result.value

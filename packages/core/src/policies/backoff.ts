@@ -1,5 +1,11 @@
 import { definedOptions } from '../options/defined-options.ts'
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import {
+  defaultsOf,
+  optional,
+  optionFaults,
+  type DefaultedRule,
+  type OptionShape,
+} from '../options/read-options.ts'
 import { clampTimerMs } from '../time/timer-limits.ts'
 
 /** How long to wait before the next attempt. */
@@ -16,14 +22,16 @@ export interface BackoffOptions {
   readonly jitter?: 'full' | 'equal' | 'none'
 }
 
+const backoffShape = {
+  kind: optional.any('exponential'),
+  initialDelayMs: { ...optional.any(1000), min: 0 },
+  multiplier: { ...optional.any(2), min: 1 },
+  maxDelayMs: { ...optional.any(300_000), min: 0 },
+  jitter: optional.any('full'),
+} satisfies OptionShape<BackoffOptions>
+
 /** Defaults of `BackoffOptions`. */
-export const backoffDefaults: Required<BackoffOptions> = Object.freeze({
-  kind: 'exponential',
-  initialDelayMs: 1000,
-  multiplier: 2,
-  maxDelayMs: 300_000,
-  jitter: 'full',
-})
+export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptions>
 
 /**
  * Delay in milliseconds after the failed `attempt` (1-based): `min(maxDelay, initialDelay × multiplier^(attempt−1))`,
@@ -44,32 +52,19 @@ export function backoffDelayMs(attempt: number, options: BackoffOptions, random:
   return jitter === 'equal' ? delay / 2 + (random() * delay) / 2 : random() * delay
 }
 
-const backoffShape: OptionShape<BackoffOptions> = {
-  kind: 'any?',
-  initialDelayMs: 'any?',
-  multiplier: 'any?',
-  maxDelayMs: 'any?',
-  jitter: 'any?',
-}
-
 /** Lists every fault of backoff options; `name` is their path in the options. */
 export function backoffFaults(name: string, options: BackoffOptions): string[] {
   const faults = optionFaults(`${name}.`, options, { shape: backoffShape })
   if (faults.length > 0) return faults
-  const { kind, initialDelayMs, multiplier, maxDelayMs, jitter } = {
-    ...backoffDefaults,
-    ...definedOptions(options),
+  const resolved = { ...backoffDefaults, ...definedOptions(options) }
+  for (const [field, { min }] of Object.entries<DefaultedRule>(backoffShape)) {
+    const value = Reflect.get(resolved, field) as number
+    if (min === undefined || (Number.isFinite(value) && value >= min)) continue
+    faults.push(
+      `expected ${name}.${field} to be a finite number of at least ${String(min)}, found ${String(value)}`,
+    )
   }
-  const atLeast = (field: string, value: number, least: number): void => {
-    if (!Number.isFinite(value) || value < least) {
-      faults.push(
-        `expected ${name}.${field} to be a finite number of at least ${String(least)}, found ${String(value)}`,
-      )
-    }
-  }
-  atLeast('initialDelayMs', initialDelayMs, 0)
-  atLeast('multiplier', multiplier, 1)
-  atLeast('maxDelayMs', maxDelayMs, 0)
+  const { kind, jitter } = resolved
   if (!['exponential', 'fixed'].includes(kind)) {
     faults.push(`expected ${name}.kind to be 'exponential' or 'fixed', found ${kind}`)
   }

@@ -55,7 +55,7 @@ export function checkOut(
   })
 }
 
-const silent = 'PostgreSQL does not answer yet: check its address, the way to it, and the size of the pool'
+const silent = 'PostgreSQL does not answer yet: check its address, the network, and the size of the pool'
 /** Pools that have given a client. */
 const connected = new WeakSet<PostgresPool>()
 
