@@ -44,9 +44,9 @@ export interface Consumer extends AsyncDisposable {
   /** Subscribes. Also resolves if the broker is unreachable; retries then continue in the background. */
   start(): Promise<void>
   /**
-   * Stops intake, lets handlers finish within the grace period, then aborts them. Deliveries that are unsettled when
-   * the budget ends are left to redelivery. Every call gets the same report; a later call can only shorten the deadline
-   * and the grace period.
+   * Stops intake, lets handlers finish within the grace period, then aborts their signal. Deliveries that are unsettled
+   * when the budget ends are left to redelivery. Every call gets the same report; a later call can only shorten the
+   * deadline and the grace period.
    */
   stop(options?: StopOptions): Promise<DeliveryStopReport>
 }

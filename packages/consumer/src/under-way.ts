@@ -6,8 +6,8 @@ import type { HandlerOutcome, HandlerRun } from './run-handler.ts'
  */
 export interface UnderWay {
   /**
-   * Runs a handler, after any run for a lost delivery of the same message has ended. If that run succeeded, returns
-   * `duplicate` instead.
+   * Runs a handler, after any run for a lost delivery of the same message has ended. If that run succeeded with the
+   * same body, returns `duplicate` instead.
    */
   run(
     name: string,

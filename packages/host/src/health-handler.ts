@@ -10,7 +10,7 @@ export interface HealthHandlerOptions {
 
 /**
  * Serves an orchestrator's probes; returns undefined for any other path. Liveness only requires a response: restarting
- * a process would not fix a database outage. Readiness requires all parts to be healthy.
+ * a process would not fix a database outage. Readiness requires all parts to work, even if degraded.
  */
 export function healthHandler(
   host: Pick<Host, 'health'>,

@@ -34,7 +34,7 @@ export interface ShutdownReport {
 
 /** Health of one part, or of all. */
 export interface HealthReport {
-  /** `up` between the end of the start and the beginning of the stop, while every part is healthy. */
+  /** `up` between the end of the start and the beginning of the stop, while every part works, even if degraded. */
   readonly status: 'up' | 'down'
   /** Parts with a probe. */
   readonly parts: readonly {

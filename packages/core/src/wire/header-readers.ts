@@ -73,7 +73,7 @@ export function textOf(value: HeaderValue): string | undefined {
   return typeof value === 'object' ? undefined : String(value)
 }
 
-/** Strict UTF-8 decoding is several times slower, so use it only if the result has a replacement character. */
+/** Strict UTF-8 decoding is several times slower, so use it only for a replacement character or a byte order mark. */
 function textOfBytes(bytes: Uint8Array): string | undefined {
   const buffer = Buffer.isBuffer(bytes)
     ? bytes
