@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os'
 import {
   idOfDelivery,
   InvalidOperationError,
+  OptionsError,
   uuidV7,
   type Clock,
   type Failure,
@@ -106,6 +107,11 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   const { options: resolved } = resolveOptions<BrokerPlaceOptions, Optional>('broker place', options, {
     shape,
   })
+  if (!(resolved.retentionMs > 0)) {
+    throw new OptionsError('broker place', [
+      `expected retentionMs above 0, found ${String(resolved.retentionMs)}; use Infinity for a topic that keeps everything`,
+    ])
+  }
   const { transport, source, name = source, principal } = resolved
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {

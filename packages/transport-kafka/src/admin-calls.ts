@@ -10,7 +10,7 @@ interface Administrator {
 
 /** Calls on an admin client that connects lazily, and reconnects after a call that no broker answered. */
 export interface AdminCalls<Admin> {
-  /** Runs a call, and retries it once if the connection was lost since the last call. */
+  /** Runs a call, and retries it once if it gets no broker response on a reused or discarded connection. */
   call<T>(use: (admin: Admin) => Promise<T>): Promise<T>
   /** Closes it. */
   close(): Promise<void>

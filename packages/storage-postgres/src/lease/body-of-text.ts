@@ -5,9 +5,9 @@ import type { Mutable } from '@litebus/core/adapter'
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 
 /**
- * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created lazily:
- * that costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids the getter's
- * cost.
+ * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created lazily,
+ * since creating them costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids the
+ * getter's cost.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,

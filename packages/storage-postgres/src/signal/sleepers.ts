@@ -42,7 +42,7 @@ export class Sleeper {
     await this.#enqueue(sleepMs)
   }
 
-  /** Registers a processor's filter. Only messages that match a sleeping processor's filter trigger a notification. */
+  /** Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification. */
   seeks(filter: Pick<LeaseRequest, 'contracts' | 'tenants'>): void {
     if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
   }

@@ -103,7 +103,7 @@ export function watchSockets(make: SocketFactory, { onLost, onSilent }: SocketEv
   }
 }
 
-/** Like the default socket factory, but with Nagle's algorithm disabled, which costs up to 40 ms per request. */
+/** Like the default socket factory, but disables Nagle's algorithm, which would add up to 40 ms per request. */
 export function openSocket({ host, port, ssl, onConnect }: SocketRequest): net.Socket {
   const socket =
     typeof ssl === 'object' && ssl !== null

@@ -20,7 +20,7 @@ export function isOver(alias = 'q'): string {
 
 /**
  * Makes a row `q` available again after its lease has lapsed, and counts the loss. Owner and generation are kept, so
- * the owner can still settle or renew until another one leases the row. Rows that are not leased are unchanged.
+ * the owner can still settle or renew until the row is leased again. Rows that are not leased are unchanged.
  */
 export const endLostLease: string = `lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
       first_failure_at = case when q.lease_expires_at is null then q.first_failure_at

@@ -68,7 +68,7 @@ end $litebus$`
 
 /**
  * Extends leases. Locked rows are skipped, not waited for: a handler whose transaction holds its row must not stall the
- * renewal of the others. An ended lease is restored if no other owner has taken the row. Returns one letter per lease:
+ * renewal of the others. An ended lease is restored if the row has not been leased since. Returns one letter per lease:
  * renewed, skipped or lost.
  */
 export function renewFunction({ owner }: Names, names: AxisNames): string {
