@@ -18,7 +18,7 @@ export async function runRecordedService(
   exporter: InMemorySpanExporter,
 ): Promise<readonly RecordedSpan[]> {
   const tracer = trace.getTracer('service')
-  const pool = new pg.Pool({ connectionString: databaseUrl })
+  const pool = new pg.Pool({ connectionString: databaseUrl, idleTimeoutMillis: 0 })
   const storage = postgresStorage({ pool })
   const transport = connectTo(address, [source])
   const handled = Promise.withResolvers<undefined>()
@@ -47,6 +47,8 @@ export async function runRecordedService(
   relay.start()
   worker.start()
   await haveLooked()
+  // No further connections: one that is opened within a span would run later callbacks as children of that span.
+  pool.options.max = pool.totalCount
   await tracer.startActiveSpan('POST /orders', async (span) => {
     const client = await pool.connect()
     await client.query('begin')
