@@ -30,7 +30,7 @@ await describeWithServices('a role that may only read and insert', ['postgres'],
     const handlers = [defineHandler({ contract, handle: () => undefined })]
     const worker = scope.use(createInboxProcessor({ store, handlers, logger: silentLogger }))
     worker.start()
-    await eventually(() => expect(worker.probe()).rejects.toThrow(/this fails: lease/u), {
+    await eventually(() => expect(worker.probe()).rejects.toThrow(/failing store operations: lease/u), {
       expectation: 'the probe of the processor to fail',
     })
   })

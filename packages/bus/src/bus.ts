@@ -12,14 +12,14 @@ import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
 import { readBusOptions, type BusOptions, type BusStorage } from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
 
-/** Time for a stop that the parts without a `graceMs` of their own share. */
+/** Stop budget shared by the parts that have no `graceMs` of their own. */
 const sharedStopMs = 25_000
-/** Time after a grace period in which aborted handlers end. */
+/** How long aborted handlers may take to end after the grace period. */
 const defaultAbortWaitMs = 2000
-/** Time after that in which their messages are released. */
+/** Additional time for releasing the messages of aborted handlers. */
 const releaseMs = 2000
 
-/** Says that a message is stored; nothing about its handling. */
+/** Confirms that a message is stored, not that it was handled. */
 export interface SendReceipt {
   /** Id of the message. */
   readonly id: string
@@ -27,9 +27,9 @@ export interface SendReceipt {
   readonly outcome: 'sent' | 'alreadySent'
 }
 
-/** Sends and handles messages, and starts and stops everything that this takes. */
+/** Sends and handles messages, and starts and stops all the components needed for that. */
 export interface Bus<TTransaction> extends Host {
-  /** Stores a message in your transaction, or in one of its own; from its commit on it reaches a handler. */
+  /** Stores a message in your transaction, or in one of its own; it is delivered to a handler after the commit. */
   send<T>(
     contract: MessageContract<T>,
     message: T,
@@ -39,7 +39,7 @@ export interface Bus<TTransaction> extends Host {
 
 /**
  * Puts inbox, outbox, ingress and host together for a service that handles messages, sends them, or both. Without a
- * transport what it sends is for its own handlers.
+ * transport, sent messages go to its own handlers.
  *
  * @throws OptionsError naming every fault.
  */
@@ -53,7 +53,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TT
   return { ...host, send: (contract, message, write) => toCaller(send(contract, message, write)) }
 }
 
-/** What every part is given. */
+/** Options passed to every part. */
 function commonOf<TTransaction>({ clock, logger, telemetry }: BusOptions<TTransaction>) {
   return definedOptions<Pick<BusOptions<TTransaction>, 'clock' | 'logger' | 'telemetry'>>({
     clock,
@@ -81,7 +81,7 @@ function createSend<TTransaction>(options: BusOptions<TTransaction>): Bus<TTrans
   }
 }
 
-/** In the order in which they start: what others need comes first. */
+/** The parts in start order: dependencies first. */
 function partsOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
   const { storage, transport, migrate = true } = options
   const { clock = systemClock, logger = consoleLogger } = options
@@ -107,7 +107,7 @@ async function probeStorage<TTransaction>({
   return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
 }
 
-/** Starts, stops and asks a processor or an ingress. */
+/** Wraps a processor or an ingress as a part that the host starts, stops and probes. */
 function partFor(
   name: string,
   part: { start(): unknown; stop(budget: StopBudget): unknown; probe(): unknown },
@@ -162,7 +162,7 @@ function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly Hos
   if (transport === undefined || source === undefined) return parts
   const contracts = handlers.map(({ contract }) => contract)
   const ingress = createIngress({
-    // What a relay has published twice is one message on every broker.
+    // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
     identity: 'message',
     probe: () => storage.inbox.probe(),
     ...commonOf(options),
@@ -180,7 +180,7 @@ function sizeLimitOf<TTransaction>({ maxMessageBytes }: BusOptions<TTransaction>
   return maxMessageBytes === undefined ? {} : { maxMessageBytes }
 }
 
-/** What every writer is given. */
+/** Options passed to every writer. */
 function writerOf<TTransaction>({ logger, telemetry }: BusOptions<TTransaction>) {
   return definedOptions<Pick<BusOptions<TTransaction>, 'logger' | 'telemetry'>>({ logger, telemetry })
 }

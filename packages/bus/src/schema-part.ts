@@ -1,15 +1,17 @@
 import type { Clock, Logger } from '@litebus/core'
 import { absenceOf, errorFields } from '@litebus/core/adapter'
 
-/** Brings a schema up to date, also when the database comes later than the service. */
+/** Migrates a schema, even if the database becomes available only after the service has started. */
 export interface SchemaPart {
-  /** Resolves when it was done, or the database cannot be used yet: then it goes on trying. */
+  /**
+   * Resolves when the migration is done, or if the database is unavailable; it then keeps retrying in the background.
+   */
   start(): Promise<void>
-  /** Ends the attempts. */
+  /** Stops retrying. */
   stop(): Promise<void>
 }
 
-/** Starts nothing yet. */
+/** Creates the part; the migration begins with `start`. */
 export function createSchemaPart(
   schema: { migrate(): Promise<unknown> },
   { logger, clock }: { readonly logger: Logger; readonly clock: Clock },

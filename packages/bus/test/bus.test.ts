@@ -26,7 +26,7 @@ function firstOrder() {
 }
 
 describe('a bus', () => {
-  it('hands what it sends to its own handlers where it has no transport', async () => {
+  it('delivers sent messages to its own handlers if it has no transport', async () => {
     const storage = memoryStorage()
     const { promise, handler } = firstOrder()
     const bus = createBus({ storage, handlers: [handler], logger })
@@ -111,7 +111,7 @@ describe('a bus', () => {
     await bus.stop()
   })
 
-  it('sends over a broker to the handlers of another one', async () => {
+  it('sends through a broker to the handlers of another bus', async () => {
     const broker = memoryBroker({ queues: [{ name: 'billing' }] })
     const { promise, handler } = firstOrder()
     const orders = memoryStorage()
@@ -145,7 +145,7 @@ describe('a bus', () => {
     expect([status, parts[0]]).toEqual(['up', { name: 'storage', status: 'up', degraded: true }])
   })
 
-  it('tells an error listener of what a handler throws', async () => {
+  it('passes handler errors to the error listener', async () => {
     const { promise, resolve } = Promise.withResolvers<unknown>()
     const handle = (): never => {
       throw new Error('no stock')
@@ -161,7 +161,7 @@ describe('a bus', () => {
 describe('the schema of a bus', () => {
   const { handler } = firstOrder()
 
-  it('is brought up to date when the database comes later than the service', async () => {
+  it('is migrated even if the database becomes available after the service starts', async () => {
     const clock = manualClock()
     const faults = [new StoreUnavailableError('no database'), new StoreUnavailableError('no database')]
     const migrated: string[] = []
@@ -181,7 +181,7 @@ describe('the schema of a bus', () => {
     await bus.stop()
   })
 
-  it('ends the start when it is refused, and is left alone with migrate: false', async () => {
+  it('fails the start if the migration is refused, and is not migrated with migrate: false', async () => {
     const schema = { migrate: () => Promise.reject(new Error('newer than this package')) }
     const storage = { ...memoryStorage(), schema }
     const refused = createBus({ storage, handlers: [handler], logger })

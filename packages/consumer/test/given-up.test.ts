@@ -98,7 +98,7 @@ describe('a given-up message', () => {
     await clock.advance(1)
     expect(subject.counts()).toMatchObject({ unresolved: 1 })
     expect(logged).toContainEqual({
-      message: 'message unresolved: it may come again, also beside its copy',
+      message: 'message unresolved: it may be redelivered, even if its copy was published',
       fields: { ...refused, terminal: 'unresolved', destination: 'orders.dead' },
     })
     await subject.stop()

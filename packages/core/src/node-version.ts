@@ -1,4 +1,4 @@
-/** The first release of Node.js with everything that the packages use; `engines` of their manifests says the same. */
+/** The first release of Node.js with everything that the packages use; matches `engines` in their manifests. */
 const required = [22, 12] as const
 
 /** Describes why a Node.js version is unsupported. Returns nothing if there is no version, as in other runtimes. */

@@ -1,6 +1,6 @@
 import type { Axis, Lease, SuspectGate } from '../src/adapter.ts'
 
-/** A lease that a gate hears of. */
+/** Builds a lease to report to a gate. */
 export const lease = (sequence: number, generation = 1): Lease => ({
   id: `id-${String(sequence)}`,
   sequence: String(sequence),
@@ -8,7 +8,7 @@ export const lease = (sequence: number, generation = 1): Lease => ({
   generation: String(generation),
 })
 
-/** One lease call, and what it finds. */
+/** Describes one lease call and its result. */
 export interface Call {
   readonly claimant: string
   readonly axis?: Axis
@@ -17,7 +17,7 @@ export interface Call {
   readonly untilMs?: number
 }
 
-/** What a lease call does with the answer of the gate. */
+/** Simulates a lease call that follows the gate's decision. */
 export function call(gate: SuspectGate, given: Call, nowMs: number): string {
   const decision = gate.ask(given.claimant, nowMs)
   if (decision === 'closed') return decision
@@ -35,5 +35,5 @@ export function call(gate: SuspectGate, given: Call, nowMs: number): string {
   return decision
 }
 
-/** Milliseconds after everything else. */
+/** A time in milliseconds that is later than anything else in these tests. */
 export const hours = 10_000_000

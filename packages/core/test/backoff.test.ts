@@ -40,7 +40,7 @@ describe('backoffDelayMs', () => {
     [10, 300_000],
     [5000, 300_000],
   ])(
-    'grows from one second by two to five minutes: attempt %i waits %i ms without jitter',
+    'doubles from one second up to five minutes: attempt %i waits %i ms without jitter',
     (attempt, delay) => {
       expect(backoffDelayMs(attempt, { jitter: 'none' }, () => 0.5)).toBe(delay)
     },

@@ -4,7 +4,7 @@ import { classifyFailure, failureCode } from '../src/adapter.ts'
 
 const coded = (code: string): Error => Object.assign(new Error('password=hunter2'), { code })
 
-/** As the drivers of PostgreSQL throw them. */
+/** Mimics the errors of PostgreSQL drivers. */
 const databaseError = (code: string): Error => {
   class DatabaseError extends Error {}
   return Object.assign(new DatabaseError('Key (email)=(a@example.org) already exists'), { code })
@@ -31,11 +31,11 @@ describe('classifyFailure', () => {
       { category: 'DEPENDENCY', code: 'ENOTFOUND' },
     ],
     [
-      'a connection that was refused to Sequelize',
+      'a refused connection wrapped by Sequelize',
       Object.assign(new Error('x'), { original: coded('ECONNREFUSED') }),
       { category: 'DEPENDENCY', code: 'ECONNREFUSED' },
     ],
-    ['a code that only looks like a state', coded('53300'), { category: 'UNKNOWN', code: 'ERROR' }],
+    ['a code that only looks like a SQLSTATE', coded('53300'), { category: 'UNKNOWN', code: 'ERROR' }],
     ['an abort', new DOMException('x', 'AbortError'), { category: 'CANCELLED', code: 'ABORTED' }],
     ['a timeout', new DOMException('x', 'TimeoutError'), { category: 'TIMEOUT', code: 'TIMEOUT' }],
     ['a violated constraint', databaseError('23505'), { category: 'UNKNOWN', code: 'SQLSTATE_23505' }],

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import type { Clock } from '../src/index.ts'
 import { createCommonLimit } from '../src/adapter.ts'
 
-/** A clock that stands still until the test moves it; `timers` are those that wait. */
+/** A clock that the test advances manually; `timers` are the pending ones. */
 function stoppedClock() {
   let now = 0
   const timers = new Set<{ readonly at: number; readonly ring: () => void }>()

@@ -85,7 +85,7 @@ describe('createContractRegistry', () => {
     ['broken JSON', new TextEncoder().encode('{"id":')],
     ['bytes that are not UTF-8', Uint8Array.of(0x22, 0xff, 0x22)],
     ['an empty body', new Uint8Array()],
-    ['what the schema refuses', bytes({ id: 'o', total: 'secret-value' })],
+    ['a body that fails the schema', bytes({ id: 'o', total: 'secret-value' })],
   ])('refuses %s as a payload error that quotes nothing of it', async (_name, body) => {
     const error: unknown = await registry.decode('order-placed', 3, body).catch((thrown: unknown) => thrown)
     expect(error).toBeInstanceOf(PayloadError)

@@ -13,16 +13,16 @@ import { createContractRegistry, createHandlerRegistry } from '@litebus/core/ada
 const named = { name: 'a', version: 1 }
 const schemaThat = (validate: () => unknown) => ({ '~standard': { version: 1, vendor: 'test', validate } })
 
-describe('a contract as untyped code may write it', () => {
+describe('a contract from untyped code', () => {
   it.each<readonly [string, unknown, RegExp]>([
     ['a misspelt schema', { ...named, shema: {} }, /no option contract\.shema: did you mean schema\?/],
-    ['a schema that is none', { ...named, schema: {} }, /Standard Schema/],
+    ['an invalid schema', { ...named, schema: {} }, /Standard Schema/],
     ['a function for a schema', { ...named, schema: () => true }, /Standard Schema/],
     ['null for a schema', { ...named, schema: null }, /Standard Schema/],
-    ['an upcaster that is none', { name: 'a', version: 2, upcast: { 1: 'x' } }, /each a function/],
-    ['a serializer that is none', { ...named, serializer: {} }, /serializer/],
-    ['no object', 'a', /expected contract to be an object|object/],
-  ])('with %s is refused where it is declared, and where it is given undeclared', (_, contract, fault) => {
+    ['an upcaster that is not a function', { name: 'a', version: 2, upcast: { 1: 'x' } }, /each a function/],
+    ['an invalid serializer', { ...named, serializer: {} }, /serializer/],
+    ['a string instead of an object', 'a', /expected contract to be an object|object/],
+  ])('with %s is refused by defineContract and by the contract registry', (_, contract, fault) => {
     expect(() => defineContract(contract as MessageContract<unknown>)).toThrow(ArgumentError)
     expect(() => defineContract(contract as MessageContract<unknown>)).toThrow(fault)
     expect(() => createContractRegistry([contract as MessageContract<unknown>])).toThrow(OptionsError)
@@ -47,17 +47,21 @@ describe('a contract as untyped code may write it', () => {
   })
 })
 
-describe('a handler as untyped code may write it', () => {
+describe('a handler from untyped code', () => {
   const contract = defineContract(named)
   const handle = (): undefined => undefined
 
   it.each<readonly [string, object, RegExp]>([
     ['a misspelt option', { contract, handle, transactonal: true }, /no option handler\.transactonal/],
-    ['a name that is none', { contract, handle, name: 7 }, /handler\.name/],
-    ['a flag that is none', { contract, handle, transactional: 'yes' }, /transactional to be true or false/],
+    ['a name that is not a string', { contract, handle, name: 7 }, /handler\.name/],
+    [
+      'a flag that is not a boolean',
+      { contract, handle, transactional: 'yes' },
+      /transactional to be true or false/,
+    ],
     ['no contract', { handle }, /handler\.contract/],
     ['no function', { contract, handle: 'x' }, /handler\.handle/],
-  ])('with %s is refused where it is declared, and where it is given undeclared', (_, handler, fault) => {
+  ])('with %s is refused by both define functions and by the handler registry', (_, handler, fault) => {
     for (const define of [defineHandler, defineTransactionalHandler]) {
       expect(() => define(handler as never)).toThrow(ArgumentError)
       expect(() => define(handler as never)).toThrow(fault)

@@ -15,18 +15,18 @@ describe('the stored error text', () => {
   it.each([
     ['its message', new TypeError('no such file'), 'no such file'],
     ['that of the only error of an aggregate', new AggregateError([new Error('inner')], 'outer'), 'inner'],
-    ['led by a code in lower case', coded('card_declined'), 'card_declined: no'],
-    ['led by a number', coded(11000), '11000: no'],
-    ['without a code that the failure is named by', coded('SMTP_550'), 'no'],
-    ['without a code that is a text of its own', coded('x'.repeat(100)), 'no'],
+    ['prefixed with a lower-case code', coded('card_declined'), 'card_declined: no'],
+    ['prefixed with a numeric code', coded(11000), '11000: no'],
+    ['not prefixed with a code that is already the failure code', coded('SMTP_550'), 'no'],
+    ['not prefixed with an overlong code', coded('x'.repeat(100)), 'no'],
     ['without the legacy number of a DOMException', new DOMException('late', 'TimeoutError'), 'late'],
     ['a text that was thrown', 'out of stock', 'out of stock'],
-    ['nothing of a value without one', { code: 5 }, undefined],
-    ['nothing of an empty one', new Error(''), undefined],
-    ['nothing of nothing', undefined, undefined],
-    ['no half of a pair and no NUL, which no database takes', new Error('a\uD800b\0c'), 'a\uFFFDb\uFFFDc'],
-    ['1 KB', new Error('x'.repeat(5000)), 'x'.repeat(1024)],
-    ['whole characters', new Error(`x${'😀'.repeat(300)}`), `x${'😀'.repeat(255)}`],
+    ['undefined for a value without a message', { code: 5 }, undefined],
+    ['undefined for an empty message', new Error(''), undefined],
+    ['undefined for undefined', undefined, undefined],
+    ['free of lone surrogates and NUL, which databases reject', new Error('a\uD800b\0c'), 'a\uFFFDb\uFFFDc'],
+    ['truncated to 1 KB', new Error('x'.repeat(5000)), 'x'.repeat(1024)],
+    ['truncated at a character boundary', new Error(`x${'😀'.repeat(300)}`), `x${'😀'.repeat(255)}`],
   ])('is %s', (_, error, text) => {
     expect(errorText(error)).toBe(text)
   })

@@ -17,7 +17,7 @@ it('reads the JSON of a row that Debezium sent with a schema, as Kafka Connect d
   expect(Buffer.from(body).toString()).toBe('{"id": 1.10}')
 })
 
-it('reads a packet of NestJS whose pattern is a number, as a member of an enum is', () => {
+it('reads a NestJS packet with a numeric pattern, such as an enum member', () => {
   const { headers } = recognize(sent({ pattern: 0, data: {} }), fromNestJs({ contracts: { 0: contract } }))
   expect(headers).toMatchObject({ 'litebus-contract-name': 'order-placed' })
 })

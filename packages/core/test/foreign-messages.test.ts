@@ -30,7 +30,7 @@ const readAs = (message: InboundMessage, contractOf: ContractOf): object => {
     orderingKey,
   }
 }
-/** What JavaScript would round, and an order that it would keep. */
+/** JSON with numbers that parsing and serializing again would change. */
 const order = '{"id": 12345678901234567890, "total": 1.10, "2": "ž\\"}", "1": [{}, "]"]}'
 
 describe('a message from a non-LiteBus producer', () => {

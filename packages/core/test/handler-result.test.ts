@@ -16,7 +16,7 @@ describe('failureOfResult', () => {
     ],
     ['reject', reject({ code: 'never' }), { failure: { category: 'REJECTED', code: 'NEVER' } }],
     [
-      'a result that was not made by us',
+      'a result built without retry() or reject()',
       { kind: 'reject', code: 'free text!' },
       { failure: { category: 'REJECTED', code: 'FREE_TEXT_' } },
     ],

@@ -23,6 +23,6 @@ it.each([[0xff], [0x61, 0xc3], [0xed, 0xa0, 0x80]])(
   },
 )
 
-it('of a header that was written twice is a list of texts, as handlers see it', () => {
+it('is a list of strings for handlers if the header is repeated', () => {
   expect(headerText([Buffer.from('admin'), Buffer.from('user')])).toBe('["admin","user"]')
 })

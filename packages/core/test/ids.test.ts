@@ -64,7 +64,7 @@ describe('idOfSend', () => {
     expect([a2, b2]).toEqual([a1, b1])
     expect(a1).not.toBe(b1)
   })
-  it('gives one body that goes to several places the same ids, in whatever order they come', () => {
+  it('derives the same ids for one body sent to several destinations, in any order', () => {
     const run = (places: readonly string[]): Record<string, string> => {
       const from = { messageId: 'm', handler: 'h', sent: new Map<string, number>() }
       return Object.fromEntries(

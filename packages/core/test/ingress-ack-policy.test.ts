@@ -49,7 +49,7 @@ const transient: readonly [string, unknown][] = [
   ['a symbol', Symbol('x')],
   ['a plain object with a terminal code but no brand', { code: 'PAYLOAD_INVALID' }],
   ['an aggregate of two terminal errors', new AggregateError([new FormatError('a'), new FormatError('b')])],
-  ['an aggregate of nothing', new AggregateError([])],
+  ['an empty aggregate', new AggregateError([])],
   ['an error with a terminal cause', new Error('x', { cause: new FormatError('y') })],
 ]
 const wrappers: readonly [string, (error: unknown) => unknown][] = [
@@ -129,7 +129,7 @@ describe('IngressAckPolicy.unwrapException', () => {
     expect(unwrapException(error)).toBe(core)
   })
 
-  it('requeues a version that is newer than any known, whatever the option says: its deployment is under way', () => {
+  it('requeues a version newer than any registered one regardless of the option, assuming a rollout', () => {
     const newer = new MessageContractNotRegisteredError('x', { deliveryFault: { part: 'version' } })
     const unknown = new MessageContractNotRegisteredError('x', { deliveryFault: { part: 'contract' } })
     const unliftable = new PayloadError('x', { deliveryFault: { part: 'version' } })

@@ -119,7 +119,7 @@ describe('decideRetry', () => {
     expect([...stepsSeen].sort()).toEqual([1, 2, 3, 4, 5, 6, 7, 8])
   })
 
-  it('parks an attempt that is no number instead of retrying for ever', () => {
+  it('parks a message whose attempt is NaN instead of retrying forever', () => {
     const profile = resolveRetryProfile({ mode: 'inline', maxAttempts: 3 })
     const capabilities = { orderedStream: false, delayedDelivery: false }
     expect(decideRetry({ category: 'UNKNOWN', attempt: Number.NaN, profile, capabilities }).action).toBe(

@@ -72,7 +72,7 @@ describe('retryProfileFaults', () => {
     ],
     ['several attempts without a mode', { maxAttempts: 3 }, {}, ["mode 'none'", 'maxAttempts 3']],
     [
-      'no place for dead letters',
+      'a missing dead-letter destination',
       { mode: 'inline' },
       { nativeDeadLetter: false },
       ['deadLetterDestination', 'nativeDeadLetter'],

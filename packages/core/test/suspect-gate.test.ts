@@ -63,7 +63,7 @@ describe('the gate for suspects', () => {
     expect(call(gate, { claimant: 'a' }, 509)).toBe('closed')
     expect(call(gate, { claimant: 'a', leases: [lease(2)], untilMs: hours }, 510)).toBe('suspect')
     gate.ended('inbox', [lease(2)], 515)
-    // It was the last: others go on at once.
+    // That was the last suspect, so ordinary messages resume immediately.
     expect(call(gate, { claimant: 'b' }, 515)).toBe('shared')
   })
 
@@ -105,13 +105,13 @@ describe('the gate for suspects', () => {
       }),
     ).toBe(1)
     call(gate, { claimant: 'a', leases: [lease(3)], suspects: true }, 2)
-    // The next one may.
+    // The next suspect may run.
     expect(
       changesIn(() => {
         gate.ended('inbox', [lease(3)], 3)
       }),
     ).toBe(1)
-    // There is none.
+    // No suspect is left.
     expect(changesIn(() => call(gate, { claimant: 'a' }, 4))).toBe(1)
   })
 

@@ -157,7 +157,7 @@ describe('turns of suspects and ordinary messages', () => {
           const untilMs = nowMs + takesMs
           const decision = call(gate, { claimant, leases: [fresh], suspects, untilMs }, nowMs)
           closedMs = decision === 'closed' ? closedMs + waitMs : 0
-          // A turn of suspects, and the step in which it began.
+          // The bound is one suspect turn, plus the time step in which it began.
           expect(closedMs).toBeLessThanOrEqual(patienceMs + 200)
           if (decision === 'closed') continue
           running.push({ lease: fresh, suspect: decision === 'suspect', untilMs })

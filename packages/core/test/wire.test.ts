@@ -212,7 +212,7 @@ describe('writeHeaders', () => {
       'litebus-contract-version': '1',
     })
   })
-  it('reserves every header of a hop', () => {
+  it('reserves all retry and dead-letter headers', () => {
     expect(Object.values(hopHeaders).every(isReservedHeader)).toBe(true)
   })
 })
@@ -237,8 +237,8 @@ describe('checkHeaderBounds', () => {
       { a: 'v'.repeat(8192), b: 'v'.repeat(8192), c: 'v'.repeat(8192), d: 'v'.repeat(8192) },
     ],
     ['depth', { a: nested(4) }, { a: nested(5) }],
-    ['a value of ours', { baggage: 'v'.repeat(8192) }, { baggage: 'v'.repeat(8193) }],
-  ])('takes the limit of %s and refuses one more', (_name, atLimit, over) => {
+    ['the value of a LiteBus header', { baggage: 'v'.repeat(8192) }, { baggage: 'v'.repeat(8193) }],
+  ])('accepts the limit of %s and refuses one more', (_name, atLimit, over) => {
     expect(() => {
       checkHeaderBounds(atLimit)
     }).not.toThrow()

@@ -19,14 +19,14 @@ export interface PartReport {
   readonly error?: string
 }
 
-/** How a stop went; written once. */
+/** The result of a stop; created once. */
 export interface ShutdownReport {
   /**
-   * `graceful`: everything ended by itself; `forced`: everything ended, something only after it was aborted;
-   * `failed`: a part threw; `incomplete`: a part did not end within the budget, or reports work that did not.
+   * `graceful`: all work finished without being aborted; `forced`: all work ended, some only after an abort; `failed`:
+   * a part threw; `incomplete`: a part did not stop within the budget, or reports unfinished work.
    */
   readonly outcome: 'graceful' | 'forced' | 'failed' | 'incomplete'
-  /** Milliseconds in all. */
+  /** Total duration in milliseconds. */
   readonly elapsedMs: number
   /** Parts in the order in which they were stopped. */
   readonly parts: readonly PartReport[]
@@ -111,7 +111,7 @@ export function createHost(given: HostOptions): Host {
       beginning.done
         .then(() => part.stop?.(budget))
         .catch((error: unknown) => {
-          logger.warn('a part that was stopped during its start has ended', {
+          logger.warn('a part that was stopped during its start failed to start or to stop', {
             part: part.name,
             ...errorFields(error),
           })

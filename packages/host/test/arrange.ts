@@ -7,7 +7,7 @@ export interface Bench {
   /** What happened to the parts, in order. */
   readonly events: string[]
   readonly logged: { readonly message: string; readonly fields: LogFields }[]
-  /** A part that notes its start and its stop; hooks come after the note. */
+  /** A part that records its start and stop, and then runs the hooks. */
   readonly part: (name: string, hooks?: Omit<HostedPart, 'name'>) => HostedPart
   readonly host: (parts: readonly HostedPart[], options?: Partial<HostOptions>) => Host
 }

@@ -13,7 +13,7 @@ describe('health', () => {
     expect(await subject.health()).toEqual({ status: 'up', parts: [{ name: 'pool', status: 'up' }] })
   })
 
-  it('is down with the code of what a probe threw, never its text', async () => {
+  it('is down with the code of a probe error, never its text', async () => {
     const { host, part } = bench()
     const subject = host([
       part('pool', { probe: () => Promise.reject(new StoreUnavailableError('password=hunter2')) }),
@@ -35,7 +35,7 @@ describe('health', () => {
     })
   })
 
-  it('does not wait for a probe longer than it may, and asks all of them at once', async () => {
+  it('probes all parts concurrently, each with a timeout', async () => {
     const { clock, host, part } = bench()
     const subject = host([part('a', { probe: forever }), part('b', { probe: forever })], {
       probeTimeoutMs: 500,
@@ -76,7 +76,7 @@ describe('the handler of health requests', () => {
     expect(await ask(answer, '/health/ready', 'HEAD')).toEqual([200, ''])
   })
 
-  it('leaves other paths to the service, and refuses to change anything', async () => {
+  it('leaves other paths to the service, and refuses methods other than GET and HEAD', async () => {
     const { host } = bench()
     const answer = healthHandler(host([]), { readyPath: '/ready' })
     expect(await ask(answer, '/orders')).toBeUndefined()
@@ -84,7 +84,7 @@ describe('the handler of health requests', () => {
     expect(await ask(answer, '/ready', 'POST')).toEqual([405, ''])
   })
 
-  it('says what is degraded, and stays ready', async () => {
+  it('reports degraded parts, and stays ready', async () => {
     const { host, part } = bench()
     const subject = host([part('work signal', { probe: () => 'degraded' })])
     await subject.start()

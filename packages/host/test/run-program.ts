@@ -1,6 +1,6 @@
 import { createHost } from '../src/index.ts'
 
-/** A process with one part, ended by its default signals; the server of a real one would keep it alive like this. */
+/** A process with one part, ended by its default signals; a timer keeps it alive, as a real service's server would. */
 const [how] = process.argv.slice(2)
 let alive: NodeJS.Timeout | undefined
 const host = createHost({

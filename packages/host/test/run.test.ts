@@ -9,7 +9,7 @@ import { bench, forever } from './arrange.ts'
 /** A signal that nothing else in a test run listens to. */
 const signal = 'SIGUSR2'
 
-// A run that fails sets it, here for the process of the tests.
+// A failed run sets the exit code, which here is that of the test process.
 afterEach(() => {
   process.exitCode = undefined
 })
@@ -27,7 +27,7 @@ describe('run', () => {
     expect(process.listenerCount(signal)).toBe(before)
   })
 
-  it('takes a second signal for nothing new: the deadline stands', async () => {
+  it('ignores a second signal and keeps the deadline', async () => {
     const { clock, events, host, part } = bench()
     const running = host([part('a', { stop: () => sleep(clock, 500) })]).run([signal])
     await clock.advance(1)
@@ -39,7 +39,7 @@ describe('run', () => {
     expect(events).toEqual(['start a', 'stop a'])
   })
 
-  it('ends by a signal also while a part does not finish starting', async () => {
+  it('stops on a signal even while a part hangs in its start', async () => {
     const { clock, events, host, part } = bench()
     const running = host([part('a', { start: forever }), part('b')]).run([signal])
     await clock.advance(1)

@@ -62,7 +62,7 @@ describe('starting', () => {
     await expect(subject.start()).rejects.toThrow(InvalidOperationError)
   })
 
-  it('ends when a stop comes meanwhile, and starts no further part', async () => {
+  it('ends if a stop is requested meanwhile, and starts no further part', async () => {
     const { clock, events, host, part } = bench()
     const subject = host([part('a', { start: () => sleep(clock, 100) }), part('b')])
     const started = subject.start()
@@ -71,7 +71,7 @@ describe('starting', () => {
     await clock.advance(200)
     expect(await refused).toBeInstanceOf(InvalidOperationError)
     expect((await stopped).outcome).toBe('graceful')
-    // Again once it had started, since nobody else would stop it any more.
+    // The part is stopped again after its start finishes; otherwise it would keep running.
     expect(events).toEqual(['start a', 'stop a', 'stop a'])
   })
 })
@@ -97,7 +97,7 @@ describe('stopping', () => {
     expect(events.slice(2)).toEqual(['stop relay', 'stop pool'])
   })
 
-  it('gives each part an even share of what is left, so that one deadline holds for all', async () => {
+  it('gives each part an equal share of the remaining time, so that all meet one deadline', async () => {
     const { clock, host, part } = bench()
     const budgets: StopBudget[] = []
     const note = (ms: number) => (budget: StopBudget) => {
@@ -117,7 +117,7 @@ describe('stopping', () => {
     ])
   })
 
-  it('goes on without a part that does not end in its share, and still stops the others', async () => {
+  it('abandons a part that exceeds its share, and still stops the others', async () => {
     const { clock, events, host, part } = bench()
     const subject = host([part('pool'), part('stuck', { stop: forever })], { shutdownBudgetMs: 1000 })
     await subject.start()
@@ -134,7 +134,7 @@ describe('stopping', () => {
     expect(events).toContain('stop pool')
   })
 
-  it('keeps for each part the time that it asks for, whatever the others do', async () => {
+  it('reserves the stop budget of each part, whatever the others do', async () => {
     const { clock, host, part } = bench()
     const budgets: number[] = []
     const stuck = ({ budgetMs }: StopBudget): Promise<never> => {
@@ -157,14 +157,14 @@ describe('stopping', () => {
     expect(await stopped).toMatchObject({ outcome: 'incomplete', elapsedMs: 1000 })
   })
 
-  it('refuses budgets of parts that are more than there is', () => {
+  it('refuses part budgets that exceed the total budget', () => {
     const { host, part } = bench()
     expect(() =>
       host([part('a', { stopBudgetMs: 600 }), part('b', { stopBudgetMs: 500 })], { shutdownBudgetMs: 1000 }),
     ).toThrow(OptionsError)
   })
 
-  it('is not kept from its end by a logger that throws', async () => {
+  it('completes even if the logger throws', async () => {
     const { host, part } = bench()
     const log = (): never => {
       throw new Error('disk full')
@@ -234,7 +234,7 @@ describe('stopping', () => {
     )
   })
 
-  it('gives every caller the one report, also by dispose', async () => {
+  it('returns the same report to every caller, and does not run again on dispose', async () => {
     const { events, host, part } = bench()
     const subject = host([part('a')])
     await subject.start()
@@ -248,7 +248,7 @@ describe('stopping', () => {
     [undefined, 25_000],
     [27_000, 27_000],
   ])(
-    'ends before an orchestrator would kill it, whatever a part keeps for itself: %s',
+    'ends before an orchestrator would kill the process, with a stopBudgetMs of %s',
     async (stopBudgetMs, expected) => {
       const { clock, host, part } = bench()
       const kept = stopBudgetMs === undefined ? {} : { stopBudgetMs }

@@ -4,7 +4,7 @@ import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** One dispatch whose handler completes its message in a transaction of the store. */
 export interface TransactionalDispatch<TTransaction> {
-  /** Store whose transaction it is. */
+  /** The store that opens the transaction. */
   readonly store: Pick<MessageStore<TTransaction>, 'completeInTransaction'>
   /** Lease of the message. */
   readonly lease: Lease
@@ -34,7 +34,9 @@ class RolledBack extends Error {
   }
 }
 
-/** Runs a handler and completes its message in one transaction. A handler that could not begin has not failed. */
+/**
+ * Runs a handler and completes its message in one transaction. If the handler cannot be started, no attempt is used.
+ */
 export async function dispatchInTransaction<TTransaction>({
   store,
   lease,

@@ -18,7 +18,7 @@ import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 
-/** What handler dispatch works with. */
+/** Options of {@link createHandlerDispatcher}. */
 export interface HandlerDispatcherOptions<TTransaction> {
   /** Handlers by contract. */
   readonly registry: HandlerRegistry<TTransaction>

@@ -26,7 +26,7 @@ import { recordedDispatcher } from './recorded-dispatcher.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
-  /** Inbox face of a store. */
+  /** The inbox of a storage. */
   readonly store: MessageStore<TTransaction>
   /** Handlers, one per contract and version. */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]

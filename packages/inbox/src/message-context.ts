@@ -3,7 +3,7 @@ import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/ada
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
-/** What a context is made of besides handler and message. */
+/** The inputs of a handler context, besides handler and message. */
 export interface ContextParts<TTransaction> extends Omit<CompletionTerms<TTransaction>, 'lease'> {
   /** The transaction that completes the message, if any. */
   readonly transaction?: TTransaction
@@ -34,7 +34,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   /** Created when the handler first reads `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
-  /** Copies what the message says. */
+  /** Copies the message's metadata. */
   constructor(
     { name }: Pick<RegisteredHandler<TTransaction>, 'name'>,
     { message, attempt, lease }: LeasedEnvelope,

@@ -10,11 +10,11 @@ import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** What a handler needs to complete its message itself. */
 export interface CompletionTerms<TTransaction> {
-  /** Store whose message it is. */
+  /** The store that holds the message. */
   readonly store: Pick<MessageStore<TTransaction>, 'completeIn'>
   /** Lease of the message. */
   readonly lease: Lease
-  /** Runs the hook. */
+  /** Runs the `afterDispatch` hook. */
   readonly dispatch: DispatchContext
 }
 
@@ -24,7 +24,7 @@ export class HandlerCompletion<TTransaction> {
   #completion: Promise<OpenCompletion | undefined> | undefined
   #refusal: DispatchOutcome | undefined
 
-  /** Nothing is asked of the store until {@link completeIn} is called. */
+  /** Does not call the store until {@link completeIn} is called. */
   constructor(terms: CompletionTerms<TTransaction>) {
     this.#terms = terms
   }
@@ -54,7 +54,7 @@ export class HandlerCompletion<TTransaction> {
     if ((await this.#completion) === undefined) {
       this.#refusal = { kind: 'leaseLost' }
       throw new InvalidOperationError(
-        'expected a message that is still leased here, found its lease lost: roll back, others handle it',
+        'expected a message that is still leased here, found its lease lost: roll back, another worker handles it',
       )
     }
     const hooked = await dispatch.completing?.()
@@ -95,7 +95,7 @@ export class HandlerCompletion<TTransaction> {
 /** Logs that a handler threw after its message may have been completed; the error does not affect the outcome. */
 export function tellFailedAfterwards(logger: Logger, messageId: string, error: unknown): void {
   logger.error(
-    'a handler failed after completing its message in its own transaction: the outcome of that transaction stands',
+    'a handler failed after completing its message in its own transaction: that transaction determines the outcome',
     {
       messageId,
       ...errorFields(error),

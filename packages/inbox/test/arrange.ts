@@ -16,7 +16,7 @@ export interface Order {
   readonly id: string
 }
 
-/** A contract whose schema wants an id, and never says what it found. */
+/** A contract whose schema requires an id, and never quotes the invalid value. */
 export const orderPlaced = defineContract<Order>({
   name: 'order-placed',
   version: 1,

@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, jsonSerializer, type MessageContract } from '@litebus/core'
 import { bench, type Order } from './arrange.ts'
 
-/** Stands for a service that is asked, such as a schema registry. */
+/** Simulates a remote service, such as a schema registry. */
 type Ask = (payload: unknown) => Promise<unknown>
 
 const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
@@ -25,7 +25,7 @@ describe.each<[string, (ask: Ask) => MessageContract<Order>]>([
         upcast: { 1: ask, 2: (old) => ({ ...(old as Order) }) },
       }),
   ],
-])('%s that answers a promise', (_, contractWith) => {
+])('%s that returns a promise', (_, contractWith) => {
   const run = async (ask: Ask) => {
     const { processor, row, store } = bench()
     const id = await store({ id: '7' })
@@ -37,27 +37,27 @@ describe.each<[string, (ask: Ask) => MessageContract<Order>]>([
     return { seen, state: record?.state, code: record?.failures.at(-1)?.code }
   }
 
-  it('is waited for', async () => {
+  it('is awaited', async () => {
     expect(await run((payload) => Promise.resolve(payload))).toEqual({ seen: ['7'], state: 'succeeded' })
   })
 
-  it('has a message parked that it cannot read', async () => {
+  it('parks a message that it cannot read', async () => {
     const answer = await run(() => Promise.reject(new RangeError('unknown field')))
     expect(answer).toEqual({ seen: [], state: 'parked', code: 'PAYLOAD_INVALID' })
   })
 
-  it('has the message tried again while its service is away', async () => {
+  it('causes a retry while the service that it calls is unavailable', async () => {
     const answer = await run(() => Promise.reject(refused))
     expect(answer).toEqual({ seen: [], state: 'retryScheduled', code: 'ECONNREFUSED' })
   })
 })
 
-describe('a schema whose service is away', () => {
+describe('a schema that calls an unavailable service', () => {
   it('fails the write of a message with a date, and leaves no rejection unhandled', async () => {
     const answers: { readonly mock: { readonly calls: readonly unknown[] } }[] = []
     const validate = (): Promise<never> => {
       const answer = Promise.reject(refused)
-      // Keeps it from the process; `then` tells whether anybody else listens.
+      // Prevents an unhandled rejection; calls of `then` show whether other code handles it.
       answer.catch(() => undefined)
       const then = jest.fn(answer.then.bind(answer))
       answers.push(then)

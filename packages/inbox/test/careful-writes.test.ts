@@ -31,23 +31,27 @@ describe('a writer that requires a transaction', () => {
 const changed = [
   ['a map', { lines: new Map([['secret', 1]]) }, 'message.lines: a Map becomes {}'],
   ['a set', { tags: new Set(['secret']) }, 'message.tags: a Set becomes {}'],
-  ['no number', { total: [1, Number.NaN] }, 'message.total[1]: NaN becomes null'],
+  ['NaN', { total: [1, Number.NaN] }, 'message.total[1]: NaN becomes null'],
   ['infinity', -Infinity, 'message: -Infinity becomes null'],
   ['a date', { order: { placed: new Date(0) } }, 'message.order.placed: a Date becomes text'],
-  ['a date that is none', { at: new Date(Number.NaN) }, 'message.at: an invalid Date becomes null'],
+  ['an invalid date', { at: new Date(Number.NaN) }, 'message.at: an invalid Date becomes null'],
   [
     'several values',
     { at: new Date(0), lines: [{ total: Number.NaN }, new Map()] },
     'message.at: a Date becomes text, message.lines[0].total: NaN becomes null, message.lines[1]: a Map becomes {}',
   ],
-  ['a value under a key that is data', { 'ann@example.org': Number.NaN }, 'message.*: NaN becomes null'],
-  ['a hole', [undefined], 'message[0]: undefined becomes null'],
+  [
+    'a value under a key that may be personal data',
+    { 'ann@example.org': Number.NaN },
+    'message.*: NaN becomes null',
+  ],
+  ['an undefined array element', [undefined], 'message[0]: undefined becomes null'],
   ['a function', { send: () => 1 }, 'message.send: a function is left out'],
   ['bytes', { image: new Uint8Array(2) }, 'message.image: bytes become an object'],
   ['a buffer', { image: new ArrayBuffer(2) }, 'message.image: bytes become an object'],
-  ['a place that was never filled', new Array<number>(1), 'message[0]: undefined becomes null'],
+  ['a sparse array', new Array<number>(1), 'message[0]: undefined becomes null'],
   [
-    'its last value of many',
+    'the last of many values',
     { lines: new Array<number>(20_000).fill(1), total: Number.NaN },
     'message.total: NaN becomes null',
   ],
@@ -55,7 +59,7 @@ const changed = [
 
 describe('a message that JSON would change', () => {
   it.each(changed)(
-    'because of %s is refused by a strict writer, which names the place',
+    'because of %s is refused by a strict writer, which names the path',
     async (_, message, loss) => {
       const { inbox, count } = inboxWith({ strictPayloads: true })
       await expect(inbox.accept(anything, message)).rejects.toMatchObject({
@@ -66,20 +70,20 @@ describe('a message that JSON would change', () => {
     },
   )
 
-  it('is written by others, and logged once a contract without its content', async () => {
+  it('is written by a non-strict writer, and logged once per contract without its content', async () => {
     const { inbox, logged, count } = inboxWith({})
     for (const [, message] of changed.filter(([name]) => name !== 'a function'))
       await inbox.accept(anything, message)
     expect(await count()).toBe(changed.length - 1)
     expect(logged).toEqual([
       [
-        'a message arrives as another one than was written: JSON cannot carry it',
+        'JSON serialization changes a message: its receiver gets different values',
         { contractName: 'anything', contractVersion: 1, loss: 'message.lines: a Map becomes {}' },
       ],
     ])
   })
 
-  it('is logged however many of its contract were written before', async () => {
+  it('is logged regardless of how many messages of its contract were written before', async () => {
     const { inbox, logged } = inboxWith({})
     await inbox.acceptBatch(Array.from({ length: 500 }, () => ({ contract: anything, message: 1 })))
     await inbox.accept(anything, Number.NaN)
@@ -89,7 +93,7 @@ describe('a message that JSON would change', () => {
   it.each([
     [new Map(), 'message.last: a Map becomes {}'],
     [new Date(0), 'a Date becomes text'],
-  ])('is refused for %p behind dates that its schema brings back', async (last, loss) => {
+  ])('is refused for %p even if it follows dates that its schema restores', async (last, loss) => {
     const validate = (value: unknown) => {
       const { dates, ...rest } = value as { readonly dates: readonly string[] }
       return { value: { dates: dates.map((date) => new Date(date)), ...rest } }
@@ -104,10 +108,10 @@ describe('a message that JSON would change', () => {
 
   it.each([
     ['plain values', { a: [1, 'ž 🎉', null, true], b: undefined }],
-    ['what says itself how it becomes JSON', { price: { toJSON: () => '1.20' } }],
+    ['an object with toJSON', { price: { toJSON: () => '1.20' } }],
     ['a lone surrogate, which JSON escapes', '\ud800'],
-    ['what contains itself twice', [{ a: 1 }, { a: 1 }]],
-  ])('is none of %s', async (_, message) => {
+    ['two equal objects', [{ a: 1 }, { a: 1 }]],
+  ])('is not reported for %s', async (_, message) => {
     const { inbox, count } = inboxWith({ strictPayloads: true })
     await inbox.accept(anything, message)
     expect(await count()).toBe(1)

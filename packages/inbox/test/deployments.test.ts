@@ -3,11 +3,11 @@ import { defineContract, silentLogger, type LogFields } from '@litebus/core'
 import { defineHandler } from '../src/index.ts'
 import { bench, orderPlaced, type Order } from './arrange.ts'
 
-describe('a message that another version of the service can handle,', () => {
+describe('a message that only another version of the service can handle', () => {
   it.each<[string, number]>([
     ['a missing upcaster', 1],
     ['a version newer than every handler', 3],
-  ])('%s leaves the message, with its attempt, to an instance that knows more', async (_name, version) => {
+  ])('is left to another instance without using an attempt: %s', async (_name, version) => {
     const v2 = defineContract<Order>({ name: 'order-placed', version: 2 })
     const { clock, processor, row, store } = bench()
     const id = await store({ id: '1' }, { contractVersion: version })
@@ -20,7 +20,7 @@ describe('a message that another version of the service can handle,', () => {
     expect(await current.processPending()).toMatchObject({ succeeded: 1 })
   })
 
-  it('since nobody here has a handler for it waits for one, is looked at less and less, and is logged', async () => {
+  it('waits if there is no handler for it, is retried at growing intervals, and is logged', async () => {
     const { clock, processor, row, store } = bench()
     const id = await store({ id: '1' }, { contractName: 'refund-asked' })
     const lines: LogFields[] = []

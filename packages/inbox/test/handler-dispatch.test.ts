@@ -39,7 +39,7 @@ describe('a handler that', () => {
     expect((await subject.processPending()).succeeded).toBe(1)
   })
 
-  it.each([0, -1])('asks for a retry after %p ms gets one at once, and not never', async (afterMs) => {
+  it.each([0, -1])('asks for a retry after %p ms is retried immediately', async (afterMs) => {
     const { inbox, processor } = bench()
     await inbox.accept(orderPlaced, { id: '1' })
     const subject = processor([
@@ -59,7 +59,7 @@ describe('a handler that', () => {
     })
   })
 
-  it('throws fails the attempt, classified by type and code, and keeps its text only where it is wanted', async () => {
+  it('throws fails the attempt, classified by type and code; its error text is kept only if enabled', async () => {
     for (const keepErrorText of [true, false]) {
       const { inbox, processor, row } = bench()
       const { id } = await inbox.accept(orderPlaced, { id: '1' })
@@ -80,17 +80,20 @@ describe('a handler that', () => {
     new MessageContractNotRegisteredError('forgotten in createOutbox'),
     new InvalidOperationError('a transaction that has ended'),
     new OptionsError('outbox', ['wrong']),
-  ])('meets %s in a call of ours keeps its message for a better version of the service', async (error) => {
-    const { inbox, processor, row } = bench()
-    const { id } = await inbox.accept(orderPlaced, { id: '1' })
-    const failing = handler(() => {
-      throw error
-    })
-    await processor([failing]).processPending()
-    expect(await row(id)).toMatchObject({ state: 'retryScheduled', failures: [{ code: error.code }] })
-  })
+  ])(
+    'gets %s from a LiteBus call has its message retried, since a deployment may fix the error',
+    async (error) => {
+      const { inbox, processor, row } = bench()
+      const { id } = await inbox.accept(orderPlaced, { id: '1' })
+      const failing = handler(() => {
+        throw error
+      })
+      await processor([failing]).processPending()
+      expect(await row(id)).toMatchObject({ state: 'retryScheduled', failures: [{ code: error.code }] })
+    },
+  )
 
-  it('throws what the classifier of the user calls permanent parks its message', async () => {
+  it('throws an error that a custom classifier marks as permanent parks its message', async () => {
     const { inbox, processor, row } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const failing = handler(() => {
@@ -105,7 +108,7 @@ describe('a handler that', () => {
     })
   })
 
-  it('returns something else has made a mistake, which is parked and not taken for success', async () => {
+  it('returns an invalid result parks its message instead of completing it', async () => {
     const { inbox, processor, row } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     await processor([handler(() => ({ rows: 1 }) as never)]).processPending()
@@ -114,7 +117,7 @@ describe('a handler that', () => {
 })
 
 describe('what a handler is given', () => {
-  it('is the message and what is known about it', async () => {
+  it('is the message and its metadata', async () => {
     const { clock, inbox, processor } = bench()
     const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
     const facts = {
@@ -155,7 +158,7 @@ describe('versions', () => {
     },
   })
 
-  it('older ones are lifted step by step to the one that the handler knows', async () => {
+  it('older ones are upcast step by step to the version of the handler', async () => {
     const { processor, store } = bench()
     const seen: unknown[] = []
     await store({ id: '1' })
@@ -178,7 +181,7 @@ describe('versions', () => {
 })
 
 describe('a message that cannot be dispatched', () => {
-  it('since the schema refuses it is parked, and the others go on', async () => {
+  it('because it fails its schema is parked, and the others continue', async () => {
     const { processor, row, store } = bench()
     const bad = await store({ id: 7 })
     const good = await store({ id: '1' })
@@ -190,7 +193,7 @@ describe('a message that cannot be dispatched', () => {
     ])
   })
 
-  it('is left alone by a processor that is not for its contract', async () => {
+  it('is ignored by a processor that is restricted to other contracts', async () => {
     const { processor, row, store } = bench()
     const id = await store({ id: '1' }, { contractName: 'other' })
     await processor([handler(() => undefined)], { contracts: ['order-placed'] }).processPending()
@@ -216,7 +219,7 @@ describe('construction', () => {
     expect(() => processor(handlers)).toThrow(message)
   })
 
-  it('refuses the other face of a store and wrong tuning', () => {
+  it('refuses an outbox store and invalid tuning options', () => {
     const { processor, storage } = bench()
     const handlers = [handler(() => undefined)]
     expect(() => createInboxProcessor({ store: storage.outbox, handlers })).toThrow(/inbox face/)

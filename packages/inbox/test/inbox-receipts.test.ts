@@ -5,8 +5,8 @@ import { bench, orderPlaced } from './arrange.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 
-describe('what a receipt confirms', () => {
-  it('is storage: id, contract, time of the store, tenant and trace', async () => {
+describe('a receipt', () => {
+  it('confirms storage with id, contract, store time, tenant and trace', async () => {
     const { clock, inbox, row } = bench()
     const receipt = await inbox.accept(orderPlaced, { id: '1' }, { tenantId: 't', trace: { traceparent } })
     expect(receipt).toEqual({
@@ -20,7 +20,7 @@ describe('what a receipt confirms', () => {
     expect((await row(receipt.id))?.state).toBe('awaiting')
   })
 
-  it('is what the transaction of the caller makes true, or nothing', async () => {
+  it('is valid only if the transaction of the caller commits', async () => {
     const { inbox, rows, storage } = bench()
     const lost = storage.begin()
     await inbox.accept(orderPlaced, { id: '1' }, { transaction: lost })
@@ -44,7 +44,7 @@ describe('what is stored', () => {
     )
   })
 
-  it('is what the serializer of the contract makes of the message', async () => {
+  it('is the output of the serializer of the contract', async () => {
     const binary = defineContract<string>({
       name: 'binary',
       version: 1,
@@ -112,7 +112,7 @@ describe('a message that a handler sends', () => {
     expect(new Set(ids.map(({ id }) => id)).size).toBe(6)
   })
 
-  it('of one key with another body is an error in one run, not a second message', async () => {
+  it('is refused if it reuses a send key with another body in the same run', async () => {
     const { inbox } = bench()
     const context = from()
     await inbox.accept(orderPlaced, { id: 'a' }, { from: context, sendKey: 'k' })
@@ -122,7 +122,7 @@ describe('a message that a handler sends', () => {
     expect(repeated.outcome).toBe('alreadyAccepted')
   })
 
-  it('of one key stands for the first body in later runs, perhaps of a newer version of the handler', async () => {
+  it('keeps the first body stored for its send key in later runs, even of a newer handler version', async () => {
     const { inbox, row } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: 'a' }, { from: from(), sendKey: 'k' })
     const again = await inbox.accept(orderPlaced, { id: 'b' }, { from: from(), sendKey: 'k' })

@@ -18,27 +18,27 @@ const id = '0198c0de-0000-7000-8000-000000000001'
 
 describe('a write that is refused', () => {
   it.each<[string, Partial<WriteOptions>, RegExp]>([
-    ['an id that is no UUID', { messageId: '7' }, /UUID/],
+    ['an id that is not a UUID', { messageId: '7' }, /UUID/],
     ['an empty key', { idempotency: { key: '' } }, /idempotency\.key of 1 to 512/],
     ['a key that is too long', { idempotency: { key: 'k'.repeat(513) } }, /found 513/],
     ['an unknown mode', { idempotency: { key: 'k', mode: 'x' as 'strict' } }, /mode to be/],
     ['a NUL in the ordering key', { orderingKey: 'a\0' }, /orderingKey without NUL/],
     ['a lone surrogate in the tenant', { tenantId: '\ud800' }, /tenantId without NUL and lone surrogates/],
     [
-      'a correlation id that is no text',
+      'a correlation id that is not a string',
       { correlationId: 7 as unknown as string },
       /correlationId to be text/,
     ],
-    ['a time that is no date', { visibility: { at: new Date(Number.NaN) } }, /visibility\.at/],
+    ['an invalid date', { visibility: { at: new Date(Number.NaN) } }, /visibility\.at/],
     ['a negative delay', { visibility: { afterMs: -1 } }, /visibility\.afterMs/],
-    ['a delay that is no number', { visibility: { afterMs: Number.NaN } }, /visibility\.afterMs/],
+    ['a NaN delay', { visibility: { afterMs: Number.NaN } }, /visibility\.afterMs/],
     [
       'a reserved header',
       { headers: { 'litebus-message-id': 'x' } },
       /reserved header, found litebus-message-id/,
     ],
-    ['a header of hops', { headers: { 'msg.anything': 'x' } }, /reserved header/],
-    ['a header that is no text', { headers: { a: 1 as unknown as string } }, /header a to be text/],
+    ['a header with the msg. prefix', { headers: { 'msg.anything': 'x' } }, /reserved header/],
+    ['a header that is not a string', { headers: { a: 1 as unknown as string } }, /header a to be text/],
     [
       'too many headers',
       { headers: Object.fromEntries(Array.from({ length: 65 }, (_, n) => [`h${String(n)}`, 'v'])) },
@@ -109,7 +109,7 @@ describe('a write that is refused', () => {
     expect(await rows()).toEqual([])
   })
 
-  it('by the store says what the store said', async () => {
+  it('by the store rejects with the error of the store', async () => {
     const { storage } = bench()
     const store = { ...storage.inbox, append: () => Promise.reject(new StoreUnavailableError('down')) }
     const inbox = createInbox({ store, contracts: [orderPlaced] })
@@ -117,7 +117,7 @@ describe('a write that is refused', () => {
   })
 })
 
-it('says that an id is new only where it made it', async () => {
+it('marks an id as new only if the writer generated it', async () => {
   const { storage } = bench()
   const written: NewMessage[] = []
   const store = {
@@ -135,7 +135,7 @@ it('says that an id is new only where it made it', async () => {
 })
 
 describe('construction', () => {
-  it('refuses the other face of a store and every other fault at once', () => {
+  it('refuses an outbox store, and reports all other faults with it', () => {
     const { storage } = bench()
     const create = (): unknown =>
       createInbox({
@@ -168,7 +168,7 @@ describe('identity and idempotency', () => {
     expect(await rows()).toHaveLength(1)
   })
 
-  it('a taken key gives the stored receipt back, or throws under strict', async () => {
+  it('an existing key returns the stored receipt, or throws under strict', async () => {
     const { clock, inbox } = bench()
     const first = await inbox.accept(orderPlaced, { id: '1' }, { idempotency: { key: 'k' } })
     await clock.advance(1000)
@@ -232,7 +232,7 @@ describe('identity and idempotency', () => {
     expect(await rows()).toHaveLength(1)
   })
 
-  it('a key that another transaction is writing is a duplicate in flight, and decided when it ends', async () => {
+  it('a key that another transaction is writing is a duplicate in flight until that transaction ends', async () => {
     const { inbox, storage } = bench()
     const transaction = storage.begin()
     const options = { idempotency: { key: 'k' } }
@@ -242,7 +242,7 @@ describe('identity and idempotency', () => {
     expect((await inbox.accept(orderPlaced, { id: '1' }, options)).outcome).toBe('accepted')
   })
 
-  it('an empty batch is no write', async () => {
+  it('an empty batch writes nothing', async () => {
     const { inbox } = bench()
     expect(await inbox.acceptBatch([])).toEqual([])
   })

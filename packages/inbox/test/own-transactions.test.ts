@@ -5,7 +5,7 @@ import { createInbox, createInboxProcessor } from '../src/index.ts'
 
 const contract = defineContract<{ readonly id: string }>({ name: 'order-placed', version: 1 })
 
-it('tries a message again whose completion failed, also where the handler took no notice', async () => {
+it('retries a message whose completion failed, even if the handler ignored the error', async () => {
   const storage = memoryStorage()
   const { id } = await createInbox({ store: storage.inbox, contracts: [contract] }).accept(contract, {
     id: '7',
@@ -33,7 +33,7 @@ it('tries a message again whose completion failed, also where the handler took n
   expect(errors).toEqual([expect.stringContaining('await completeIn')])
 })
 
-it('completes a message with the transaction of the handler, or not', async () => {
+it('completes a message only if the transaction of the handler commits', async () => {
   const storage = memoryStorage()
   const inbox = createInbox({ store: storage.inbox, contracts: [contract] })
   const [kept, undone] = [

@@ -8,7 +8,7 @@ const day = 86_400_000
 describe('the delay that a handler asks for', () => {
   it.each([
     ['is kept beyond the range of timers', 60 * day, 60 * day],
-    ['is the backoff where it is no number, as of a missing header', Number.NaN, 1000],
+    ['falls back to the backoff if it is NaN, as from a missing header', Number.NaN, 1000],
   ])('%s', async (_, afterMs, dueInMs) => {
     const { clock, processor, row, store } = bench()
     const id = await store({ id: '1' })
@@ -19,7 +19,7 @@ describe('the delay that a handler asks for', () => {
   })
 })
 
-describe('a success lets one more message be parked for a timeout', () => {
+describe('a success adds one dead letter to the timeout budget', () => {
   const work = ({ id }: Order): void => {
     if (id === 'slow') throw new DOMException('no answer', 'TimeoutError')
   }

@@ -60,7 +60,7 @@ describe('a transactional handler', () => {
     expect(await effects(storage)).toEqual([])
   })
 
-  it('that the store gives again to its own process runs once, and commits under the newer lease', async () => {
+  it('whose message is leased again by its own process runs once, and commits under the newer lease', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const { promise, resolve } = Promise.withResolvers<undefined>()
@@ -68,7 +68,7 @@ describe('a transactional handler', () => {
     const store: typeof storage.inbox = {
       ...storage.inbox,
       lease(request) {
-        // The store counts from before a standstill that the process has not noticed.
+        // The lease expires in the store during a stall that the process has not noticed.
         const leaseMs = isFirst ? 10 : request.leaseMs
         isFirst = false
         return storage.inbox.lease({ ...request, leaseMs })
@@ -84,7 +84,7 @@ describe('a transactional handler', () => {
     await subject.stop()
   })
 
-  it('that lost its lease leaves no effect behind, and its message to the new owner', async () => {
+  it('that lost its lease is rolled back, and leaves its message to the new owner', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const { promise, resolve } = Promise.withResolvers<undefined>()
@@ -105,7 +105,7 @@ describe('a transactional handler', () => {
     expect([(await row(id))?.state, await effects(storage)]).toEqual(['leased', []])
   })
 
-  it('whose commit has no answer is not marked failed: its lease runs out, and redispatch decides', async () => {
+  it('whose commit gets no response is not marked failed, and runs again after its lease expires', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     let unknown = true
@@ -128,7 +128,7 @@ describe('a transactional handler', () => {
     expect(await effects(storage)).toEqual(['1'])
   })
 
-  it('whose commit took place although its answer was lost has one effect and runs no second time', async () => {
+  it('whose commit succeeded but whose response was lost has one effect and does not run again', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const store: typeof storage.inbox = {
@@ -145,7 +145,7 @@ describe('a transactional handler', () => {
     expect([(await row(id))?.state, await effects(storage)]).toEqual(['succeeded', ['1']])
   })
 
-  it('that the commit itself refuses has failed', async () => {
+  it('whose commit is refused fails its attempt', async () => {
     const { inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const store: typeof storage.inbox = {
@@ -169,7 +169,7 @@ describe('a transactional handler', () => {
 })
 
 describe('a transactional handler that never ends', () => {
-  it('is given up after its budget: its effects are taken back, its connection is free', async () => {
+  it('is abandoned after its budget: its effects are rolled back and its connection is released', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const endless = new Promise<undefined>(() => undefined)
@@ -188,7 +188,7 @@ describe('a transactional handler that never ends', () => {
 })
 
 describe('the signal of a handler', () => {
-  it('is not made for one that does not ask', async () => {
+  it('is not created unless the handler reads it', async () => {
     const { clock, storage } = bench()
     const givenUp = createGivenUpLog({
       logger: silentLogger,

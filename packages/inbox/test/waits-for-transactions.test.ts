@@ -5,7 +5,7 @@ import { bench, orderPlaced } from './arrange.ts'
 import { effectful, effects } from './effects.ts'
 
 describe('a handler that waits for its transaction', () => {
-  it('that the store has no transaction for keeps its attempt, however long that lasts', async () => {
+  it('uses no attempt while the store cannot open a transaction, however long that lasts', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const store: typeof storage.inbox = {
@@ -21,7 +21,7 @@ describe('a handler that waits for its transaction', () => {
     expect(await row(id)).toMatchObject({ state: 'succeeded', attempts: 1 })
   })
 
-  it('that the store has no transaction for is logged', async () => {
+  it('is logged as skipped if the store cannot open a transaction', async () => {
     const { inbox, processor, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     const store: typeof storage.inbox = {
@@ -40,33 +40,30 @@ describe('a handler that waits for its transaction', () => {
     ['a stop', { released: 1 }, 0],
     ['the loss of its lease', { leaseLost: 1 }, 1],
     ['the end of its execution budget', { released: 1 }, 0],
-  ])(
-    'waits for its transaction no longer than until %s, and does not begin',
-    async (end, summary, attempts) => {
-      const { clock, inbox, processor, row, storage } = bench()
-      const { id } = await inbox.accept(orderPlaced, { id: '1' })
-      const asked = Promise.withResolvers<undefined>()
-      const store: typeof storage.inbox = {
-        ...storage.inbox,
-        renew: (leases) =>
-          Promise.resolve(leases.map(() => (end === 'the loss of its lease' ? 'lost' : 'renewed'))),
-        completeInTransaction(_lease, _work, options) {
-          asked.resolve(undefined)
-          return untilAborted(new Promise(() => undefined), options?.signal)
-        },
-      }
-      const subject = processor([effectful(storage)], { store, heartbeatMs: 400, executionBudgetMs: 1000 })
-      const pass = subject.processPending()
-      await asked.promise
-      const stopped = end === 'a stop' ? subject.stop() : undefined
-      await clock.advance(end === 'the loss of its lease' ? 500 : 1000)
-      expect(await pass).toMatchObject(summary)
-      expect([(await row(id))?.attempts, await effects(storage)]).toEqual([attempts, []])
-      await stopped
-    },
-  )
+  ])('stops waiting at %s, and does not start', async (end, summary, attempts) => {
+    const { clock, inbox, processor, row, storage } = bench()
+    const { id } = await inbox.accept(orderPlaced, { id: '1' })
+    const asked = Promise.withResolvers<undefined>()
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      renew: (leases) =>
+        Promise.resolve(leases.map(() => (end === 'the loss of its lease' ? 'lost' : 'renewed'))),
+      completeInTransaction(_lease, _work, options) {
+        asked.resolve(undefined)
+        return untilAborted(new Promise(() => undefined), options?.signal)
+      },
+    }
+    const subject = processor([effectful(storage)], { store, heartbeatMs: 400, executionBudgetMs: 1000 })
+    const pass = subject.processPending()
+    await asked.promise
+    const stopped = end === 'a stop' ? subject.stop() : undefined
+    await clock.advance(end === 'the loss of its lease' ? 500 : 1000)
+    expect(await pass).toMatchObject(summary)
+    expect([(await row(id))?.attempts, await effects(storage)]).toEqual([attempts, []])
+    await stopped
+  })
 
-  it('does not begin when its lease ran out while it waited for its transaction', async () => {
+  it('does not start if its lease expired during the wait', async () => {
     const { clock, inbox, processor, storage } = bench()
     await inbox.accept(orderPlaced, { id: '1' })
     const store: typeof storage.inbox = {

@@ -9,8 +9,8 @@ const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 
 describe('the options of a write', () => {
   it.each([
-    ['a transaction that is not there', { transaction: undefined }, 'expected transaction to have a value'],
-    ['a key that is not there', { orderingKey: undefined }, 'expected orderingKey to have a value'],
+    ['an undefined transaction', { transaction: undefined }, 'expected transaction to have a value'],
+    ['an undefined ordering key', { orderingKey: undefined }, 'expected orderingKey to have a value'],
     ['a misspelt transaction', { transation: {} }, 'expected no write option transation'],
     ['a transaction in place of the options', { isOpen: true }, 'expected no write option isOpen'],
   ])('refuse %s, and nothing is written', async (_what, options, fault) => {
@@ -29,7 +29,7 @@ describe('the options of a write', () => {
   it.each<[string, object, string]>([
     ['an ordering key', { orderingKey: 'k' }, 'expected orderingKey in the options of its message'],
     ['a transaction', { transaction: {} }, 'expected transaction in the options of the whole batch'],
-  ])('refuse %s beside a message of a batch, where it would be ignored', async (_what, beside, fault) => {
+  ])('refuse %s set directly on a batch item, where it would be ignored', async (_what, beside, fault) => {
     const { inbox, rows } = bench()
     const items = [{ contract: orderPlaced, message: order, ...beside }]
     await expect(inbox.acceptBatch(items)).rejects.toMatchObject({
@@ -44,7 +44,7 @@ describe('the options of a write', () => {
     ['the name of a contract', (inbox) => inbox.accept('order-placed' as never, order)],
     ['a list of options', (inbox) => inbox.accept(orderPlaced, order, [] as never)],
     ['no batch', (inbox) => inbox.acceptBatch(null as never)],
-    ['a batch of nothing', (inbox) => inbox.acceptBatch([null] as never)],
+    ['a null batch item', (inbox) => inbox.acceptBatch([null] as never)],
   ])('refuse %s with a code, and say what was expected', async (_what, write) => {
     const { inbox, rows } = bench()
     await expect(write(inbox)).rejects.toMatchObject({
@@ -74,7 +74,7 @@ describe('the options of a write', () => {
   })
 
   it.each([Promise.resolve(order), new Map([['id', '1']]), new Set(['1'])])(
-    'do not help a message of which JSON would keep nothing: %p',
+    'are not needed to refuse a message that JSON would turn into {}: %p',
     async (message) => {
       const { inbox, rows } = bench()
       const contract = defineContract<unknown>({ name: 'anything', version: 1 })
@@ -108,7 +108,7 @@ describe('received bytes', () => {
     expect(await rows()).toEqual([])
   })
 
-  it('that are no bytes are refused', async () => {
+  it('that are not a byte array are refused', async () => {
     const { inbox } = bench()
     await expect(inbox.accept(orderPlaced, order, { body: '{}' as never })).rejects.toMatchObject({
       code: 'ARGUMENT_INVALID',

@@ -11,11 +11,12 @@ import {
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 
 /**
- * Keeps messages away from one destination while its broker fails, and finds out by one probe when it works again.
+ * A circuit breaker for one destination: holds messages back while the broker fails, and detects recovery with a single
+ * probe.
  *
- * Outcomes come late: a publish may be answered after its destination broke, was probed and closed again. Each one
- * therefore names the generation in which it was admitted. The generation grows whenever the breaker breaks or closes,
- * and an outcome of an older one changes nothing.
+ * Outcomes can arrive late, even after the breaker has opened and closed again. So each outcome carries the generation
+ * in which its publish was admitted. The generation increases whenever the breaker opens or closes, and outcomes of
+ * older generations are ignored.
  */
 export interface DestinationBreaker {
   /** The current generation while messages are admitted; undefined while the breaker is open. */
@@ -28,21 +29,21 @@ export interface DestinationBreaker {
   waitMs(): Promise<number>
   /** Whether the destination is reachable. Probes immediately while closed, and follows the probe schedule while open. */
   reachable(): Promise<boolean>
-  /** The broker answered. */
+  /** Records a confirmed publish, which resets the failure count. */
   succeeded(generation: number): void
   /** Records a broker failure; returns the delay in milliseconds before the message is retried. */
   failed(generation: number): Promise<number>
 }
 
-/** What a breaker works with. */
+/** Options of {@link createDestinationBreaker}. */
 export interface DestinationBreakerOptions extends ResolvedBreakerOptions {
   /** Resolves when the destination can be used. */
   readonly probe: () => Promise<void>
   /** Called when the breaker opens or closes. */
   readonly onChange: (open: boolean) => void
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Uniform in [0, 1). */
+  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
 }
 

@@ -10,11 +10,11 @@ import {
 export interface DestinationBreakers {
   /** The breaker of a destination. */
   of(destination: string): DestinationBreaker
-  /** Ends their gauges. */
+  /** Unregisters their gauges. */
   close(): void
 }
 
-/** What breakers work with. */
+/** Options of {@link createDestinationBreakers}. */
 export interface DestinationBreakersOptions extends Omit<DestinationBreakerOptions, 'probe' | 'onChange'> {
   /** `messaging.system` of the transport. */
   readonly system: string

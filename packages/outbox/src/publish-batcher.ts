@@ -5,7 +5,7 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 
-/** What is published with others. */
+/** One entry of a publish batch. */
 export interface Outgoing {
   /** The message. */
   readonly message: OutboundMessage
@@ -19,19 +19,19 @@ export interface PublishBatcher<T extends Outgoing> {
   publishAlone(message: OutboundMessage): Promise<PublishOutcome>
 }
 
-/** What a batcher works with. */
+/** Options of {@link createPublishBatcher}. */
 export interface PublishBatcherOptions<T extends Outgoing> {
   /** The transport. */
   readonly publisher: TransportPublisher
   /** Creates a signal that aborts when a publish times out; called once per batch. */
   readonly deadline: () => { readonly signal: AbortSignal; readonly cancel: () => void }
-  /** Most messages of one call. */
+  /** Maximum number of messages per call. */
   readonly maxBatch: number
   /** Receives the outcome of each message. */
   readonly answer: (outgoing: T, outcome: PublishOutcome) => void
 }
 
-/** Starts with nothing gathered. */
+/** Creates an empty batcher. */
 export function createPublishBatcher<T extends Outgoing>({
   publisher,
   deadline,

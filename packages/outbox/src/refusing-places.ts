@@ -25,19 +25,19 @@ export interface RefusingPlaces {
   destinations(): readonly string[]
 }
 
-/** What the gate works with. */
+/** Options of {@link createRefusingPlaces}. */
 export interface RefusingPlacesOptions {
-  /** Waits between two trials of a place. */
+  /** Backoff between trial messages to a destination and routing key. */
   readonly waits: BackoffOptions
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Uniform in [0, 1). */
+  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
-  /** Where places that refuse are logged. */
+  /** Logs destinations that reject messages. */
   readonly logger: Logger
 }
 
-/** A refusal of these kinds says something about the destination; all others are about the message. */
+/** Rejections in these categories are caused by the destination; all others by the message. */
 const categoriesOfPlaces: ReadonlySet<FailureCategory> = new Set([
   'DEPENDENCY',
   'THROTTLED',
@@ -65,7 +65,7 @@ interface Place {
   wasLogged: boolean
 }
 
-/** Starts with no place that refuses. */
+/** Creates the tracker, with no destination marked as rejecting. */
 export function createRefusingPlaces(options: RefusingPlacesOptions): RefusingPlaces {
   const { waits, clock, random, logger } = options
   const places = new Map<string, Place>()

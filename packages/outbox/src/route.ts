@@ -8,14 +8,14 @@ export interface Route {
   readonly routingKey?: string
 }
 
-/** How routes are found. */
+/** Options for routing messages. */
 export interface RoutingOptions {
   /**
    * Chooses the route of each message; `undefined` falls back to topic and contract name. If it throws, the message is
    * deferred without using an attempt.
    */
   readonly resolve?: (message: StoredMessage) => Route | undefined
-  /** Turns a destination into that of a tenant, for example by a prefix. @defaultValue no difference */
+  /** Maps a route to a tenant's own route, for example by adding a prefix. @defaultValue the route is unchanged */
   readonly forTenant?: (route: Route, tenantId: string) => Route
 }
 

@@ -26,7 +26,7 @@ import { createRefusingPlaces } from './refusing-places.ts'
 import { routeOf, type RoutingOptions } from './route.ts'
 import { createTurns } from './turns.ts'
 
-/** What transport dispatch works with. */
+/** Options of {@link createTransportDispatcher}. */
 export interface TransportDispatcherOptions extends RoutingOptions {
   /** The broker. */
   readonly transport: Transport
@@ -36,13 +36,13 @@ export interface TransportDispatcherOptions extends RoutingOptions {
   readonly contentType: string | undefined
   /** How long a publish may take. */
   readonly publishTimeoutMs: number
-  /** Most messages of one call of the transport. */
+  /** Maximum number of messages per transport call. */
   readonly maxBatch: number
   /** Settings of the circuit breakers. */
   readonly breaker: ResolvedBreakerOptions
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Uniform in [0, 1). */
+  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
   /** Logs when destinations fail and recover. */
   readonly logger: Logger
@@ -142,7 +142,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
         return onceMore(sent)
     }
   }
-  /** One promise a message, since a relay has many thousands of them a second. */
+  /** Creates only one promise per message, since a relay sends many thousands a second. */
   const send = (sent: Sent): Promise<DispatchOutcome> =>
     new Promise((resolve) => {
       batcher.publish(new Waiting(sent, resolve))

@@ -21,7 +21,7 @@ export interface Bench {
   readonly clock: ManualClock
   readonly storage: MemoryStorage
   readonly broker: MemoryBroker
-  /** The memory transport with what was published and asked, call by call. */
+  /** The memory transport, with a record of each publish and probe call. */
   readonly transport: Transport & {
     readonly calls: (readonly OutboundMessage[])[]
     readonly probes: string[]

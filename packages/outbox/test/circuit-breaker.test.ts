@@ -56,7 +56,7 @@ describe('the circuit breakers of an outbox', () => {
   })
 
   it.each([publishFailures.cancelled, publishFailures.closed, publishFailures.orderHeld])(
-    'do not count %j, which is the doing of this side',
+    'do not count %j, which has a local cause',
     async (failure) => {
       const all = bench()
       const { gauges, telemetry } = gauged()
@@ -72,7 +72,7 @@ describe('the circuit breakers of an outbox', () => {
     },
   )
 
-  it('count a publish that our own deadline ended, and give its attempt back', async () => {
+  it('count a publish that times out, and release its message without using an attempt', async () => {
     const all = bench()
     const { gauges, telemetry } = gauged()
     all.broker.faults.setBlocked(true)
@@ -91,7 +91,7 @@ describe('the circuit breakers of an outbox', () => {
     await subject.stop()
   })
 
-  it('republish what is ambiguous one at a time, so that one message cannot take the attempts of others', async () => {
+  it('republish ambiguous messages one at a time, so that one cannot use up the attempts of others', async () => {
     const all = bench()
     let underWay = 0
     let most = 0

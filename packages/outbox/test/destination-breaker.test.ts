@@ -8,7 +8,7 @@ interface Arranged {
   readonly clock: ManualClock
   readonly changes: boolean[]
   readonly probes: PromiseWithResolvers<undefined>[]
-  /** Fails so often that it breaks; answers the generation that was admitted before. */
+  /** Records failures until the breaker opens; returns the generation from before it opened. */
   readonly break: () => Promise<number>
   /** Lets the next probe end. */
   readonly answer: (reachable: boolean) => Promise<void>
@@ -49,7 +49,7 @@ function arrange(failureThreshold = 3): Arranged {
 }
 
 describe('the breaker of a destination', () => {
-  it('breaks after the threshold of failures in a row, and not before', async () => {
+  it('opens at the threshold of consecutive failures, and not before', async () => {
     const { breaker, changes } = arrange()
     const first = breaker.admitting ?? 0
     expect(await breaker.failed(first)).toBe(500)
@@ -60,7 +60,7 @@ describe('the breaker of a destination', () => {
     expect(changes).toEqual([true])
   })
 
-  it('forgets failures when the broker answers in between', async () => {
+  it('resets the failure count after a success', async () => {
     const { breaker, clock } = arrange()
     const first = breaker.admitting ?? 0
     await breaker.failed(first)
@@ -72,7 +72,7 @@ describe('the breaker of a destination', () => {
     expect(breaker.open).toBe(false)
   })
 
-  it('asks by one probe, however many messages wait, and closes when it is answered', async () => {
+  it('sends one probe, however many messages wait, and closes when it succeeds', async () => {
     const arranged = arrange()
     const { breaker, clock, changes, probes } = arranged
     await arranged.break()
@@ -106,7 +106,7 @@ describe('the breaker of a destination', () => {
     expect(breaker.open).toBe(true)
   })
 
-  it('does not close a newer break for an outcome of an older generation', async () => {
+  it('stays open after an outcome of an older generation', async () => {
     const arranged = arrange()
     const { breaker, clock } = arranged
     const old = await arranged.break()
@@ -125,7 +125,7 @@ describe('the breaker of a destination', () => {
     expect(breaker.open).toBe(true)
   })
 
-  it('does not let an outcome of an older generation hinder the probe, count or be forgotten', async () => {
+  it('does not let outcomes of an older generation affect the probe or the failure count', async () => {
     const arranged = arrange()
     const { breaker, clock, changes } = arranged
     const old = await arranged.break()
@@ -144,7 +144,7 @@ describe('the breaker of a destination', () => {
     expect(changes).toEqual([true, false])
   })
 
-  it('asks for every doubt while it is closed, and moves for none of the answers', async () => {
+  it('shares one probe among reachability checks while closed, and stays closed if it fails', async () => {
     const arranged = arrange(1)
     const { breaker, probes } = arranged
     const asked = Promise.all([breaker.reachable(), breaker.reachable()])
@@ -153,7 +153,7 @@ describe('the breaker of a destination', () => {
     expect([probes.length, breaker.open]).toEqual([1, false])
   })
 
-  it('keeps its times when the time of day jumps', async () => {
+  it('keeps its probe schedule when the wall clock jumps', async () => {
     const arranged = arrange()
     const { breaker, clock } = arranged
     await arranged.break()

@@ -3,7 +3,7 @@ import { sleep } from '@litebus/core/adapter'
 import { answering, bench, orderPlaced } from './arrange.ts'
 
 describe('a destination that cannot be reached', () => {
-  it('for 15 minutes dead-letters nothing, loses nothing, spends no attempt and stops no other destination', async () => {
+  it('for 15 minutes causes no dead letters, losses or used attempts, and blocks no other destination', async () => {
     const { broker, clock, logged, outbox, relay, stands, transport, waiting } = bench([{ name: 'other' }])
     let blocked = true
     const half = {
@@ -47,7 +47,7 @@ describe('a destination that cannot be reached', () => {
     await subject.stop()
   })
 
-  it('stops no other destination while its probes take long', async () => {
+  it('blocks no other destination while its probes are slow', async () => {
     const { clock, outbox, relay, stands, transport } = bench()
     const failure = { category: 'DEPENDENCY', code: 'CONNECTION_LOST' } as const
     const half = answering(transport, ({ destination }) =>
@@ -69,7 +69,7 @@ describe('a destination that cannot be reached', () => {
     await subject.stop()
   })
 
-  it('because the broker is down is not asked for every message, and everything goes out when it is back', async () => {
+  it('because the broker is down is not tried for every message, and all are published after recovery', async () => {
     const { broker, clock, outbox, relay, transport, waiting } = bench()
     broker.faults.setReachable(false)
     broker.faults.dropConnections()
@@ -88,7 +88,7 @@ describe('a destination that cannot be reached', () => {
     await subject.stop()
   })
 
-  it('because the broker takes no publishes gives attempts back after the timeout', async () => {
+  it('because the broker blocks publishes has its messages released after the timeout, using no attempt', async () => {
     const { broker, clock, outbox, relay, stands, waiting } = bench()
     broker.faults.setBlocked(true)
     const receipt = await outbox.enqueue(orderPlaced, { id: '1' })

@@ -5,7 +5,7 @@ import { bench } from './arrange.ts'
 const silent = () => new Promise<void>(() => undefined)
 const refusing = () => Promise.reject(new TransportUnavailableError('connection refused'))
 
-/** Starts a relay that has nothing to publish, and returns what it says about its broker within five seconds. */
+/** Starts a relay that has nothing to publish, and returns what it logs about its broker within five seconds. */
 async function reasonsOf(probe: () => Promise<void>, { stopsAtOnce = false } = {}) {
   const { relay, transport, clock, logged } = bench()
   const idle = relay({ transport: { ...transport, probe } })
@@ -20,11 +20,11 @@ describe('a relay with nothing to publish', () => {
   it.each([
     ['refuses', refusing, 'connection refused'],
     ['never answers', silent, 'found no answer'],
-  ])('says in one line that its broker %s at the start', async (_, probe, reason) => {
+  ])('logs one line if its broker %s at startup', async (_, probe, reason) => {
     expect(await reasonsOf(probe)).toEqual([expect.stringContaining(reason)])
   })
 
-  it('says nothing of a broker that answers, or after a stop', async () => {
+  it('logs nothing if the broker responds, or after a stop', async () => {
     expect(await reasonsOf(() => Promise.resolve())).toEqual([])
     expect(await reasonsOf(silent, { stopsAtOnce: true })).toEqual([])
   })

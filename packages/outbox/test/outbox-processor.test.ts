@@ -5,7 +5,7 @@ import { createOutbox, createOutboxProcessor } from '../src/index.ts'
 import { bench, orderPlaced, type Order } from './arrange.ts'
 
 describe('construction', () => {
-  it('wants exactly one of transport and dispatcher', () => {
+  it('requires exactly one of transport and dispatcher', () => {
     const { storage, transport } = bench()
     const dispatcher = { dispatch: () => ({ kind: 'succeeded' }) as const }
     expect(() => createOutboxProcessor({ store: storage.outbox })).toThrow(
@@ -25,7 +25,7 @@ describe('construction', () => {
   })
 })
 
-it('keeps what a wrong resolver could not route, and says so', async () => {
+it('keeps a message that a faulty resolver cannot route, and logs it', async () => {
   const { logged, outbox, relay, stands } = bench()
   const { id } = await outbox.enqueue(orderPlaced, { id: '1' })
   const resolve = () => Promise.resolve({ destination: 'billing' }) as never
@@ -36,7 +36,7 @@ it('keeps what a wrong resolver could not route, and says so', async () => {
   ])
 })
 
-it('publishes what a newer version of the service has enqueued, though it validates what it knows', async () => {
+it('publishes messages of unknown contracts and versions even if validation is on', async () => {
   const { clock, relay, storage, waiting } = bench()
   const newer = defineContract<Order>({ name: 'orders', version: 2 })
   const another = defineContract<Order>({ name: 'other', version: 1 })
@@ -57,21 +57,21 @@ describe('the content type of a message whose contract has a serializer', () => 
   }
   const binary = defineContract<Order>({ name: 'orders', version: 1, serializer })
 
-  it('is announced by a relay that knows no contracts', async () => {
+  it('is published by a relay that knows no contracts', async () => {
     const { relay, storage, waiting } = bench()
     await createOutbox({ store: storage.outbox, contracts: [binary] }).enqueue(binary, { id: '1' })
     await relay().processPending()
     expect(waiting('orders')[0]?.contentType).toBe('application/x-protobuf')
   })
 
-  it('is that of the contract in validate where an earlier version has stored none', async () => {
+  it('comes from the contract in validate if an earlier version stored none', async () => {
     const { outbox, relay, waiting } = bench()
     await outbox.enqueue(orderPlaced, { id: '1' })
     await relay({ validate: [binary] }).processPending()
     expect(waiting('orders')[0]?.contentType).toBe('application/x-protobuf')
   })
 
-  it('gives way to the option of the relay', async () => {
+  it('is overridden by the option of the relay', async () => {
     const { relay, storage, waiting } = bench()
     await createOutbox({ store: storage.outbox, contracts: [binary] }).enqueue(binary, { id: '1' })
     await relay({ validate: [binary], contentType: 'application/vnd.orders' }).processPending()
@@ -79,7 +79,7 @@ describe('the content type of a message whose contract has a serializer', () => 
   })
 })
 
-it('publishes nothing any more once its lease is over and another relay may have done it', async () => {
+it('does not publish after its lease has expired, since another relay may have published the message', async () => {
   const { broker, clock, outbox, relay, storage, transport, waiting } = bench()
   const probe = Promise.withResolvers<undefined>()
   const { id } = await outbox.enqueue(orderPlaced, { id: '1' })
@@ -108,14 +108,14 @@ describe('hooks', () => {
     expect(await stands(id)).toBe('succeeded 1')
   })
 
-  it('park it where that is asked for', async () => {
+  it('park the message if configured to', async () => {
     const { outbox, relay, stands } = bench()
     const { id } = await outbox.enqueue(orderPlaced, { id: '1' })
     await relay({ hooks: failing, onHookFailure: 'deadLetter' }).processPending()
     expect(await stands(id)).toBe('parked 1')
   })
 
-  it('park by default what is dispatched in this process', async () => {
+  it('park the message by default with an in-process dispatcher', async () => {
     const { outbox, relay, stands } = bench()
     const { id } = await outbox.enqueue(orderPlaced, { id: '1' })
     const dispatcher = { dispatch: () => ({ kind: 'succeeded' }) as const }
@@ -148,7 +148,7 @@ describe('validation before a publish', () => {
     },
   })
 
-  it('parks at once what the schema refuses, and publishes the rest unchanged', async () => {
+  it('parks messages that fail their schema at once, and publishes the rest unchanged', async () => {
     const { outbox, relay, stands, waiting } = bench()
     const bad = await outbox.enqueue(orderPlaced, { id: 'bad' })
     const good = await outbox.enqueue(orderPlaced, { id: 'good' })
@@ -160,7 +160,7 @@ describe('validation before a publish', () => {
     expect(waiting('orders')).toHaveLength(1)
   })
 
-  it('does not happen unless it is asked for', async () => {
+  it('is off by default', async () => {
     const { outbox, relay, waiting } = bench()
     await outbox.enqueue(orderPlaced, { id: 'bad' })
     await relay().processPending()
@@ -169,7 +169,7 @@ describe('validation before a publish', () => {
 })
 
 describe('batches', () => {
-  it('of two leases are under way at a time: one is sent while the other waits for its confirms', async () => {
+  it('of two lease calls overlap: one is sent while the other waits for its confirms', async () => {
     const { broker, outbox, relay, waiting } = bench()
     for (const id of ['1', '2', '3', '4', '5']) await outbox.enqueue(orderPlaced, { id })
     const confirm = broker.faults.holdConfirms()

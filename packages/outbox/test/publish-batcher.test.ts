@@ -9,7 +9,7 @@ const message = (messageId: string): OutboundMessage => ({
   headers: {},
 })
 
-/** Publishes three messages over a publisher without types, which answers as given. */
+/** Publishes three messages through an untyped publisher that returns the given result. */
 function statusesOf(answer: () => Promise<unknown>, aborted = false): Promise<Record<string, string>> {
   const statuses: Record<string, string> = {}
   return new Promise((resolve) => {
@@ -35,7 +35,7 @@ describe('a batch of publishes', () => {
     { name: 'an unknown outcome', outcome: { status: 'perhaps', failure: { code: 'X' } } },
     { name: 'nothing', outcome: undefined },
     { name: 'null', outcome: null },
-  ])('takes $name for ambiguous, and the outcomes of the others as they are', async ({ outcome }) => {
+  ])('treats $name as ambiguous, and keeps the outcomes of the other messages', async ({ outcome }) => {
     const rejected = { status: 'rejected', failure: { category: 'UNKNOWN', code: 'NO' } }
     const answers = (): Promise<unknown> => Promise.resolve([outcome, { status: 'confirmed' }, rejected])
     expect(await statusesOf(answers)).toEqual({ a: 'ambiguous', b: 'confirmed', c: 'rejected' })
@@ -44,7 +44,7 @@ describe('a batch of publishes', () => {
 
   it.each([
     { name: 'rejects', answer: () => Promise.reject(new Error('broken')) },
-    { name: 'answers no list', answer: () => Promise.resolve(undefined) },
+    { name: 'returns no list', answer: () => Promise.resolve(undefined) },
   ])('is ambiguous as a whole when the publisher $name', async ({ answer }) => {
     expect(await statusesOf(answer)).toEqual({ a: 'ambiguous', b: 'ambiguous', c: 'ambiguous' })
   })

@@ -3,7 +3,7 @@ import { publishFailures, type OutboundMessage, type PublishOutcome } from '@lit
 import { answering, bench, id, orderPlaced } from './arrange.ts'
 
 const confirmed: PublishOutcome = { status: 'confirmed' }
-/** A refusal that is about the message and may pass. */
+/** A transient rejection caused by the message. */
 const refused: PublishOutcome = { status: 'rejected', failure: { category: 'CONFLICT', code: 'REFUSED' } }
 const ambiguous: PublishOutcome = { status: 'ambiguous', failure: publishFailures.connectionLost }
 
@@ -15,7 +15,7 @@ describe('a publish that is', () => {
     expect(await stands(receipt.id)).toBe('succeeded 1')
   })
 
-  it('rejected spends an attempt, and the last one parks the message', async () => {
+  it('rejected uses an attempt, and the last one parks the message', async () => {
     const { clock, outbox, relay, storage, stands, transport } = bench()
     const receipt = await outbox.enqueue(orderPlaced, { id: '1' })
     const subject = relay({ maxAttempts: 2, transport: answering(transport, () => refused) })
@@ -30,7 +30,7 @@ describe('a publish that is', () => {
     ])
   })
 
-  it('rejected because it can never be taken parks the message at once', async () => {
+  it('rejected permanently parks the message at once', async () => {
     const { outbox, relay, stands, transport } = bench()
     const receipt = await outbox.enqueue(orderPlaced, { id: '1' })
     const refuse = answering(transport, () => ({
@@ -57,7 +57,7 @@ describe('a publish that is', () => {
     expect(waiting('orders').filter(({ messageId }) => messageId === first)).toHaveLength(copies)
   })
 
-  it('ambiguous for many is asked about once and republished each in a call of its own', async () => {
+  it('ambiguous for many messages causes one probe, and each is republished alone', async () => {
     const { broker, outbox, relay, transport } = bench()
     broker.faults.failNextPublish({ status: 'ambiguous', times: 5 })
     await outbox.enqueueBatch(
@@ -68,7 +68,7 @@ describe('a publish that is', () => {
     expect(transport.probes).toEqual(['orders'])
   })
 
-  it('ambiguous again spends an attempt', async () => {
+  it('ambiguous twice uses an attempt', async () => {
     const { broker, outbox, relay, stands } = bench()
     broker.faults.failNextPublish({ status: 'ambiguous', times: 2 })
     const receipt = await outbox.enqueue(orderPlaced, { id: '1' })
@@ -76,7 +76,7 @@ describe('a publish that is', () => {
     expect(await stands(receipt.id)).toBe('retryScheduled 1')
   })
 
-  it('ambiguous while the destination cannot be reached gives the attempt back', async () => {
+  it('ambiguous while the destination is unreachable uses no attempt', async () => {
     const { outbox, relay, stands, transport } = bench()
     const receipt = await outbox.enqueue(orderPlaced, { id: '1' })
     const lost = { ...answering(transport, () => ambiguous), probe: () => Promise.reject(new Error('gone')) }
@@ -96,7 +96,7 @@ describe('a publish that is', () => {
     expect(await stands(receipt.id)).toBe('succeeded 1')
   })
 
-  it('answered by a throw, or for fewer messages than were given, is ambiguous for those', async () => {
+  it('left without an outcome, because the publisher throws or returns too few, is ambiguous', async () => {
     const { outbox, relay, transport } = bench()
     await outbox.enqueueBatch(
       ['1', '2'].map((number) => ({ contract: orderPlaced, message: { id: number } })),
@@ -163,7 +163,7 @@ describe('messages of one ordering key', () => {
     expect(published).toEqual([id(1), id(2)])
   })
 
-  it('of two tenants in one call do not close the destination when one holds back the other', async () => {
+  it('of two tenants in one call do not open the breaker when one holds back the other', async () => {
     const { clock, logged, outbox, relay, transport } = bench()
     for (const tenantId of ['a', 'b']) {
       await outbox.enqueue(orderPlaced, { id: tenantId }, { orderingKey: 'k', tenantId })

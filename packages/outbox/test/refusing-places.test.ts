@@ -18,47 +18,50 @@ async function enqueue({ outbox }: Bench, count: number): Promise<void> {
   )
 }
 
-describe('a destination that refuses whatever comes', () => {
+describe('a destination that rejects every message', () => {
   it.each([
     ['is full', publishFailures.brokerRefused],
-    ['is not there', publishFailures.destinationMissing],
-    ['leads nowhere', publishFailures.unroutable],
-    ['may not be used', { category: 'AUTHORIZATION', code: 'ACCESS_REFUSED' } as const],
-  ])('and %s costs no message an attempt in an hour, and gets all of them then', async (_name, failure) => {
-    const subject = bench()
-    const { clock, logged, relay, storage, transport } = subject
-    await enqueue(subject, 90)
-    let refuses = true
-    let calls = 0
-    const relaying = relay({
-      maxAttempts: 2,
-      transport: answering(transport, () => {
-        calls += 1
-        return refuses ? { status: 'rejected', failure } : confirmed
-      }),
-    })
-    relaying.start()
-    for (let minute = 0; minute < 60; minute++) await clock.advance(60_000)
-    expect(await storage.outbox.statusCounts()).toMatchObject({ awaiting: 90, parked: 0 })
-    expect((await storage.outbox.get(id(1)))?.attempts).toBe(0)
-    // The first batch, and then one message at a time at most each 7.5 s.
-    expect(calls).toBeLessThan(90 + 520)
-    const told = logged.filter(({ message }) => message.startsWith('destination refuses'))
-    expect(told[0]?.fields).toEqual({ destination: 'orders', code: failure.code })
-    expect(told.length).toBeLessThanOrEqual(60)
-    refuses = false
-    await clock.advance(60_000)
-    await relaying.stop()
-    expect(await storage.outbox.statusCounts()).toMatchObject({
-      awaiting: 0,
-      leased: 0,
-      retryScheduled: 0,
-      parked: 0,
-    })
-    expect(logged.at(-1)?.message).toBe('destination takes messages again')
-  })
+    ['does not exist', publishFailures.destinationMissing],
+    ['routes to no queue', publishFailures.unroutable],
+    ['denies access', { category: 'AUTHORIZATION', code: 'ACCESS_REFUSED' } as const],
+  ])(
+    'because it %s uses no attempts for an hour, and receives all messages after it recovers',
+    async (_name, failure) => {
+      const subject = bench()
+      const { clock, logged, relay, storage, transport } = subject
+      await enqueue(subject, 90)
+      let refuses = true
+      let calls = 0
+      const relaying = relay({
+        maxAttempts: 2,
+        transport: answering(transport, () => {
+          calls += 1
+          return refuses ? { status: 'rejected', failure } : confirmed
+        }),
+      })
+      relaying.start()
+      for (let minute = 0; minute < 60; minute++) await clock.advance(60_000)
+      expect(await storage.outbox.statusCounts()).toMatchObject({ awaiting: 90, parked: 0 })
+      expect((await storage.outbox.get(id(1)))?.attempts).toBe(0)
+      // The first batch, and then at most one message every 7.5 s.
+      expect(calls).toBeLessThan(90 + 520)
+      const told = logged.filter(({ message }) => message.startsWith('destination refuses'))
+      expect(told[0]?.fields).toEqual({ destination: 'orders', code: failure.code })
+      expect(told.length).toBeLessThanOrEqual(60)
+      refuses = false
+      await clock.advance(60_000)
+      await relaying.stop()
+      expect(await storage.outbox.statusCounts()).toMatchObject({
+        awaiting: 0,
+        leased: 0,
+        retryScheduled: 0,
+        parked: 0,
+      })
+      expect(logged.at(-1)?.message).toBe('destination takes messages again')
+    },
+  )
 
-  it('takes all messages again although each confirm comes later than the next trial', async () => {
+  it('receives all messages again even if each confirm arrives after the next trial has begun', async () => {
     const subject = bench()
     const { clock, relay, storage, transport } = subject
     await enqueue(subject, 90)
@@ -104,7 +107,7 @@ describe('a destination that refuses whatever comes', () => {
     await relaying.stop()
   })
 
-  it('stops no other destination, and no other routing key', async () => {
+  it('blocks no other destination or routing key', async () => {
     const subject = bench()
     const { relay, transport } = subject
     await enqueue(subject, 4)
@@ -126,7 +129,7 @@ describe('a destination that refuses whatever comes', () => {
     expect(taken).toEqual([id(2), id(3), id(4)])
   })
 
-  it('because of one message alone is tried less and less with it, and takes the others meanwhile', async () => {
+  it('because of a single message has that message retried at growing intervals, and receives the others', async () => {
     const subject = bench()
     const { clock, relay, storage, transport } = subject
     await enqueue(subject, 1)
@@ -154,7 +157,7 @@ describe('a destination that refuses whatever comes', () => {
     expect(refusals).toBeLessThan(40)
   })
 
-  it('or answers nothing gets one message at a time, and no copies of the others', async () => {
+  it('or never responds gets one message at a time, and no duplicates of the others', async () => {
     const subject = bench()
     const { clock, relay, storage, transport } = subject
     await enqueue(subject, 20)
@@ -176,7 +179,7 @@ describe('a destination that refuses whatever comes', () => {
     expect(await storage.outbox.statusCounts()).toMatchObject({ awaiting: 0, retryScheduled: 0 })
   })
 
-  it('is told apart from a message that it can never take', async () => {
+  it('is distinguished from a message that is permanently rejected', async () => {
     const subject = bench()
     const { relay, transport } = subject
     await enqueue(subject, 2)
@@ -187,7 +190,7 @@ describe('a destination that refuses whatever comes', () => {
   })
 })
 
-it('says that messages wait for a transport that its owner has closed', async () => {
+it('logs that messages are waiting when the transport has been closed', async () => {
   const subject = bench()
   await enqueue(subject, 1)
   await subject.transport.close()
@@ -197,7 +200,7 @@ it('says that messages wait for a transport that its owner has closed', async ()
   ])
 })
 
-describe('a destination that refuses messages with a routing key each', () => {
+describe('a destination that rejects messages with distinct routing keys', () => {
   it('is logged once a minute', async () => {
     const { clock, logged, outbox, relay, transport } = bench()
     await outbox.enqueueBatch(

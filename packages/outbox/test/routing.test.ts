@@ -10,7 +10,7 @@ describe('a message goes', () => {
     expect([waiting('orders').length, waiting('other').length]).toEqual([1, 1])
   })
 
-  it('where the resolver says, and where it says nothing to topic or contract', async () => {
+  it('to the route from the resolver, or else to its topic or contract name', async () => {
     const { outbox, relay, waiting } = bench()
     await outbox.enqueue(orderPlaced, { id: '1' }, { headers: { to: 'other' }, topic: 'orders' })
     await outbox.enqueue(orderPlaced, { id: '2' }, { topic: 'other' })
@@ -41,7 +41,7 @@ describe('a message goes', () => {
     expect([waiting('acme.orders').length, waiting('orders').length]).toEqual([1, 1])
   })
 
-  it('nowhere while the resolver throws: it waits with its attempt, alone', async () => {
+  it('nowhere while the resolver throws: it is deferred without using an attempt or delaying others', async () => {
     const { outbox, relay, stands } = bench()
     const bad = await outbox.enqueue(orderPlaced, { id: '1' }, { topic: 'bad' })
     const good = await outbox.enqueue(orderPlaced, { id: '2' })
@@ -59,7 +59,7 @@ describe('a message goes', () => {
 })
 
 describe('what is published', () => {
-  it('is the body byte for byte, with the headers of the wire and those of the application', async () => {
+  it('is the body byte for byte, with the LiteBus headers and the application headers', async () => {
     const { outbox, relay, transport } = bench()
     const body = new TextEncoder().encode('{ "id" : "Ω" }')
     const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
@@ -101,7 +101,7 @@ describe('what is published', () => {
     })
   })
 
-  it('travels in one call of the transport for everything that is due', async () => {
+  it('is sent in one transport call for all due messages', async () => {
     const { outbox, relay, transport } = bench()
     const items = Array.from({ length: 100 }, (_, index) => ({
       contract: orderPlaced,

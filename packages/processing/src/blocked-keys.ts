@@ -9,13 +9,13 @@ export interface BlockedKeysLog {
   close(): void
 }
 
-/** What the log works with. */
+/** Options of {@link createBlockedKeysLog}. */
 export interface BlockedKeysOptions {
   /** The store. */
   readonly store: Pick<MessageStore<never>, 'queueStatistics' | 'statusCounts'>
   /** Gets the warning. */
   readonly logger: Logger
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** Name of the processor. */
   readonly name: string

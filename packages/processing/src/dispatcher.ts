@@ -1,7 +1,7 @@
 import type { Failure } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 
-/** What a dispatcher knows besides the envelope. */
+/** The context of one dispatch. */
 export interface DispatchContext {
   /** Aborts when the lease is lost, the execution budget is used up, or the grace period of a stop ends. */
   readonly signal: AbortSignal
@@ -10,7 +10,7 @@ export interface DispatchContext {
    * release its resources; its result is ignored.
    */
   readonly givenUp: AbortSignal
-  /** Aborts as soon as a stop is asked for. */
+  /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /**
    * Restarts the execution budget after a wait, for example for a transaction. Returns false if the lease expired or
@@ -28,12 +28,12 @@ export interface DispatchContext {
  * The outcome of one dispatch.
  *
  * - `succeeded`: complete the message.
- * - `failed`: spends the attempt; retried after `retryAfterMs` or the backoff while attempts are left.
+ * - `failed`: uses an attempt; retried after `retryAfterMs` or the backoff while attempts are left.
  * - `rejected`: parked at once.
- * - `unavailable`: not the fault of the message: the attempt is given back and the message is due after `delayMs`.
+ * - `unavailable`: not the fault of the message: no attempt is used, and the message is due after `delayMs`.
  * - `settled`: the dispatcher completed the message itself, in a transaction of the store.
  * - `leaseLost`: the dispatcher found that the lease is lost; nothing was written.
- * - `persistFailed`: the dispatch was done but its completion failed or is unknown; the lease runs out.
+ * - `persistFailed`: the dispatch was done but its completion failed or is unknown; the lease is left to expire.
  */
 export type DispatchOutcome =
   | { readonly kind: 'succeeded' }
@@ -59,7 +59,7 @@ export type DispatchOutcome =
 export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
-  /** Called once when the processor's loop starts; `stopping` aborts as soon as a stop is asked for. */
+  /** Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. */
   onStart?(stopping: AbortSignal): void
   /** Called once when the processor has stopped. */
   close?(): void

@@ -18,7 +18,7 @@ export interface ProcessorStopReport {
 
 /** How long a stop waits. */
 export interface StopPatience {
-  /** How long handlers may go on, in milliseconds. */
+  /** How long handlers may keep running, in milliseconds. */
   readonly graceMs: number
   /** How long handlers may take to end after their signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
@@ -26,7 +26,7 @@ export interface StopPatience {
 
 /** The parts of a processor that a stop shuts down. */
 export interface EndWorkOptions {
-  /** Rows held. */
+  /** Rows that this processor holds. */
   readonly held: HeldLeases
   /** Rows whose settle or release has failed since the stop began. */
   readonly unpersisted: readonly HeldWork[]
@@ -40,7 +40,7 @@ export interface EndWorkOptions {
   readonly watch: ExecutionWatch
   /** Logs the messages that the stop leaves unsettled. */
   readonly trouble: TroubleLog
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
 }
 

@@ -10,7 +10,7 @@ export interface ExecutionWatch {
   stop(): void
 }
 
-/** What a watch works with. */
+/** Options of {@link createExecutionWatch}. */
 export interface ExecutionWatchOptions {
   /** Held leases. */
   readonly held: HeldLeases
@@ -20,9 +20,9 @@ export interface ExecutionWatchOptions {
   readonly abortWaitMs: number
   /** Longest interval between checks, in milliseconds. */
   readonly heartbeatMs: number
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Most dispatches at a time. */
+  /** Maximum number of concurrent dispatches. */
   readonly concurrency: number
   /** Called when every slot has run the same dispatch for over five minutes; at most every ten minutes. */
   readonly onStandstill: () => void

@@ -17,21 +17,21 @@ export interface Heartbeat {
   stop(): void
 }
 
-/** What a heartbeat works with. */
+/** Options of {@link createHeartbeat}. */
 export interface HeartbeatOptions {
   /** The store. */
   readonly store: Pick<MessageStore, 'renew'>
   /** Held leases. */
   readonly held: HeldLeases
-  /** Lease calls under way. */
+  /** Lease calls in flight. */
   readonly leaseCalls: LeaseCalls
   /** Interval in milliseconds. */
   readonly heartbeatMs: number
   /** Duration of a lease in milliseconds. */
   readonly leaseMs: number
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Where trouble is logged. */
+  /** Logs store failures. */
   readonly trouble: TroubleLog
   /** Called once for each row whose lease is lost, or has expired locally. */
   readonly onLost: (work: HeldWork) => void

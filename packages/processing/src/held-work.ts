@@ -4,11 +4,11 @@ import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
 /** What all rows of one processor share. */
 export interface WorkTerms {
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** How long a dispatch may run before its signal is aborted, in milliseconds. */
   readonly executionBudgetMs: number
-  /** Aborts as soon as a stop is asked for. */
+  /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /** Runs the `afterDispatch` hook. */
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
@@ -48,7 +48,7 @@ export class HeldWork {
   readonly #terms: WorkTerms
   readonly #context = new WorkContext(this)
 
-  /** Takes a leased row into this process. */
+  /** Creates the local state of a newly leased row. */
   constructor(
     envelope: LeasedEnvelope,
     pass: Pass,
@@ -82,7 +82,7 @@ export class HeldWork {
     return this.#context.isEnding
   }
 
-  /** Aborts as soon as a stop is asked for. */
+  /** Aborts as soon as a stop is requested. */
   get stopping(): AbortSignal {
     return this.#terms.stopping
   }
@@ -203,7 +203,7 @@ export interface PassSummary {
   readonly deadLettered: number
   /** Released without using an attempt: stopped, not started, or destination unavailable. */
   readonly released: number
-  /** Left to a new owner. */
+  /** Lease lost; the message is left to its next owner. */
   readonly leaseLost: number
   /** Those of `leaseLost` whose dispatch had ended, so that its outcome was not stored. */
   readonly outcomeLost: number

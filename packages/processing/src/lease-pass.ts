@@ -21,7 +21,7 @@ export interface LeasedPass {
   readonly batch: LeaseBatch
 }
 
-/** What leasing works with. */
+/** Options of {@link leasePass}. */
 export interface LeasePassOptions<TTransaction> {
   /** Options of the processor. */
   readonly options: ResolvedProcessorOptions<TTransaction>
@@ -29,7 +29,7 @@ export interface LeasePassOptions<TTransaction> {
   readonly owner: string
   /** What all rows share. */
   readonly terms: WorkTerms
-  /** Rows held. */
+  /** Rows that this processor holds. */
   readonly held: HeldLeases
   /** Rows to run. */
   readonly queue: RunQueue
@@ -39,7 +39,7 @@ export interface LeasePassOptions<TTransaction> {
   readonly watch: ExecutionWatch
   /** Supplies the per-key limit and records the size of each batch. */
   readonly demand: Demand
-  /** Where a batch that comes too late is logged. */
+  /** Logs a batch whose leases expired before it arrived. */
   readonly trouble: TroubleLog
   /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void

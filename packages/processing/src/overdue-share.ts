@@ -11,7 +11,7 @@ export interface OverdueShare {
 
 const maxRemembered = 10_000
 
-/** A quarter of the slots, at least one. */
+/** Limits such messages to a quarter of the slots, but at least one. */
 export function createOverdueShare(concurrency: number): OverdueShare {
   const share = Math.max(1, Math.floor(concurrency / 4))
   const overdueOnes = new Set<string>()

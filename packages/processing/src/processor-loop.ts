@@ -3,7 +3,7 @@ import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebu
 import type { LeasedPass } from './lease-pass.ts'
 import type { TroubleLog } from './trouble-log.ts'
 
-/** What the loop works with. */
+/** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
   /** Leases one batch and starts it. */
   readonly lease: () => Promise<LeasedPass>
@@ -13,23 +13,23 @@ export interface ProcessorLoopOptions {
   readonly isIdle: () => boolean
   /** Interrupts the loop's waits. */
   readonly wakeUp: WakeUp
-  /** Where trouble is logged. */
+  /** Logs store failures. */
   readonly trouble: TroubleLog
   /** Signals when to poll. */
   readonly store: WorkSignal
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** Longest wait between polls. */
   readonly pollMs: number
-  /** Aborts as soon as a stop is asked for. */
+  /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
-  /** Uniform in [0, 1). */
+  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
   /** Called for each fault. */
   readonly onError: () => void
   /** Whether nothing may be leased now. */
   readonly isPaused: () => boolean
-  /** Drains that were asked for. */
+  /** Pending drain requests. */
   readonly drains: Pick<Drains, 'latest'>
   /** Called when a drain found nothing due and nothing held. */
   readonly onDrained: () => void
@@ -114,7 +114,7 @@ export interface WakeUp {
 }
 
 /** Shared abort reason: without one, every abort would create an error with a stack trace. */
-const woken = new DOMException('something else is to be done', 'AbortError')
+const woken = new DOMException('the processor loop was woken', 'AbortError')
 
 /** Starts with no wake-up pending. */
 export function createWakeUp(): WakeUp {

@@ -47,7 +47,7 @@ export interface Processor extends AsyncDisposable {
   processPending(): Promise<PassSummary>
   /** Stops leasing. Resolves when all held messages are done, or earlier if a resume, drain or stop ends the pause. */
   pause(): Promise<void>
-  /** Leases again. */
+  /** Resumes leasing. */
   resume(): void
   /**
    * Processes all due messages, then pauses. Resolves with true if none were left, and with false if `timeoutMs`
@@ -239,7 +239,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const failing = trouble.current
       if (failing.length === 0) return Promise.resolve()
       throw new StoreUnavailableError(
-        `expected processor ${options.name} to do its work, found that this fails: ${failing.join(', ')}`,
+        `expected processor ${options.name} to be healthy, found failing store operations: ${failing.join(', ')}`,
       )
     },
     start() {

@@ -10,7 +10,7 @@ export interface QueueGaugesOptions {
   >
   /** Receives the gauges. With `noTelemetry` the store is never queried. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
 }
 

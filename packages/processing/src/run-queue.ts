@@ -2,7 +2,7 @@ import type { HeldWork } from './held-work.ts'
 
 /** Rows waiting for a worker. Rows of one ordering key are handed out one at a time, in order. */
 export interface RunQueue {
-  /** Rows that wait for nothing but a worker. */
+  /** Rows that can start as soon as a worker is free. */
   readonly startable: number
   /** Rows that wait for another one of their key. */
   readonly behind: number
@@ -16,7 +16,7 @@ export interface RunQueue {
   hasFreed(work: HeldWork): boolean
   /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
   cutKey(work: HeldWork): HeldWork[]
-  /** Takes everything out. */
+  /** Removes and returns all queued rows. */
   drain(): HeldWork[]
 }
 

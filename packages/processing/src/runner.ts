@@ -33,9 +33,9 @@ export interface Runner {
   readonly giveUp: (work: HeldWork) => void
 }
 
-/** What a runner works with. */
+/** Options of {@link createRunner}. */
 export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
-  /** Most dispatches at a time. */
+  /** Maximum number of concurrent dispatches. */
   readonly concurrency: number
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
@@ -43,13 +43,13 @@ export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /** Rows to run. */
   readonly queue: RunQueue
-  /** Rows held. */
+  /** Rows that this processor holds. */
   readonly held: HeldLeases
-  /** Lease calls under way. */
+  /** Lease calls in flight. */
   readonly leaseCalls: LeaseCalls
-  /** Where outcomes go. */
+  /** Persists outcomes. */
   readonly settler: Settler
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** Measurements. */
   readonly metrics: ProcessorMetrics
@@ -277,9 +277,9 @@ const startsAtOnce = 16
 
 const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
 
-/** What one dispatch works with. */
+/** Options of {@link createDispatch}. */
 interface DispatchOptions {
-  /** Does the work. */
+  /** Processes the messages. */
   readonly dispatcher: Dispatcher
   /** Hooks around the dispatch. */
   readonly hooks: DispatchHooks

@@ -16,15 +16,15 @@ export type Settlement =
   | { readonly kind: 'release'; readonly delayMs: number }
   | { readonly kind: 'none' }
 
-/** What decides a settlement besides the outcome. */
+/** Settings that determine how a dispatch outcome is stored. */
 export interface SettlementPolicy {
   /** Attempts before parking. */
   readonly maxAttempts: number
   /** Delay between attempts. */
   readonly backoff: BackoffOptions
-  /** Whether texts of errors are kept. */
+  /** Whether error texts are stored. */
   readonly keepErrorText: boolean
-  /** Uniform in [0, 1). */
+  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
 }
 

@@ -37,13 +37,13 @@ export interface Settler {
   giveUp(): void
 }
 
-/** What a settler works with. */
+/** Options of {@link createSettler}. */
 export interface SettlerOptions {
   /** The store. */
   readonly store: Pick<MessageStore, 'settle' | 'release' | 'get'>
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Where trouble is logged. */
+  /** Logs store failures. */
   readonly trouble: TroubleLog
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
@@ -61,7 +61,7 @@ interface Releasing {
   readonly onAnswer: ReleaseCallback
 }
 
-/** Starts with nothing to settle. */
+/** Creates a settler. */
 export function createSettler({ store, clock, trouble, signal }: SettlerOptions): Settler {
   const ending = new AbortController()
   const releasing = new AbortController()
@@ -162,7 +162,7 @@ interface GroupCommit<T> {
   add(entry: T): void
 }
 
-/** What a group commit works with. */
+/** Options of {@link createGroupCommit}. */
 interface GroupCommitOptions<T, A> {
   /** Its name in log lines and for health. */
   readonly operation: StoreOperation
@@ -173,9 +173,9 @@ interface GroupCommitOptions<T, A> {
    * got no answer, and may have been applied.
    */
   readonly onAnswer: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
-  /** Where trouble is logged. */
+  /** Logs store failures. */
   readonly trouble: TroubleLog
   /** Aborts when failed writes should no longer be retried. */
   readonly ending: AbortSignal

@@ -44,7 +44,7 @@ const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
   unfinished: 'UNFINISHED_AT_STOP',
 }
 
-/** What a trouble log works with. */
+/** Options of {@link createTroubleLog}. */
 interface TroubleLogOptions {
   readonly logger: Logger
   readonly clock: Clock

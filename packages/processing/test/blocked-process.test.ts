@@ -75,7 +75,7 @@ describe('a message leased again by the process that still runs it', () => {
       ...(storage.inbox as MessageStore<never>),
       async lease(request) {
         calls += 1
-        // The store counts from before a standstill that the process has not noticed.
+        // The lease expires in the store during a stall that the process has not noticed.
         const batch = await storage.inbox.lease({ ...request, leaseMs: calls === 1 ? 10 : request.leaseMs })
         if (batch.envelopes.length > 0 && calls > 1 && secondLease === 'under way') await answer.promise
         return batch

@@ -19,7 +19,7 @@ it('logs the location and cause of each dead letter, but not its content', async
   const ids = await add(undefined, undefined, undefined)
   await rejects.processPending()
   await clock.advance(100)
-  // One that ended its worker, and has no attempt left.
+  // A message that crashed its worker and has no attempts left.
   const [exhausted] = await add(undefined)
   await storage.another().inbox.lease({ owner: 'dead', limit: 1, leaseMs: 10, maxAttempts: 9 })
   await clock.advance(20)

@@ -4,10 +4,10 @@ import { createDemand } from '../src/demand.ts'
 describe('the demand for another batch', () => {
   it.each([
     ['nothing is held', [0, 0, 0], true],
-    ['one round of workers waits', [8, 8, 0], true],
-    ['more wait than slow handlers take in a while', [9, 8, 0], false],
-    ['everything that ended is yet to be settled', [0, 0, 299], true],
-    ['three batches that ended are yet to be settled', [0, 0, 300], false],
+    ['one row per worker is queued', [8, 8, 0], true],
+    ['more rows are queued than slow handlers can start soon', [9, 8, 0], false],
+    ['just under three finished batches are unsettled', [0, 0, 299], true],
+    ['three finished batches are unsettled', [0, 0, 300], false],
   ] as const)(
     'depends on the buffered and unsettled rows: %s',
     (_name, [startable, running, settling], expected) => {
@@ -40,12 +40,12 @@ describe('the demand for another batch', () => {
       })
     let nowMs = 0
     expect(limits(10, true)).toEqual([8, 16, 32, 64, 100, 100])
-    // What little there was says nothing about the handlers.
+    // A batch that was not full says nothing about handler speed.
     limits(10, false)
     expect(limits(5000, false)).toEqual([100, 100, 100, 100, 100, 100])
     limits(10, true)
     expect(limits(5000, true)).toEqual([20, 8, 8, 8, 8, 8])
-    // A lease that failed, and one that looked at a part of many keys and found little.
+    // A failed lease call, and one that scanned only some of many keys and found few rows.
     demand.limit((nowMs += 10))
     expect(demand.limit((nowMs += 10))).toBe(16)
     demand.leased(1, true)

@@ -90,7 +90,7 @@ describe('the execution budget', () => {
       maxAttempts: 1000,
     })
     subject.start()
-    // The first time each of them keeps its slot for the whole budget.
+    // On its first attempt, each message keeps its slot for the whole budget.
     for (let minute = 0; minute < 16; minute++) await clock.advance(60_000)
     expect(logged.some((line) => line.startsWith('every dispatch has been running'))).toBe(true)
     let slowest = 0

@@ -66,10 +66,10 @@ describe('application callbacks around a dispatch', () => {
 
   it.each<readonly [string, FailureClassifier]>([
     ['throws', refuse],
-    ['answers null', () => null as never],
-    ['answers an unknown category', () => ({ category: 'WEATHER', code: 'RAIN' }) as never],
-    ['answers a code that is no text', () => ({ category: 'TIMEOUT', code: 7 }) as never],
-    ['answers later', () => Promise.reject(new Error('later')) as never],
+    ['returns null', () => null as never],
+    ['returns an unknown category', () => ({ category: 'WEATHER', code: 'RAIN' }) as never],
+    ['returns a code that is not a string', () => ({ category: 'TIMEOUT', code: 7 }) as never],
+    ['returns a promise', () => Promise.reject(new Error('later')) as never],
   ])('a classifier that %s is replaced by the default classifier', async (_how, classifier) => {
     const { add, clock, processor, storage, logged } = bench()
     const [id = ''] = await add(undefined)
@@ -81,14 +81,14 @@ describe('application callbacks around a dispatch', () => {
       { category: 'DEPENDENCY', code: 'ECONNRESET' },
     ])
     expect(logged).toEqual([
-      'the failure classifier failed, the default one decides',
+      'the failure classifier failed; using the default classifier',
       'a message failed and is tried again',
     ])
   })
 
   it.each<readonly [string, unknown, object]>([
     ['nothing', undefined, { deadLettered: 1 }],
-    ['a kind that is none', { kind: 'done' }, { deadLettered: 1 }],
+    ['an unknown kind', { kind: 'done' }, { deadLettered: 1 }],
     ['a failure without a category', { kind: 'failed' }, { failed: 1 }],
     ['an unknown category', { kind: 'failed', failure: { category: 'X', code: 'Y' } }, { failed: 1 }],
   ])('a dispatcher that returns %s fails only its own message', async (_what, answer, expected) => {

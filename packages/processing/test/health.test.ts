@@ -9,7 +9,7 @@ type Store = MessageStore<MemoryTransaction>
 
 type Operation = 'renew' | 'release' | 'settle'
 
-/** A store of which one operation can be out of order. */
+/** A store in which one operation can be made to fail. */
 function failing(store: Store, broken: Operation): { readonly store: Store; down: boolean } {
   const work = <T>(operation: Operation, run: () => Promise<T>): Promise<T> =>
     state.down && operation === broken ? Promise.reject(new StoreUnavailableError('a moment')) : run()

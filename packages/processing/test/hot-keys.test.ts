@@ -53,7 +53,7 @@ describe('messages queued behind a running message with the same ordering key', 
         await sleep(clock, 100)
         return batch
       },
-      // Tells of nothing, as a connection that is lost.
+      // Sends no notifications, as if the connection were lost.
       waitForWork: (signal, maxWaitMs) => sleep(clock, maxWaitMs, signal),
     }
     const subject = processor(

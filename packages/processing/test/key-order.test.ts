@@ -6,10 +6,10 @@ const timedOut: DispatchOutcome = { kind: 'failed', failure: { category: 'TIMEOU
 
 describe('later messages of an ordering key wait for the head message', () => {
   it.each<[string, DispatchOutcome]>([
-    ['is given back', { kind: 'unavailable', delayMs: 1000 }],
-    ['has an outcome that is unknown', { kind: 'persistFailed' }],
+    ['is released', { kind: 'unavailable', delayMs: 1000 }],
+    ['has an unknown outcome', { kind: 'persistFailed' }],
     ['has lost its lease', { kind: 'leaseLost' }],
-    ['is spared by the timeout budget', timedOut],
+    ['is released because the timeout budget is used up', timedOut],
   ])('when the head message %s', async (_, outcome) => {
     const { add, processor, seen, stateOf } = bench()
     // The first one uses up the timeout budget.

@@ -6,7 +6,7 @@ import { bench, succeed, type Bench } from './arrange.ts'
 
 type Store = ProcessorOptions<MemoryTransaction>['store']
 
-/** A store that gives all rows of one lease call one generation, as one that takes it from a statement does. */
+/** A store in which all rows of one lease call share a generation, as if it were assigned per statement. */
 function sharingGenerations(store: Store): Store {
   const real = new Map<string, string>()
   const key = ({ sequence, generation }: Lease): string => `${sequence}:${generation}`
@@ -32,8 +32,8 @@ function sharingGenerations(store: Store): Store {
 }
 
 describe.each<readonly [string, (bench: Bench) => Store]>([
-  ['of its own for each row', ({ storage }) => storage.inbox],
-  ['for each lease call', ({ storage }) => sharingGenerations(storage.inbox)],
+  ['per row', ({ storage }) => storage.inbox],
+  ['per lease call', ({ storage }) => sharingGenerations(storage.inbox)],
 ])('with a store that gives a generation %s', (_which, storeOf) => {
   it('every row is renewed, settled and released under its own lease', async () => {
     const site = bench()
@@ -54,7 +54,7 @@ describe.each<readonly [string, (bench: Bench) => Store]>([
         if (place === 0) return Promise.reject(new Error('x'))
         if (place === 1) return { kind: 'rejected', failure: { category: 'REJECTED', code: 'NO' } }
         if (place === 2) return { kind: 'unavailable', delayMs: 60_000 }
-        // Longer than a lease: it stands only if it is renewed.
+        // Longer than the lease duration, so the lease survives only if it is renewed.
         if (place === 5)
           return new Promise((resolve) =>
             clock.schedule(5000, () => {

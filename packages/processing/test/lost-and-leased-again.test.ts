@@ -8,7 +8,7 @@ describe('a queued message whose lease was lost, and that this processor has lea
     let calls = 0
     const store: typeof storage.inbox = {
       ...storage.inbox,
-      // The first leases end early, as those of a process that was cut off and taken for dead.
+      // The first leases end early, as if the process had been disconnected and presumed dead.
       lease: (request) => storage.inbox.lease({ ...request, leaseMs: ++calls === 1 ? 10 : request.leaseMs }),
     }
     const end = gate()

@@ -161,7 +161,7 @@ describe('settling', () => {
     )
     subject.start()
     for (let round = 0; round < 40; round += 1) await clock.advance(25)
-    // Three batches that have ended, and the two that were leased before the third had.
+    // Three finished batches, plus the two that were leased before the third finished.
     expect(seen).toHaveLength(20)
     goOn.open()
     expect(await drained(subject, clock)).toBe(true)

@@ -83,7 +83,7 @@ describe('the loop', () => {
     await subject.stop({ graceMs: 0, abortWaitMs: 0 })
   })
 
-  it('does not hoard rows of slow handlers', async () => {
+  it('limits the rows that it prefetches for slow handlers', async () => {
     const { add, clock, processor, storage } = bench()
     await add(...none(100))
     const end = gate()

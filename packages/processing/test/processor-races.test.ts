@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import type { LeaseBatch } from '@litebus/core/adapter'
 import { bench, gate, succeed, type Bench } from './arrange.ts'
 
-/** The inbox of a bench whose next lease call answers only when it is told to, with what it found before. */
+/** A test inbox whose next lease call runs immediately, but returns its result only when the test allows. */
 function slowLook({ storage }: Bench): {
   readonly store: Bench['storage']['inbox']
   readonly looked: Promise<void>

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
 import { bench, succeed } from './arrange.ts'
 
-/** Without a crash. */
+/** Time that the same work takes without a crash. */
 const allMs = 13_000
 
 it.each(['inbox', 'outbox'] as const)(

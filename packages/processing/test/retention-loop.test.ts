@@ -3,7 +3,7 @@ import { manualClock } from '@litebus/conformance'
 import { noTelemetry } from '@litebus/core'
 import { runRetentionLoop } from '@litebus/core/adapter'
 
-/** A loop over answers in turn; afterwards there is nothing to delete. */
+/** Starts a loop whose runs return the given results in order; later runs delete nothing. */
 function loopOver(answers: readonly (number | Error)[]): {
   readonly clock: ReturnType<typeof manualClock>
   readonly calls: readonly number[]

@@ -5,7 +5,7 @@ import { bench, succeed, type Bench } from './arrange.ts'
 
 const none = (count: number): undefined[] => Array.from({ length: count }, () => undefined)
 
-/** A message whose lease ran out with its worker twice. */
+/** A message whose lease expired twice because its worker died. */
 async function ofDeadWorker({ add, clock, storage }: Bench): Promise<string> {
   const [id = ''] = await add(undefined)
   for (let death = 0; death < 2; death += 1) {
@@ -15,7 +15,7 @@ async function ofDeadWorker({ add, clock, storage }: Bench): Promise<string> {
   return id
 }
 
-/** Lets time pass until a condition holds; answers the seconds that it took. */
+/** Advances time until a condition holds; returns the elapsed seconds. */
 async function secondsUntil({ clock }: Bench, holds: () => boolean): Promise<number> {
   for (let seconds = 0; seconds < 1000; seconds += 1) {
     if (holds()) return seconds
@@ -56,7 +56,7 @@ describe('a message of a dead worker', () => {
 
   it.each([
     { handlerMs: 7000, withinSeconds: 8 },
-    // Longer than others wait at first.
+    // Several times the `patienceMs` of the suspect gate.
     { handlerMs: 25_000, withinSeconds: 120 },
   ])(
     'waits only for running handlers of $handlerMs ms, not for their whole batch',
@@ -77,7 +77,7 @@ describe('a message of a dead worker', () => {
       expect(seconds).toBeLessThanOrEqual(withinSeconds)
       await clock.advance(10)
       expect(await stateOf(id)).toBe('succeeded')
-      // What was given back for it has spent no attempt, and goes on.
+      // Messages released to make way for the suspect used no attempt, and continue.
       await secondsUntil(subject, () => seen.length > 30)
       expect(seen.filter(({ attempt }) => attempt > 1)).toHaveLength(1)
       expect(others).toContain(seen.at(-1)?.message.id)
@@ -128,7 +128,7 @@ describe('while a suspect waits', () => {
         slowest = Math.max(slowest, await secondsUntil(subject, () => seen.length > before))
       }
     }
-    // The long one, the quick ones and those of dead workers.
+    // The slow message, the fast messages, and the messages of dead workers.
     await secondsUntil(subject, () => new Set(seen.map(({ message }) => message.id)).size === 1 + 50 + 5)
     expect(slowest).toBeLessThanOrEqual(5)
     await stop(subject, busy)

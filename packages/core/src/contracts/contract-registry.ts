@@ -48,8 +48,8 @@ export interface ContractRegistry {
 }
 
 /**
- * Builds a registry. `resolve` and `decode` throw `MessageContractNotRegisteredError` for what is not known and
- * `PayloadError` for a body that cannot be read, a missing upcaster or a schema that refuses.
+ * Builds a registry. `resolve` and `decode` throw `MessageContractNotRegisteredError` for an unknown name or version,
+ * and `PayloadError` for an unreadable body, a missing upcaster or a failed schema validation.
  *
  * @throws OptionsError when two contracts have the same name and version.
  */
@@ -141,7 +141,7 @@ function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
 }
 
 /**
- * Validates a message without serializing it, for writes that bring the received bytes.
+ * Validates a message without serializing it, for writes that store the received bytes.
  *
  * @throws PayloadError when the schema refuses it.
  */

@@ -5,8 +5,8 @@ import type { MessageContract } from './message-contract.ts'
 /**
  * Declares a contract; the type of the message comes from the schema or from the type argument.
  *
- * @throws ArgumentError naming every fault: a name or version that is not valid, an option that does not exist, a schema,
- * upcaster or serializer that is none.
+ * @throws ArgumentError listing every fault: an unknown option, or an invalid name, version, schema, upcaster or
+ * serializer.
  */
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T> {
   const faults = contractFaults(contract)

@@ -1,6 +1,6 @@
 import { pathPart } from './path-part.ts'
 
-/** Places that are named at once. */
+/** Maximum number of paths in one report. */
 const mostNamed = 5
 
 /** Says what is wrong with one value, if anything. */
@@ -44,7 +44,7 @@ function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): reado
   const faults: string[] = []
   const parents: object[] = []
   const keys: (string | number)[] = []
-  /** Answers whether to go on. */
+  /** Returns whether to continue. */
   const visit = (value: unknown, key: string | number): boolean => {
     const fault = faultOf(value, typeof key === 'number')
     if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < most

@@ -8,7 +8,7 @@ export const jsonSerializer: PayloadSerializer = Object.freeze({
   contentType: 'application/json',
   serialize(message: unknown): Uint8Array {
     if (message instanceof Promise || message instanceof Map || message instanceof Set) {
-      throw new TypeError(`JSON makes {} of a ${message.constructor.name}`)
+      throw new TypeError(`JSON would serialize a ${message.constructor.name} as {}`)
     }
     const text = JSON.stringify(message) as string | undefined
     if (text === undefined) throw new TypeError(`JSON cannot carry a value of type ${typeof message}`)

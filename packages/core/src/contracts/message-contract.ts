@@ -7,7 +7,7 @@ export type Upcaster = (payload: unknown) => unknown
 export interface PayloadSerializer {
   /** MIME type on the wire. */
   readonly contentType: string
-  /** Bytes of a message. */
+  /** Serializes a message. */
   serialize(message: unknown): Uint8Array
   /** Deserializes bytes, synchronously or not; throws if they are malformed. */
   deserialize(body: Uint8Array): unknown

@@ -6,13 +6,16 @@ import type { Clock } from '../ports/clock.ts'
 import { inTime } from '../time/in-time.ts'
 import { untilAborted } from '../time/until-aborted.ts'
 
-/** What ends a wait for a client's answer. */
+/** Limits on the wait for a client's response. */
 export interface AnswerLimits {
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** How long the answer may take, in milliseconds. */
   readonly limitMs: number
-  /** Aborts when the connection is lost; the wait then rejects with its reason. @defaultValue only time ends the wait */
+  /**
+   * Aborts when the connection is lost; the wait then rejects with its reason.
+   * @defaultValue only the timeout ends the wait
+   */
   readonly lost?: AbortSignal | undefined
   /** Builds the timeout error; called once, on timeout. @defaultValue an error that names the limit */
   readonly onLate?: () => Error
@@ -20,7 +23,7 @@ export interface AnswerLimits {
 
 /**
  * Awaits a client's call until its connection is lost or its time is up. The call itself is not cancelled: `release`
- * closes what it opens too late.
+ * closes any resource that the call returns after the wait has ended.
  */
 export function answerTo<T>(
   call: Promise<T>,

@@ -26,9 +26,9 @@ export interface SettlementDriver<Ref> {
   isLost?(ref: Ref): boolean
 }
 
-/** What a ledger needs. */
+/** Options of {@link createDeliveryLedger}. */
 export interface DeliveryLedgerOptions<Ref> {
-  /** Most deliveries handed out and not settled. */
+  /** Maximum number of deliveries handed out and not yet settled. */
   readonly maxInFlight: number
   /** Settles at the broker; a rejection counts as `unknown`. */
   readonly driver: SettlementDriver<Ref>
@@ -75,9 +75,9 @@ export interface DeliveryLedger<Ref> {
   readonly waitingReturns: number
   /** Received and not handed out. */
   readonly buffered: number
-  /** A delivery came from the broker. */
+  /** Adds a delivery received from the broker. */
   add(ref: Ref, facts: DeliveryFacts): void
-  /** Stops handing out. */
+  /** Stops handing out deliveries. */
   pause(): void
   /** Resumes handing out deliveries, buffered ones first. */
   resume(): void
@@ -85,7 +85,7 @@ export interface DeliveryLedger<Ref> {
   close(): readonly Ref[]
   /** Removes and returns the buffered deliveries, in order. */
   takeUnstarted(): readonly Ref[]
-  /** Revokes every delivery handed out and forgets the buffer; returns how many were handed out and unsettled. */
+  /** Revokes every delivery handed out and clears the buffer; returns how many were handed out and unsettled. */
   revokeAll(): number
   /** Resolves when no delivery is in flight and no settlement is pending, or when the signal aborts. */
   settled(signal: AbortSignal): Promise<void>
@@ -174,7 +174,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     onSent?: () => void,
   ): Promise<SettlementResult> => {
     if (isRevoked(entry.authority)) return revoked
-    // The slot is free as soon as the settlement is sent: waiting for the answer holds no handler back.
+    // The slot is free as soon as the settlement is sent: the next handler does not wait for the broker's response.
     entry.listed?.remove()
     entry.listed = onTheirWay.add(entry)
     try {

@@ -1,6 +1,6 @@
 /** The position of a value in a {@link LinkedList}. */
 export interface ListEntry {
-  /** Removes the value; false where it was removed before. */
+  /** Removes the value; returns false if it was already removed. */
   remove(): boolean
 }
 

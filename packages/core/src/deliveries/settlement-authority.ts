@@ -18,7 +18,7 @@ export interface SettlementAuthority {
   revoke(): void
 }
 
-/** A fresh authority, held. */
+/** Creates an authority in state `held`. */
 export function createSettlementAuthority(): SettlementAuthority {
   return new OneShotAuthority()
 }

@@ -58,7 +58,7 @@ export interface AttachFailure {
   readonly final?: boolean
 }
 
-/** What a subscription works with. */
+/** Options of {@link createSubscription}. */
 export interface ManagedSubscriptionOptions<Ref> extends Pick<
   DeliveryLedgerOptions<Ref>,
   'nativeReturnDelay' | 'maxWaitingReturns'
@@ -67,7 +67,7 @@ export interface ManagedSubscriptionOptions<Ref> extends Pick<
   readonly request: SubscribeOptions
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
-  /** The adapter's part. */
+  /** The broker-specific operations. */
   readonly driver: SubscriptionDriver<Ref>
   /** Called when the number of delayed requeues that use no slot changes. */
   readonly onWaitingReturns?: (count: number) => void
@@ -95,9 +95,9 @@ export interface ManagedSubscriptionOptions<Ref> extends Pick<
   readonly logger?: Logger
   /** Fields added to each log line, besides the source. @defaultValue nothing */
   readonly logFields?: LogFields
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1). @defaultValue Math.random */
+  /** Random number source, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
@@ -114,7 +114,7 @@ export interface ManagedSubscription<Ref> extends Subscription {
   /**
    * Attaches for the first time.
    *
-   * @throws what `attach` throws; the subscription has ended then.
+   * @throws what `attach` throws; the subscription is then closed.
    */
   start(): Promise<void>
   /** Adds a delivery received from the broker. */

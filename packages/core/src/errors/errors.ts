@@ -1,6 +1,6 @@
 import { LiteBusError, type LiteBusErrorOptions } from './litebus-error.ts'
 
-/** A value passed by the caller is not what the call takes. */
+/** The caller passed an invalid argument. */
 export class ArgumentError extends LiteBusError {
   /** Builds the error with code `ARGUMENT_INVALID`. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -28,7 +28,7 @@ export class InvalidOperationError extends LiteBusError {
   }
 }
 
-/** Text that should follow a format does not. */
+/** Text does not match its required format. */
 export class FormatError extends LiteBusError {
   /** Builds the error with code `FORMAT_INVALID`. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -36,7 +36,7 @@ export class FormatError extends LiteBusError {
   }
 }
 
-/** A body that cannot be parsed, validated, lifted to the known version or serialized. */
+/** A body that cannot be parsed, validated, upcast to the registered version or serialized. */
 export class PayloadError extends LiteBusError {
   /** Builds the error with code `PAYLOAD_INVALID`. The message never quotes the payload. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -52,7 +52,7 @@ export class MessageContractNotRegisteredError extends LiteBusError {
   }
 }
 
-/** A message names no handler that could be called. */
+/** There is no callable handler for a message. */
 export class InboxDispatchError extends LiteBusError {
   /** Builds the error with code `INBOX_DISPATCH_FAILED`. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -68,7 +68,7 @@ export class InboxIngressError extends LiteBusError {
   }
 }
 
-/** The store refuses this one message, or is full by its own limit. */
+/** The store refuses this one message, or has reached its own capacity limit. */
 export class InboxStorageError extends LiteBusError {
   /** Builds the error with code `INBOX_STORAGE_REFUSED`. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -76,7 +76,10 @@ export class InboxStorageError extends LiteBusError {
   }
 }
 
-/** The store cannot work now: connection, timeout, conflict, read-only, disk or schema. Retry later. Logs show its text, not its cause. */
+/**
+ * The store is unavailable: connection, timeout, conflict, read-only, disk or schema. Retry later. Logs show its text,
+ * not its cause.
+ */
 export class StoreUnavailableError extends LiteBusError {
   /** Builds the error with code `STORE_UNAVAILABLE`. */
   constructor(message: string, options?: LiteBusErrorOptions) {
@@ -108,7 +111,7 @@ export class TopologyMismatchError extends LiteBusError {
   }
 }
 
-/** A wrapper around what a called function threw; policies look at its `cause`. */
+/** Wraps an error that a called function threw; failure policies inspect its `cause`. */
 export class InvocationError extends LiteBusError {
   /** Builds the error with code `INVOCATION_FAILED`. */
   constructor(message: string, options: { readonly cause: unknown }) {

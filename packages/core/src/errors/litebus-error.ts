@@ -3,7 +3,7 @@ import type { LiteBusErrorCode } from './error-code.ts'
 
 const brand = Symbol.for('@litebus/error')
 
-/** What an error may carry besides its message. */
+/** Optional details of an error. */
 export interface LiteBusErrorOptions {
   /** The error that led to this one. It is kept, never logged by LiteBus. */
   readonly cause?: unknown
@@ -12,11 +12,11 @@ export interface LiteBusErrorOptions {
 }
 
 /**
- * The one base of every error that LiteBus throws. Catch by {@link isLiteBusError} and {@link LiteBusError.code}:
- * both agree across duplicate installs of this package, which `instanceof` does not.
+ * The base class of every error that LiteBus throws. Catch by {@link isLiteBusError} and {@link LiteBusError.code}:
+ * unlike `instanceof`, both work across duplicate installs of this package.
  */
 export class LiteBusError extends Error {
-  /** What went wrong, for programs. */
+  /** Machine-readable error code. */
   readonly code: LiteBusErrorCode
   /** What was wrong with the delivery, for errors about one; unlike the message, it may be logged. */
   readonly deliveryFault?: DeliveryFault

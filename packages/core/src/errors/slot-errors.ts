@@ -1,12 +1,12 @@
 import { LiteBusError, type LiteBusErrorOptions } from './litebus-error.ts'
 
-/** One slot of a batch that could not be written. */
+/** One slot (message position) of a batch that could not be written. */
 export interface ConflictingSlot {
   /** 0-based index in the batch; 0 for a single message. */
   readonly index: number
   /** Message id of the slot. */
   readonly id: string
-  /** Which rule the slot hit: the idempotency key, the id, or both. */
+  /** What conflicts: the idempotency key or the id. */
   readonly on: 'key' | 'id'
 }
 
@@ -26,8 +26,8 @@ export class IdempotencyConflictError extends LiteBusError {
 }
 
 /**
- * Another transaction is writing the same key right now and its outcome is open. Nothing of the batch was
- * written; the caller's transaction is usable; retry after the other one ends.
+ * Another transaction is writing the same key right now and has not committed or rolled back yet. Nothing of the batch
+ * was written; the caller's transaction is usable; retry after the other one ends.
  */
 export class DuplicateInFlightError extends LiteBusError {
   /** The slots whose keys are being written elsewhere. */

@@ -13,9 +13,9 @@ import {
 import { jsonMember } from './json-member.ts'
 
 /**
- * Reads what clients of NestJS microservices send: `{ pattern, data }`. The pattern names the contract, one that is an
- * object by its JSON text. Such messages have no id: an ingress needs `requireStableIdentity: false`, or a producer that
- * sets one.
+ * Reads messages from NestJS microservice clients: `{ pattern, data }`. The pattern is the contract name; for an object
+ * pattern, its JSON text is used. Such messages have no id: an ingress needs `requireStableIdentity: false`, or a
+ * producer that sets one.
  */
 export function fromNestJs(options: ForeignContracts = {}): ContractOf {
   return (message) => {
@@ -33,9 +33,9 @@ export function fromNestJs(options: ForeignContracts = {}): ContractOf {
 }
 
 /**
- * Reads notifications of SNS that arrive with their envelope. Message attributes with the names of our headers give contract,
- * id, ordering key, correlation and trace. Where they name no contract, `inner` reads the message with the attributes as its
- * headers, for example `fromCloudEvents()`. Without both the subject names the contract.
+ * Reads SNS notifications that arrive in their envelope. Message attributes named like LiteBus headers supply contract,
+ * id, ordering key, correlation id and trace. If they name no contract, `inner` (for example `fromCloudEvents()`) reads
+ * the message, with the attributes as its headers. If neither yields a contract, the subject is the contract name.
  */
 export function fromSns(options: ForeignContracts & { readonly inner?: ContractOf } = {}): ContractOf {
   return (message) => {
@@ -87,7 +87,7 @@ export function fromEventBridge(options: ForeignContracts = {}): ContractOf {
 }
 
 /**
- * Reads what MassTransit sends with its envelope. The first message type names the contract, without `urn:message:`:
+ * Reads MassTransit envelopes. The first message type names the contract, without `urn:message:`:
  * `Company.Project:SubmitOrder`.
  */
 export function fromMassTransit(options: ForeignContracts = {}): ContractOf {
@@ -107,10 +107,10 @@ export function fromMassTransit(options: ForeignContracts = {}): ContractOf {
 }
 
 /**
- * Reads what Debezium writes. Rows of an outbox table that its event router has sent are named by the header `eventType`
- * (`table.fields.additional.placement: type:header:eventType`), or by their topic without one, and have the id of their
- * row. Changes of other tables are named by table and operation (`orders.created`, `.updated`, `.deleted`, `.read`); their
- * payload is the change with `before` and `after`.
+ * Reads Debezium messages. An outbox row from its event router uses the row's id, and takes its contract name from the
+ * `eventType` header (`table.fields.additional.placement: type:header:eventType`), or else from its topic. A change
+ * event of another table is named by table and operation (`orders.created`, `.updated`, `.deleted`, `.read`); its
+ * payload is the change, with `before` and `after`.
  */
 export function fromDebezium(options: ForeignContracts = {}): ContractOf {
   return (message) => {

@@ -3,7 +3,7 @@ import type { InboundMessage } from '../ports/transport-message.ts'
 import { findHeader } from '../wire/header-readers.ts'
 import { wireHeaders } from '../wire/header-names.ts'
 
-/** Name and version of a contract; a contract is one. */
+/** Name and version of a contract. A `MessageContract` satisfies this type. */
 export interface ContractName {
   /** Stable name. */
   readonly name: string
@@ -15,7 +15,7 @@ export interface ContractName {
 export interface ForeignMessage {
   /** Its contract; an unregistered one is treated like any unknown contract. */
   readonly contract: ContractName
-  /** Id that the message keeps when it is sent again. @defaultValue that of the broker */
+  /** Id that stays the same when the message is sent again. @defaultValue the broker's message id */
   readonly messageId?: string | undefined
   /** Messages of one key are handled in order. @defaultValue key, group or session of the broker */
   readonly orderingKey?: string | undefined
@@ -23,7 +23,7 @@ export interface ForeignMessage {
   readonly correlationId?: string | undefined
   /** W3C trace context. */
   readonly traceparent?: string | undefined
-  /** The payload, where it is wrapped in something else. @defaultValue the body */
+  /** The payload, if the body is an envelope around it. @defaultValue the body */
   readonly body?: Uint8Array | string | undefined
 }
 
@@ -37,9 +37,9 @@ export type ContractOf = (message: InboundMessage) => ForeignMessage | undefined
 const encoder = new TextEncoder()
 
 /**
- * The message with the headers that LiteBus reads. One that has them is left as it is.
+ * Adds LiteBus headers to a foreign message. A message that already has them is returned unchanged.
  *
- * @throws what `contractOf` throws, and a TypeError where it answers something else than it should.
+ * @throws what `contractOf` throws, or a TypeError if it returns an invalid result.
  */
 export function recognize(message: InboundMessage, contractOf: ContractOf | undefined): InboundMessage {
   if (contractOf === undefined || findHeader(message.headers, wireHeaders.contractName) !== undefined)
@@ -91,19 +91,19 @@ function wrongAnswer(part: string, expected: string, found: unknown): TypeError 
   return new TypeError(`expected ${part} of contractOf to be ${expected}, found ${typeof found}`)
 }
 
-/** Contracts by the type that a sender names; one that is not listed has the type as its name. */
+/** Maps a sender's message types to contracts. An unlisted type is used as the contract name. */
 export interface ForeignContracts {
   /** Contracts by type. @defaultValue the type itself, in version 1 */
   readonly contracts?: Readonly<Record<string, ContractName>>
 }
 
-/** The contract of a type. Names of contracts have no spaces, types of some senders do. */
+/** The contract for a sender's type. Spaces become hyphens, since contract names cannot contain them. */
 export function contractOfType(type: string, { contracts = {} }: ForeignContracts): ContractName {
   const known = Object.hasOwn(contracts, type) ? contracts[type] : undefined
   return known ?? { name: type.trim().replaceAll(/\s+/gu, '-'), version: 1 }
 }
 
-/** The body as an object, with its text; undefined where it is no JSON object. */
+/** The body as an object, with its text; undefined if it is not a JSON object. */
 export function jsonBodyOf({
   body,
 }: InboundMessage): { readonly text: string; readonly json: JsonObject } | undefined {
@@ -121,7 +121,7 @@ export function jsonBodyOf({
 /** A parsed JSON object from an external publisher. */
 export type JsonObject = Readonly<Record<string, unknown>>
 
-/** A member that is text and not empty. */
+/** Returns a member if it is a non-empty string. */
 export function textMember(json: unknown, name: string): string | undefined {
   if (typeof json !== 'object' || json === null || !Object.hasOwn(json, name)) return undefined
   const value = (json as JsonObject)[name]

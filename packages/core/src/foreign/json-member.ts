@@ -2,7 +2,7 @@
  * The raw text of the JSON object member at a path of names. Preserves member order and numbers that JavaScript would
  * round. Undefined if the member is missing.
  *
- * @throws SyntaxError where the text is no JSON.
+ * @throws SyntaxError if the text is not valid JSON.
  */
 export function jsonMember(text: string, path: readonly string[]): string | undefined {
   JSON.parse(text)
@@ -25,7 +25,7 @@ function memberOf(text: string, name: string): string | undefined {
     const key = JSON.parse(text.slice(at, keyEnd)) as string
     const start = skipSpace(text, skipSpace(text, keyEnd) + 1)
     const end = skipValue(text, start)
-    // Of several members of one name the last one counts, as in JSON.parse.
+    // If a name is repeated, the last member wins, as in JSON.parse.
     if (key === name) found = text.slice(start, end)
     at = skipSpace(text, end)
     if (text[at] === ',') at = skipSpace(text, at + 1)

@@ -24,7 +24,7 @@ export interface ErrorContext {
 /** Receives each error that a handler or dispatcher threw, for error trackers such as Sentry. */
 export type ErrorListener = (error: unknown, context: ErrorContext) => unknown
 
-/** A listener that may throw or reject: that is logged, and changes nothing for the message. */
+/** Wraps a listener: if it throws or rejects, the error is logged and does not affect the message. */
 export function isolateErrorListener(
   listener: ErrorListener | undefined,
   logger: Logger,

@@ -1,6 +1,6 @@
 import type { TraceContext } from '../messages/trace-context.ts'
 
-/** What identifies one handler at work on one message; ids of what it sends are derived from it. */
+/** Identifies one handler processing one message; the ids of messages that it sends are derived from this. */
 export interface HandlerIdentity {
   /** Id of the message that is handled. */
   readonly messageId: string
@@ -24,7 +24,7 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly attempt: number
   /** Aborts when the lease is lost, the execution budget is used up, or the grace period of a stop ends. */
   readonly signal: AbortSignal
-  /** Aborts as soon as a stop is asked for: finish, do not begin anything long. */
+  /** Aborts as soon as a stop is requested: finish the current work, and start nothing long-running. */
   readonly stopping: AbortSignal
   /** The transaction that completes the message, for transactional handlers. */
   readonly transaction?: TTransaction

@@ -10,7 +10,7 @@ export interface RegisteredHandler<TTransaction> extends Omit<
   MessageHandler<unknown, TTransaction>,
   'handle'
 > {
-  /** Does the work. */
+  /** Handles the message. */
   readonly handle: (
     message: unknown,
     context: HandlerContext<TTransaction>,
@@ -32,7 +32,7 @@ export interface HandlerRegistry<TTransaction> {
 /**
  * Builds a registry; `find` throws `InboxDispatchError` when a contract has no handler.
  *
- * @throws OptionsError when two handlers share a contract and version, or a name, and when there is none.
+ * @throws OptionsError when two handlers share a contract and version, or a name, or when the list is empty.
  */
 export function createHandlerRegistry<TTransaction>(
   handlers: readonly AnyMessageHandler<TTransaction>[],

@@ -1,12 +1,12 @@
 import { failureCode, type Failure } from '../policies/failure.ts'
 import { boundedDelayMs } from '../stores/bounded-delay.ts'
 
-/** What a handler may return. Nothing means success; a throw is a failure that the classifier names. */
+/** What a handler may return. No value means success; a thrown error is a failure, which the classifier categorizes. */
 export type HandlerResult = undefined | RetryResult | RejectResult
 
 /** The handler asks for another attempt. */
 export interface RetryResult {
-  /** Tells results apart. */
+  /** Identifies the type of result. */
   readonly kind: 'retry'
   /** Short stable code. */
   readonly code: string
@@ -16,7 +16,7 @@ export interface RetryResult {
 
 /** The handler will never be able to handle the message. */
 export interface RejectResult {
-  /** Tells results apart. */
+  /** Identifies the type of result. */
   readonly kind: 'reject'
   /** Short stable code. */
   readonly code: string
@@ -30,7 +30,7 @@ export function retry(options: { readonly code: string; readonly afterMs?: numbe
     : { kind: 'retry', code, afterMs: options.afterMs }
 }
 
-/** Parks the message: category `REJECTED`, permanent. */
+/** Dead-letters the message: category `REJECTED`, permanent. */
 export function reject(options: { readonly code: string }): RejectResult {
   return { kind: 'reject', code: failureCode(options.code) }
 }

@@ -2,7 +2,7 @@ import type { MessageContract } from '../contracts/message-contract.ts'
 import type { HandlerContext } from './handler-context.ts'
 import type { HandlerResult } from './handler-result.ts'
 
-/** What a handler function returns: a result, or nothing, at once or later. */
+/** What a handler function returns: a result or nothing, directly or as a promise. */
 export type HandlerReturn = Promise<HandlerResult> | Promise<void> | HandlerResult | void
 
 /** Handles messages of one contract. */
@@ -17,24 +17,25 @@ export interface MessageHandler<T, TTransaction = unknown> {
   readonly name?: string
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
-  /** Does the work. Returns nothing, `retry(...)` or `reject(...)`; a throw is a failure. */
+  /** Handles the message. Returns nothing, `retry(...)` or `reject(...)`; a throw is a failure. */
   readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn
 }
 
-/** A handler of any contract, as lists of handlers hold them. */
+/** A handler of any contract: the element type of handler lists. */
 export interface AnyMessageHandler<TTransaction = unknown> extends Omit<
   MessageHandler<unknown, TTransaction>,
   'handle'
 > {
-  /** Does the work; the message has the type of the contract. */
+  /** Handles the message, which has the contract's type. */
   readonly handle: (message: never, context: HandlerContext<TTransaction>) => HandlerReturn
 }
 
 /** The context of a handler that opens its own transactions. */
 export interface HandlingContext<TTransaction = unknown> extends HandlerContext<TTransaction> {
   /**
-   * Completes the message in a transaction of the handler's own, so that its effects happen once: the commit stores both,
-   * a rollback none. Call it last, await it, and let what it throws roll back. In an inbox only.
+   * Completes the message in the handler's own transaction, so that its effects happen once: a commit stores both the
+   * effects and the completion, a rollback neither. Call it last, await it, and roll back if it throws. Only available
+   * in an inbox.
    */
   readonly completeIn: (transaction: TTransaction) => Promise<void>
 }

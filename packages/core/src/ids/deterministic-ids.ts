@@ -5,7 +5,7 @@ import { nameUuids } from './uuid.ts'
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
 export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'
 
-/** What tells apart the messages that one handler sends. */
+/** The values that distinguish the messages sent by one handler. */
 export interface SendIdentity {
   /** Handler that sends. */
   readonly from: HandlerIdentity
@@ -15,7 +15,7 @@ export interface SendIdentity {
   readonly body: Uint8Array
   /** Key given by the user. */
   readonly sendKey?: string
-  /** Where it goes, where the sender says so: topic, tenant, ordering key. */
+  /** Topic, tenant and ordering key, if the sender specifies them. */
   readonly address?: readonly (string | undefined)[]
 }
 

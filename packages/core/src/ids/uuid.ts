@@ -27,14 +27,14 @@ export function normalizeUuid(text: string): string {
 /** A new UUIDv7 (RFC 9562): 48 bits of time in milliseconds, then random bits. */
 export function uuidV7(nowMs: number = Date.now()): string {
   const time = (Math.max(0, Math.floor(nowMs)) % 2 ** 48).toString(16).padStart(12, '0')
-  // A random UUID brings the variant and the random bits, from a pool that the platform keeps.
+  // `randomUUID` supplies the variant and the random bits, from the platform's entropy cache.
   return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`
 }
 
-/** Digits whose first two bits are those of the variant. */
+/** Hex digits that start with the two variant bits. */
 const variants = '89ab'
 const shortNameBytes = 1536
-/** Most bytes that a character of UTF-16 takes in UTF-8. */
+/** Maximum UTF-8 bytes per UTF-16 code unit. */
 const maxBytesPerCharacter = 3
 
 /** The UUIDv5 (RFC 9562) of a name within a namespace. */

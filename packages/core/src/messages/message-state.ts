@@ -2,7 +2,7 @@
 export type Axis = 'inbox' | 'outbox'
 
 /**
- * Where a message stands, in words common to both axes. Public names per axis:
+ * The state of a message, with the same names for inbox and outbox. The public status names are:
  *
  * | state | inbox | outbox |
  * | --- | --- | --- |

@@ -1,6 +1,6 @@
 import type { TraceContext } from './trace-context.ts'
 
-/** When a message becomes due: at once, at a time, or after a delay counted by the clock of the store. */
+/** When a message becomes due: at once, at a time, or after a delay counted by the store's clock. */
 export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 
 /** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
@@ -14,13 +14,13 @@ export interface Idempotency {
   readonly mode?: IdempotencyMode
 }
 
-/** What travels with a payload, written once and never changed. */
+/** Metadata of a message, written once and never changed. */
 export interface MessageMetadata {
   /** Tenant; absent means the unscoped partition. */
   readonly tenantId?: string
   /** Messages of one key (within a tenant) are handled one at a time, in the order in which they were written. */
   readonly orderingKey?: string
-  /** Where an outbox message goes when no resolver says otherwise. */
+  /** Destination of an outbox message, unless a resolver overrides it. */
   readonly topic?: string
   /** Id that all messages of one business conversation share. */
   readonly correlationId?: string
@@ -36,12 +36,12 @@ export interface MessageMetadata {
   readonly contentType?: string
 }
 
-/** A message as a store takes it: everything is validated and serialized before. */
+/** A message to be stored, already validated and serialized. */
 export interface NewMessage extends MessageMetadata {
   /** UUID in lower case. */
   readonly id: string
   /**
-   * The id was made for this one write, so that no other message has it and a store need not look for one.
+   * The id was generated for this write, so the store can skip the check for a duplicate id.
    *
    * @defaultValue false
    */
@@ -57,7 +57,7 @@ export interface NewMessage extends MessageMetadata {
   readonly contractName: string
   /** Positive contract version. */
   readonly contractVersion: number
-  /** Payload bytes; stored and given back unchanged. */
+  /** Payload bytes; stored and returned unchanged. */
   readonly body: Uint8Array
   /** Idempotency of this write; absent: only the id deduplicates. */
   readonly idempotency?: Idempotency
@@ -65,7 +65,7 @@ export interface NewMessage extends MessageMetadata {
   readonly visibility?: Visibility
 }
 
-/** A message as a store gives it back. */
+/** A message as read from a store. */
 export interface StoredMessage extends MessageMetadata {
   /** UUID in lower case. */
   readonly id: string
@@ -77,7 +77,7 @@ export interface StoredMessage extends MessageMetadata {
   readonly body: Uint8Array
   /** The body as text, if the store has already decoded it as UTF-8; saves decoding it again for parsing. */
   readonly text?: string
-  /** Time of the write, by the clock of the store. */
+  /** Time of the write, by the store's clock. */
   readonly createdAt: Date
   /** Idempotency key of the write. */
   readonly idempotencyKey?: string

@@ -141,7 +141,7 @@ function classifyWrappedOutage(error: Wrapped): Failure | undefined {
   return state === undefined ? undefined : { category: 'DEPENDENCY', code: `SQLSTATE_${state}` }
 }
 
-/** Network faults carry a code, or (as `fetch` and Sequelize do) wrap an error that has one. */
+/** Network errors have a code, or (as `fetch` and Sequelize do) wrap an error that has one. */
 function classifyByCode(error: object): Failure | undefined {
   const codes = [codeOf(error), codeOf((error as Error).cause), codeOf((error as Wrapped).original)]
   for (const code of codes) {

@@ -1,7 +1,6 @@
 /**
- * Why a message failed, in twelve words shared by handlers, transports and dead letters.
- * Not retryable by default: `DESERIALIZATION`, `VALIDATION`, `AUTHENTICATION`, `AUTHORIZATION`, `CONFIGURATION`,
- * `REJECTED`.
+ * Why a message failed, as one of twelve categories shared by handlers, transports and dead letters. Not retryable by
+ * default: `DESERIALIZATION`, `VALIDATION`, `AUTHENTICATION`, `AUTHORIZATION`, `CONFIGURATION`, `REJECTED`.
  */
 export type FailureCategory =
   | 'DESERIALIZATION'
@@ -41,7 +40,7 @@ export const failureCategories: readonly FailureCategory[] = Object.freeze([
   'UNKNOWN',
 ])
 
-/** Categories that end in parking at the first failure unless a profile lists them as retryable. */
+/** Categories that are dead-lettered at the first failure unless a profile lists them as retryable. */
 export const nonRetryableCategories: ReadonlySet<FailureCategory> = new Set([
   'DESERIALIZATION',
   'VALIDATION',

@@ -21,7 +21,7 @@ export function guardClassifier(
     const now = clock.monotonic()
     if (now - loggedAt < repeatMs) return
     loggedAt = now
-    logger.error('the failure classifier failed, the default one decides', { error })
+    logger.error('the failure classifier failed; using the default classifier', { error })
   }
   return (error): Failure | undefined => {
     let named: unknown

@@ -3,7 +3,7 @@ import { isLiteBusError } from '../errors/litebus-error.ts'
 import { isNewerVersion } from './newer-version.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
-/** Errors that no redelivery can cure: the delivery is discarded. */
+/** Errors that a redelivery cannot fix: the delivery is discarded. */
 const terminalCodes: readonly LiteBusErrorCode[] = [
   'CONTRACT_NOT_REGISTERED',
   'INBOX_DISPATCH_FAILED',
@@ -21,11 +21,11 @@ const terminalCodes: readonly LiteBusErrorCode[] = [
  * Decides what happens to a delivery whose acceptance failed: `true` returns it to the queue, `false` discards it.
  * Accepts any thrown value, including `undefined`, and never throws.
  *
- * Outages ({@link StoreUnavailableError}) and duplicates in flight are neither: the ingress handles them before it
- * asks. Asked anyway, the answer is to requeue.
+ * Outages ({@link StoreUnavailableError}) and duplicates in flight are handled by the ingress before it calls this
+ * function. If one is passed anyway, it is treated as retryable.
  *
- * A version that is newer than any registered one is a deployment under way: it goes back whatever the option says,
- * since a producer that is deployed first would otherwise drain its queue into nothing.
+ * A version newer than any registered one indicates a rollout in progress, so it is requeued regardless of the option.
+ * Otherwise all messages of a producer that is deployed first would be discarded.
  *
  * Source of the other rules: the LiteBus page on requeue and discard, steps 1 to 3.
  */
@@ -36,7 +36,7 @@ function shouldRequeue(error: unknown, requeueOnFailure: boolean): boolean {
   return !isLiteBusError(failure, ...terminalCodes) && !isSyntaxError(failure)
 }
 
-/** At run time a native `SyntaxError` comes from parsing. By name as well, for errors of another realm. */
+/** At run time a native `SyntaxError` comes from parsing. Also checks the name, for errors from another realm. */
 function isSyntaxError(error: unknown): boolean {
   try {
     if (error instanceof SyntaxError) return true
@@ -52,6 +52,6 @@ function isSyntaxError(error: unknown): boolean {
 export const IngressAckPolicy: {
   /** Requeue (`true`) or discard (`false`). */
   readonly shouldRequeue: (error: unknown, requeueOnFailure: boolean) => boolean
-  /** Peels wrappers; see {@link unwrapException}. */
+  /** Unwraps wrapper errors; see {@link unwrapException}. */
   readonly unwrapException: (error: unknown) => unknown
 } = Object.freeze({ shouldRequeue, unwrapException })

@@ -2,7 +2,7 @@ import type { TransportCapabilities } from '../ports/transport.ts'
 import { nonRetryableCategories, type FailureCategory } from './failure.ts'
 import type { ResolvedRetryProfile } from './retry-profile.ts'
 
-/** What a failure of one delivery leads to. */
+/** The action to take after a delivery fails. */
 export type RetryAction =
   'deadLetter' | 'reject' | 'pauseAndRetry' | 'publishToRetryDestination' | 'retryInline'
 

@@ -5,34 +5,37 @@ import type { Clock } from '../ports/clock.ts'
 import { failureCategories, type FailureCategory } from './failure.ts'
 
 /**
- * How many messages may be parked because something that the handler depends on did not answer. When none is left, a
- * consumer holds what it has and stands still, and a processor gives the last attempt back: an outage must not pour a
- * source into its dead letters.
+ * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
+ * used up, a consumer holds its deliveries and waits, and a processor releases the message without using its last
+ * attempt. This keeps an outage from dead-lettering a whole queue.
  */
 export interface TimeoutBudgetOptions {
-  /** Categories that it is for. @defaultValue TIMEOUT and DEPENDENCY */
+  /** Failure categories that the budget applies to. @defaultValue TIMEOUT and DEPENDENCY */
   readonly categories?: readonly FailureCategory[]
-  /** One message may be parked each time this has passed, in milliseconds. @defaultValue 5 minutes */
+  /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /** Messages that may be parked for each one that succeeds. @defaultValue 1 */
+  /** Dead letters added to the budget for each message that succeeds. @defaultValue 1 */
   readonly perSuccess?: number
-  /** Most that are saved up, and what it begins with. @defaultValue 10 */
+  /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number
 }
 
-/** Parking by tokens. No I/O. */
+/** A token bucket: each dead letter takes one token. No I/O. */
 export interface TimeoutBudget {
   /** Whether a failure of this category needs a token. */
   applies(category: FailureCategory): boolean
   /** Takes a token, if there is one. */
   take(): boolean
-  /** A message was handled with success. */
+  /** Records a successful message, which adds tokens. */
   succeeded(): void
   /** Milliseconds until there is a token, 0 when there is one now. */
   untilToken(): number
 }
 
-/** Starts full: a few messages that never succeed stop nobody, and an outage parks no more than `max`. */
+/**
+ * Creates a full budget: a few messages that always fail block nothing, and an outage dead-letters at most `max` before
+ * refills limit the rate.
+ */
 export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,
   clock: Pick<Clock, 'monotonic'>,
@@ -73,7 +76,7 @@ const shape: OptionShape<TimeoutBudgetOptions> = {
   max: optional.integer(10, { min: 1, max: 1_000_000 }),
 }
 
-/** The defaults, or nothing where it is switched off. */
+/** Fills in the defaults; undefined if the budget is disabled. */
 export function resolveTimeoutBudget(
   given: TimeoutBudgetOptions | false | undefined,
 ): Required<TimeoutBudgetOptions> | undefined {
@@ -81,7 +84,7 @@ export function resolveTimeoutBudget(
   return { ...defaultsOf(shape), ...definedOptions(given ?? {}) } as Required<TimeoutBudgetOptions>
 }
 
-/** Names every fault. */
+/** Adds every fault of the budget's options to `checks`. */
 export function checkTimeoutBudget(
   checks: OptionChecks,
   budget: Required<TimeoutBudgetOptions> | undefined,

@@ -1,9 +1,9 @@
 import { isLiteBusError } from '../errors/litebus-error.ts'
 
 /**
- * Peels what only wraps another error, repeatedly: invocation wrappers (code `INVOCATION_FAILED`) and aggregates
- * with exactly one inner error. No other `cause` is peeled. Total, and safe against cycles: an error that leads
- * back to itself is returned as it is.
+ * Recursively unwraps errors that only wrap another one: invocation wrappers (code `INVOCATION_FAILED`) and aggregates
+ * with exactly one inner error. No other `cause` is unwrapped. Never throws; an error that leads to a cycle is returned
+ * unchanged.
  *
  * Source of the rule: the LiteBus page on requeue and discard, step 2.
  */

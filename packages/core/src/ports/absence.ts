@@ -16,7 +16,7 @@ export interface Absence {
    * no warning.
    */
   isReported(): boolean
-  /** This part has worked. */
+  /** Records that this component has used the resource successfully. */
   end(): void
   /** Logs the warning unless the timer is cancelled in time: connecting to a firewalled host hangs instead of failing. */
   warnOfSilence(message: string, fields: LogFields): Timer
@@ -29,17 +29,17 @@ export interface Absence {
   retry<T>(attempt: () => Promise<T>, options: AbsenceRetry): Promise<T>
 }
 
-/** How {@link Absence.retry} goes on. */
+/** Options of {@link Absence.retry}. */
 export interface AbsenceRetry {
   /** The warning for each cause. */
   readonly message: string
   /** Ends the attempts. */
   readonly signal: AbortSignal
-  /** Called after each failed attempt that another one follows. */
+  /** Called after each failed attempt that will be retried. */
   readonly onMissing?: () => void
 }
 
-/** What the parts know together. */
+/** State shared by all components that use one resource. */
 interface Shared {
   readonly loggedAt: Map<string, number>
   retrying: number
@@ -76,7 +76,7 @@ export function absenceOf(
   const shared = sharedOf(thing)
   let hasWorked = false
   const claim = (cause: string): boolean => {
-    // Its line would reach nobody.
+    // A silent logger must not claim the report, or the outage would never be logged.
     if (logger === silentLogger) return false
     const now = clock.monotonic()
     if (now - (shared.loggedAt.get(cause) ?? Number.NEGATIVE_INFINITY) < remindMs) return false

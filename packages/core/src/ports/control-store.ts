@@ -1,4 +1,4 @@
-/** What operators want a named processor to do. */
+/** The state that an operator has requested for a named processor. */
 export type DesiredProcessorState = 'running' | 'paused' | 'draining'
 
 /** Desired state of processors, shared by all instances. */

@@ -1,11 +1,11 @@
 import type { SettleResult } from './lease.ts'
 import type { RetentionRequest } from './message-query.ts'
 
-/** What a claim found: free and now held, done before, or held elsewhere. */
+/** The result of claiming a key. */
 export interface DedupClaim {
-  /** `claimed`: this caller works; `completed`: work was done before; `inProgress`: another one works now. */
+  /** `claimed`: the caller holds the key; `completed`: already processed; `inProgress`: another caller holds it. */
   readonly state: 'claimed' | 'completed' | 'inProgress'
-  /** Fences completion and release. */
+  /** Fencing token for `complete` and `release`. */
   readonly generation: string
 }
 
@@ -18,15 +18,15 @@ export interface DedupHold {
 }
 
 /**
- * Deduplication for consumers without an inbox row. A key is free, held under a lease, or completed; a key whose
- * lease has expired can be claimed again, under a new generation. The clock of the store decides.
+ * Deduplication for consumers without an inbox row. A key is free, held under a lease, or completed; a key whose lease
+ * has expired can be claimed again, under a new generation. Expiry follows the store's clock.
  */
 export interface DedupStore<TTransaction = unknown> {
   /**
    * Claims a key for `leaseMs`. Never waits for a transaction that completes the key: until it has ended the key is
    * in progress.
    *
-   * @throws ArgumentError when the key or the lease make no sense.
+   * @throws ArgumentError when the key or the lease duration is invalid.
    */
   claim(key: string, leaseMs: number): Promise<DedupClaim>
   /**

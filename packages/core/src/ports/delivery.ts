@@ -1,18 +1,18 @@
 import type { InboundMessage } from './transport-message.ts'
 
 /**
- * What became of a settlement call.
+ * The result of a settlement call.
  *
  * - `settled`: the broker has it, as far as the protocol can tell.
- * - `notSent`: refused locally while the channel is still open; the authority is intact.
- * - `unknown`: it may have reached the broker; the authority is spent, redelivery decides.
- * - `revoked`: the authority was spent before, or its channel, session or assignment is gone; nothing was sent.
+ * - `notSent`: refused locally while the channel is still open; the delivery can still be settled.
+ * - `unknown`: it may have reached the broker; it cannot be settled again, and may be redelivered.
+ * - `revoked`: the delivery was already settled, or its channel, session or assignment is gone; nothing was sent.
  */
 export type SettlementResult = 'settled' | 'notSent' | 'unknown' | 'revoked'
 
-/** How a delivery goes back. */
+/** Options for requeuing a delivery. */
 export interface ReturnOptions {
-  /** Delay before it is delivered again; transports without a native one hold it that long first. */
+  /** Delay before it is delivered again; transports without native delays wait that long before requeuing. */
   readonly delayMs?: number
   /** Attempts made so far, for transports that carry them across a return. */
   readonly attempt?: number
@@ -23,8 +23,8 @@ export interface ReturnOptions {
 }
 
 /**
- * One delivery with its one-shot settlement authority: the first call that may have reached the broker takes it,
- * and no later call reaches the broker. None of the calls rejects.
+ * One delivery. It can be settled only once: after a call that may have reached the broker, later calls send nothing.
+ * None of the calls rejects.
  */
 export interface Delivery {
   /** The message. */
@@ -40,21 +40,21 @@ export interface Delivery {
   readonly formerIdentity?: string
   /** True if the source keeps the message under `deliveryId` for a while after settlement, as a log does. */
   readonly staysReadable?: boolean
-  /** True when the broker says that it was delivered before. It says nothing about earlier work. */
+  /** True when the broker says that it was delivered before. This does not tell whether it was processed. */
   readonly redelivered: boolean
-  /** How often it was delivered, 1 at first, where the broker counts. */
+  /** Number of deliveries, starting at 1, if the broker counts them. */
   readonly deliveryCount?: number
-  /** Partition that it is from, where the source has several: its order is that of the whole partition. */
+  /** Its partition, if the source has several; ordering then applies to the whole partition. */
   readonly partition?: string
   /** Attempts carried by the transport across returns. */
   readonly attempt?: number
   /** First failure carried by the transport across returns. */
   readonly firstFailureAt?: Date
-  /** Takes the message off its source. */
+  /** Acks the message, removing it from its source. */
   accept(): Promise<SettlementResult>
-  /** Gives it back for redelivery. */
+  /** Requeues the message for redelivery. */
   returnToQueue(options?: ReturnOptions): Promise<SettlementResult>
-  /** Takes it off its source without success; a native dead letter where the broker has one configured. */
+  /** Removes the message from its source as failed; the broker dead-letters it if configured to. */
   discard(options: { readonly reason: string }): Promise<SettlementResult>
   /** Extends the time for which it may be held, where the broker limits it. */
   extend?(holdMs: number): Promise<void>

@@ -7,40 +7,40 @@ import type { LogFields, Logger } from './logger.ts'
 import type { InstrumentId, Telemetry, TelemetryScope } from './telemetry.ts'
 
 /**
- * What became of a message that goes no further by itself: `discarded` (taken off its source without a copy),
- * `deadLettered` (kept where an operator can see it), `skipped` (passed over, it stays where it is), `dropped`
- * (a write that was refused after its caller had stopped waiting) or `unresolved` (the outcome at the broker is
- * unknown: it may be redelivered, even in addition to a confirmed copy).
+ * How the library gave up on a message: `discarded` (removed from its source without a copy), `deadLettered` (kept
+ * where an operator can see it), `skipped` (passed over, it stays where it is), `dropped` (a write that was refused
+ * after its caller had stopped waiting) or `unresolved` (the outcome at the broker is unknown: it may be redelivered,
+ * even in addition to a confirmed copy).
  */
 export type GivenUpAs = 'discarded' | 'deadLettered' | 'skipped' | 'dropped' | 'unresolved'
 
-/** A message that the library gives up, or several of one cause. */
+/** A message that the library gives up on, or several with the same cause. */
 export interface GivenUpMessage extends Failure {
-  /** What became of it. */
+  /** What happened to it. */
   readonly as: GivenUpAs
-  /** Its id, where one is known; of several, the last one. */
+  /** Message id, if known; for several messages, that of the last one. */
   readonly messageId?: string | undefined
   /** The queue, topic or store that it was taken from. */
   readonly place: string
-  /** How many of them. @defaultValue 1 */
+  /** Number of messages. @defaultValue 1 */
   readonly count?: number
-  /** More for the log line, within the rules of every `LogFields`. */
+  /** Extra log fields; the restrictions of `LogFields` apply. */
   readonly fields?: LogFields
 }
 
 /** Logs and counts every message that the library gives up on. */
 export interface GivenUpLog {
-  /** Counts it, and logs it: ten lines of a kind within ten seconds, then one for the rest of them. */
+  /** Counts and logs it. Logs at most ten lines of a kind in ten seconds, then one summary line for the rest. */
   report(message: GivenUpMessage): void
-  /** Logs what was not told yet. */
+  /** Logs the pending summary lines. */
   close(): void
 }
 
-/** What the log works with. */
+/** Options of {@link createGivenUpLog}. */
 export interface GivenUpLogOptions {
-  /** Gets a warning for each. */
+  /** Receives the warnings. */
   readonly logger: Logger
-  /** Gets a count for each, under `litebus.messages.given_up`. */
+  /** Counts the messages as `litebus.messages.given_up`. */
   readonly telemetry: Telemetry
   /** Scope of that counter. */
   readonly scope: TelemetryScope
@@ -60,10 +60,10 @@ const texts: Readonly<Record<GivenUpAs, string>> = {
   deadLettered: 'messages became dead letters',
   skipped: 'message skipped',
   dropped: 'message dropped',
-  unresolved: 'message unresolved: it may come again, also beside its copy',
+  unresolved: 'message unresolved: it may be redelivered, even if its copy was published',
 }
 
-/** Starts with nothing given up. */
+/** Creates the log. */
 export function createGivenUpLog(given: GivenUpLogOptions): GivenUpLog {
   const { logger, telemetry, scope, clock } = readOptions('given-up log', given, { shape, open: true })
   const lines = createBoundedLines({ clock })

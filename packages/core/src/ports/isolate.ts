@@ -69,7 +69,8 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
       return span === undefined ? noTelemetry.startSpan(...start) : isolateSpan(span, guarded)
     },
     currentTrace: () => guarded(() => telemetry.currentTrace?.()),
-    // Without it others record, and those who ask whether it is there have to see that.
+    // Define `unrecorded` only if the wrapped telemetry has it: callers check for it, and without it other
+    // instrumentations do the recording.
     ...(telemetry.unrecorded === undefined
       ? {}
       : {

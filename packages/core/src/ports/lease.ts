@@ -1,15 +1,17 @@
 import type { Failure, FailureCategory } from '../policies/failure.ts'
 import type { StoredMessage } from '../messages/new-message.ts'
 
-/** The right to work on one message until it expires. Owner and generation fence every later call. */
+/** The right to work on one message until it expires. Owner and generation are the fencing token for later calls. */
 export interface Lease {
   /** Message id. */
   readonly id: string
-  /** Position of the row in its store, decimal; orders locks. */
+  /** Position of the row in its store, decimal; determines the lock order. */
   readonly sequence: string
   /** Configured label plus random suffix of the processor that holds it. */
   readonly owner: string
-  /** Grows with every lease of a message and is never used twice for it, whatever becomes of the row. Decimal, 64 bits. */
+  /**
+   * Increases with each lease of a message and is never reused for it, whatever happens to the row. Decimal, 64 bits.
+   */
   readonly generation: string
 }
 
@@ -23,7 +25,7 @@ export interface FailureRecord {
   readonly code: string
   /** When, by the clock of the store. */
   readonly at: Date
-  /** Text of the error, as far as the processor gave it; see `errorText`. It leaves the database only for operators. */
+  /** Error text, if the processor supplied one; see `errorText`. It is read from the database only for operators. */
   readonly text?: string
 }
 
@@ -41,29 +43,30 @@ export interface LeasedEnvelope {
   readonly suspect: boolean
 }
 
-/** What a processor asks of a store. */
+/** Parameters of a lease call. */
 export interface LeaseRequest {
   /** Owner to write into the leases. */
   readonly owner: string
-  /** Most messages to lease, 1 to 10 000. */
+  /** Maximum number of messages to lease, 1 to 10 000. */
   readonly limit: number
   /** Duration of the lease in milliseconds, by the clock of the store. */
   readonly leaseMs: number
   /** A row whose lease expired with this many attempts used is parked instead of leased. */
   readonly maxAttempts: number
-  /** Most rows of one ordering key in one lease. @defaultValue 100 */
+  /** Maximum number of rows per ordering key in one lease call. @defaultValue 100 */
   readonly maxPerKey?: number
   /**
-   * What a parked message does to its key: nothing of the key is leased until the letter is purged or requeued
-   * (`block`), waiting and new rows are parked with code `KEY_PARKED` until then (`park`), or later ones go on
-   * (`skip`). @defaultValue 'block'
+   * How a dead letter affects its ordering key until it is purged or requeued: no message of the key is leased
+   * (`block`), waiting and new messages are dead-lettered with code `KEY_PARKED` (`park`), or later messages continue
+   * (`skip`).
+   * @defaultValue 'block'
    */
   readonly onKeyDeadLetter?: 'block' | 'park' | 'skip'
   /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
   readonly contracts?: readonly string[]
-  /** Ends the call early. */
+  /** Aborts the call. */
   readonly signal?: AbortSignal
 }
 
@@ -75,7 +78,7 @@ export interface ParkedMessage extends Failure {
   readonly contractName: string
 }
 
-/** What one lease call brought. */
+/** The result of one lease call. */
 export interface LeaseBatch {
   /** Leased messages; rows of one ordering key are in order. */
   readonly envelopes: readonly LeasedEnvelope[]
@@ -83,7 +86,7 @@ export interface LeaseBatch {
   readonly parked: number
   /** The parked messages that the store can identify. @defaultValue none */
   readonly parkedMessages?: readonly ParkedMessage[]
-  /** True when due rows were left because of the limit: ask again at once. */
+  /** True when due rows were left because of the limit: poll again immediately. */
   readonly more: boolean
   /**
    * True while messages wait for a suspect, or a suspect waits for them. An empty batch then does not mean an empty
@@ -94,7 +97,7 @@ export interface LeaseBatch {
   readonly nextDueInMs?: number
 }
 
-/** What became of one renewal: `skipped` means that the row was locked just now and the lease still stands. */
+/** The result of one renewal. `skipped`: the row was locked at that moment, and the lease is still valid. */
 export type RenewResult = 'renewed' | 'lost' | 'skipped'
 
 /** What one settle writes. */

@@ -26,21 +26,21 @@ export interface MessageFilter {
 export interface MessageQuery extends MessageFilter {
   /** Rows per page, 1 to 1000. @defaultValue 100 */
   readonly limit?: number
-  /** Cursor of the page before; absent for the first. */
+  /** Cursor from the previous page; absent for the first page. */
   readonly after?: string
 }
 
-/** A message with where it stands. */
+/** A message with its processing state. */
 export interface MessageRecord {
-  /** The message; when retention took its payload, the body is empty and everything optional may be absent. */
+  /** The message; if retention deleted its payload, the body is empty and everything optional may be absent. */
   readonly message: StoredMessage
-  /** Whether retention took the payload. */
+  /** Whether retention has deleted the payload. */
   readonly payload: 'stored' | 'deleted'
-  /** Where it stands. */
+  /** Its processing state. */
   readonly state: MessageState
   /** Attempts made so far since the last requeue; 0 once it has succeeded. */
   readonly attempts: number
-  /** When it becomes due, for waiting ones. */
+  /** When it becomes due, if it is waiting. */
   readonly dueAt?: Date
   /** When it succeeded or was parked. */
   readonly endedAt?: Date
@@ -60,15 +60,15 @@ export interface MessagePage {
 
 /** What a requeue did. */
 export interface RequeueResult {
-  /** Parked messages that the filter named, within the limit. */
+  /** Parked messages that matched the filter, within the limit. */
   readonly requested: number
   /** Messages that are pending again. */
   readonly requeued: number
 }
 
-/** Counts of the narrow tables, and the age of what waits. */
+/** Counts of messages that have not succeeded, by state, and the age of the oldest due one. */
 export interface StatusCounts {
-  /** Due now or in the future for the first time, and not leased. */
+  /** Waiting for the first attempt, whether due now or later. */
   readonly awaiting: number
   /** Under a lease that has not expired. */
   readonly leased: number
@@ -78,7 +78,7 @@ export interface StatusCounts {
   readonly parked: number
   /** Age of the oldest due message in milliseconds; absent when none is due. */
   readonly oldestDueAgeMs?: number
-  /** Ordering keys with a dead letter; processors under `skip` go on with them all the same. */
+  /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */
   readonly keysBlocked: number
 }
 
@@ -86,7 +86,7 @@ export interface StatusCounts {
 export interface RetentionRequest {
   /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days */
   readonly retentionMs?: number
-  /** Their identity and key are forgotten after this, in milliseconds. @defaultValue 30 days */
+  /** Their identity and key are deleted after this time, in milliseconds. @defaultValue 30 days */
   readonly dedupRetentionMs?: number
   /** Limit per run on payloads, and separately on identities. @defaultValue 10 000 */
   readonly limit?: number
@@ -96,7 +96,7 @@ export interface RetentionRequest {
 export interface RetentionResult {
   /** Payloads deleted. */
   readonly payloads: number
-  /** Identities and keys forgotten. */
+  /** Identities and keys deleted. */
   readonly identities: number
 }
 

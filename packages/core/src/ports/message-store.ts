@@ -23,7 +23,7 @@ import type {
   StatusCounts,
 } from './message-query.ts'
 
-/** What a store remembers of a write; it outlives the payload. */
+/** A store's record of a write; kept after the payload is deleted. */
 export interface StoredReceipt {
   /** Message id. */
   readonly id: string
@@ -39,9 +39,9 @@ export interface StoredReceipt {
   readonly trace?: TraceContext
 }
 
-/** What became of one slot of an append. */
+/** The result for one message of an append. */
 export interface AppendResult {
-  /** Written by this call, or found. */
+  /** Whether this call inserted the message, or it already existed. */
   readonly status: 'inserted' | 'existing'
   /** The receipt of the stored message. */
   readonly receipt: StoredReceipt
@@ -49,14 +49,14 @@ export interface AppendResult {
 
 /** Options of an append. */
 export interface AppendOptions<TTransaction> {
-  /** The caller's own open transaction; absent: a transaction of the store's own. */
+  /** The caller's own open transaction; if absent, the store uses its own. */
   readonly transaction?: TTransaction
   /**
    * `commit`: producers of one ordering key are serialized, so that their messages keep commit order. @defaultValue
    * 'happensBefore'
    */
   readonly ordering?: 'happensBefore' | 'commit'
-  /** Ends the call early; what was written then is unknown unless a transaction was passed. */
+  /** Aborts the call. Unless a transaction was passed, it is then unknown whether the messages were written. */
   readonly signal?: AbortSignal
 }
 
@@ -69,8 +69,8 @@ export interface MessageAppender<TTransaction> {
    * @throws DuplicateInFlightError when a key is being written by another transaction; likewise.
    * @throws InvalidOperationError when the passed transaction is not open.
    * @throws TransactionEndedError when it was rolled back before the write, because the caller did not wait for it.
-   * @throws InboxStorageError when the store refuses the message or is full by its own limit.
-   * @throws StoreUnavailableError when the store cannot work now.
+   * @throws InboxStorageError when the store refuses the message or has reached its own capacity limit.
+   * @throws StoreUnavailableError when the store is unavailable.
    */
   append(
     messages: readonly NewMessage[],
@@ -89,11 +89,11 @@ export interface MessageAppender<TTransaction> {
 
 /** Options of a settle. */
 export interface SettleOptions {
-  /** Ends the call early; its outcome is then unknown. */
+  /** Aborts the call; its outcome is then unknown. */
   readonly signal?: AbortSignal
 }
 
-/** Leases messages and records what became of them. */
+/** Leases messages and records their outcomes. */
 export interface MessageLeaser<TTransaction> {
   /** Leases due messages; see {@link LeaseRequest}. */
   lease(request: LeaseRequest): Promise<LeaseBatch>
@@ -104,9 +104,9 @@ export interface MessageLeaser<TTransaction> {
   /** Releases leases without using their attempts; lost leases are ignored. */
   release(leases: readonly Lease[], options?: { readonly delayMs?: number }): Promise<void>
   /**
-   * Runs `work` and the fenced completion of `lease` in one transaction of the store. A throw of `work` rolls
-   * back and is rethrown; a lost lease rolls back and answers `leaseLost`; a failed commit throws. When the signal
-   * aborts, the work is given up: the transaction is rolled back at once, whatever runs in it, and the call rejects.
+   * Runs `work` and the fenced completion of `lease` in one transaction of the store. A throw of `work` rolls back and
+   * is rethrown; a lost lease rolls back and returns `leaseLost`; a failed commit throws. When the signal aborts, the
+   * work is given up: the transaction is rolled back at once, whatever runs in it, and the call rejects.
    */
   completeInTransaction(
     lease: Lease,
@@ -114,46 +114,48 @@ export interface MessageLeaser<TTransaction> {
     options?: SettleOptions,
   ): Promise<SettleResult>
   /**
-   * Records the success of a lease in the caller's own open transaction, which commits or rolls back both. Undefined where
-   * the lease is lost; nothing was written then. @defaultValue absent: only transactions of the store complete messages
+   * Records the success of a lease in the caller's own open transaction, which commits or rolls back both. Returns
+   * undefined and writes nothing if the lease is lost.
+   * @defaultValue absent: only transactions of the store complete messages
    *
    * @throws InvalidOperationError when the passed transaction is not open.
    */
   completeIn?(lease: Lease, transaction: TTransaction): Promise<OpenCompletion | undefined>
 }
 
-/** What operators do. */
+/** Administrative operations. */
 export interface MessageAdministration {
   /**
    * One message by id.
    *
-   * @throws ArgumentError when it is no UUID.
+   * @throws ArgumentError when the id is not a UUID.
    */
   get(id: string): Promise<MessageRecord | undefined>
   /**
    * One page of messages.
    *
-   * @throws ArgumentError for a filter, a limit or a cursor that cannot be.
+   * @throws ArgumentError for an invalid filter, limit or cursor.
    */
   query(query: MessageQuery): Promise<MessagePage>
   /**
    * Makes parked messages pending again: attempts reset, history and first failure kept. At most `limit` (default 1000).
    *
-   * @throws ArgumentError for a filter or a limit that cannot be; nothing is requeued then.
+   * @throws ArgumentError for an invalid filter or limit; nothing is requeued then.
    */
   requeue(filter: MessageFilter, options?: { readonly limit?: number }): Promise<RequeueResult>
   /**
-   * Deletes messages that are not leased and answers how many. A filter without any field needs `all: true`.
+   * Deletes messages that are not leased and returns their number. A filter without any field needs `all: true`.
    *
-   * @throws ArgumentError for a filter or a limit that cannot be; nothing is deleted then.
+   * @throws ArgumentError for an invalid filter or limit; nothing is deleted then.
    * @throws InvalidOperationError for an unrestricted purge without confirmation.
    */
   purge(filter: MessageFilter, options?: { readonly all?: boolean; readonly limit?: number }): Promise<number>
   /** Counts by state. */
   statusCounts(): Promise<StatusCounts>
   /**
-   * The same for gauges, in bounded time: exact up to 10 000 messages, estimated beyond, and some seconds old. Undefined
-   * where there is no answer yet. @defaultValue `statusCounts`
+   * Like `statusCounts`, for gauges, in bounded time: exact up to 10 000 messages, estimated beyond, and possibly a few
+   * seconds stale. Undefined if no result is available yet.
+   * @defaultValue `statusCounts`
    */
   queueStatistics?(): Promise<StatusCounts | undefined>
   /** Deletes succeeded messages by the time they succeeded. */
@@ -162,18 +164,18 @@ export interface MessageAdministration {
   schemaInfo(): Promise<SchemaInfo>
 }
 
-/** Tells when to look. */
+/** Notifies a processor when to poll. */
 export interface WorkSignal {
   /**
    * Resolves when work may have arrived, at the latest after `maxWaitMs`, at once when the signal aborts. Never
    * rejects: polling goes on when the signal is degraded.
    */
   waitForWork(signal: AbortSignal, maxWaitMs: number): Promise<void>
-  /** True while a signal that is configured does not work, so that work is found by polling only. */
+  /** True while configured notifications are not working, so that work is found only by polling. */
   isWorkSignalDegraded(): boolean
 }
 
-/** One store of one axis: the composition of the narrow roles. */
+/** An inbox or outbox store: combines writing, leasing, administration and the work signal. */
 export interface MessageStore<TTransaction = unknown>
   extends MessageAppender<TTransaction>, MessageLeaser<TTransaction>, MessageAdministration, WorkSignal {
   /** Which axis this store holds. */
@@ -181,8 +183,9 @@ export interface MessageStore<TTransaction = unknown>
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**
-   * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's
-   * work for processors. @defaultValue they do
+   * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's work
+   * for processors.
+   * @defaultValue driver instrumentations record it
    */
   recordedBy?(telemetry: Telemetry): void
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */

@@ -1,24 +1,26 @@
 /**
- * How far a dead letter has come in a redrive.
+ * The progress of one dead letter in a redrive.
  *
  * - `intended`: it is about to be published. If no entry follows, the outcome is unknown.
- * - `published`: its copy was confirmed; the dead letter is still in its place.
- * - `settled`: it has left its place, or counts as gone where a log keeps it.
+ * - `published`: its copy was confirmed; the dead letter is still in its dead-letter queue.
+ * - `settled`: it was removed from its dead-letter queue, or counts as removed if the broker is a log that retains it.
  * - `kept`: it stays where it is; the outcome says why.
  */
 export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept'
 
-/** One line of the audit of redrives: who, why, from where, to where, with what outcome. Never a part of a payload. */
+/**
+ * One entry of the redrive audit log: who, why, from where, to where, with what outcome. Never contains payload data.
+ */
 export interface RedriveRecord {
-  /** The redrive. */
+  /** Id of the redrive. */
   readonly redriveId: string
   /** When the entry was written, by the writer's clock. */
   readonly at: Date
   /** Who approved it. */
   readonly approver: string
-  /** Why. */
+  /** Reason for the redrive. */
   readonly reason: string
-  /** Where the dead letter lay. */
+  /** The dead-letter queue or store that held it. */
   readonly place: string
   /** Identifies the dead letter within its dead-letter queue. */
   readonly letterId: string
@@ -26,32 +28,32 @@ export interface RedriveRecord {
   readonly messageId: string
   /** Group that it belonged to. */
   readonly groupId: string
-  /** Where it went; absent where it was purged. */
+  /** Where it was sent; absent if it was purged. */
   readonly target?: string
-  /** How far it has come. */
+  /** The step that it reached. */
   readonly step: RedriveStep
-  /** Code of what came in between, for `kept`. */
+  /** For `kept`, the code of the reason. */
   readonly outcome?: string
 }
 
-/** Which lines are read. */
+/** Selects audit entries. */
 export interface RedriveAuditFilter {
-  /** Of this redrive. @defaultValue all */
+  /** Only entries of this redrive. @defaultValue all */
   readonly redriveId?: string
-  /** Of this place. @defaultValue all */
+  /** Only entries of this dead-letter queue or store. @defaultValue all */
   readonly place?: string
-  /** Of these messages. @defaultValue all */
+  /** Only entries of these messages. @defaultValue all */
   readonly messageIds?: readonly string[]
 }
 
-/** Keeps what redrives have done, so that one that was killed can be resumed. */
+/** Records the progress of redrives, so that an interrupted one can be resumed. */
 export interface RedriveAudit {
-  /** Resolves when all lines are durable. */
+  /** Resolves when all entries are durable. */
   append(records: readonly RedriveRecord[]): Promise<void>
-  /** Lines in the order in which they were written. */
+  /** Entries in the order in which they were written. */
   read(filter: RedriveAuditFilter): AsyncIterable<RedriveRecord>
-  /** How many redrives have settled letters of a place, for each of these groups; 0 where a group is not in the answer. */
+  /** For each group, the number of redrives that settled its dead letters in `place`. A missing group means 0. */
   countRedrives(place: string, groupIds: readonly string[]): Promise<ReadonlyMap<string, number>>
-  /** Deletes lines that were written before a time, and answers how many. */
+  /** Deletes entries written before a time, and returns their number. */
   forget(before: Date): Promise<number>
 }

@@ -7,7 +7,7 @@ import type { Logger } from './logger.ts'
 import type { Telemetry } from './telemetry.ts'
 import type { Transport } from './transport.ts'
 
-/** What {@link reportMissingBroker} works with. */
+/** Options of {@link reportMissingBroker}. */
 export interface MissingBrokerOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'system' | 'probe'>
@@ -15,7 +15,7 @@ export interface MissingBrokerOptions {
   readonly logger: Logger
   /** Keeps the probe out of traces. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
 }
 

@@ -26,13 +26,13 @@ export interface Span {
   fail(errorType: string): void
   /** Ends the span. */
   end(): void
-  /** The context that messages carry which are sent within the span; absent where it is not recorded. */
+  /** Trace context for messages sent within the span; absent if the span is not recorded. */
   trace?(): TraceContext | undefined
-  /** Runs work within the span: what it starts belongs to it. @defaultValue the work runs as it is */
+  /** Runs work with this span as the parent of any spans that it starts. @defaultValue the work is called directly */
   run?<T>(work: () => T): T
 }
 
-/** What a span starts with. */
+/** Options for starting a span. */
 export interface SpanOptions {
   /** Tracer that owns the span. */
   readonly scope: TelemetryScope
@@ -60,12 +60,12 @@ export interface Telemetry {
   ): () => void
   /** Starts a span. */
   startSpan(name: string, options: SpanOptions): Span
-  /** Trace context of what runs now; messages that are written carry it. @defaultValue none */
+  /** The active trace context, which is attached to written messages. @defaultValue none */
   currentTrace?(): TraceContext | undefined
   /**
-   * Runs work whose calls to a broker or store other instrumentations should not record: `startSpan` records them, or they
-   * are housekeeping. It holds for all that the work starts, until `ended` aborts. @defaultValue it runs as it is, also where
-   * there is no span for what is recorded here
+   * Runs work whose calls to a broker or store other instrumentations should not record: `startSpan` records them, or
+   * they are housekeeping. This applies to everything that the work starts, until `ended` aborts.
+   * @defaultValue the work is called directly, so other instrumentations record it, even if LiteBus has no span for it
    */
   unrecorded?<T>(work: () => T, ended?: AbortSignal): T
 }

@@ -19,7 +19,7 @@ export type Headers = Readonly<Record<string, HeaderValue | undefined>>
  */
 export type BrokerProperties = Readonly<Record<string, string | number>>
 
-/** A message on its way to a broker. */
+/** A message to publish. */
 export interface OutboundMessage {
   /** Queue, topic or (with a routing key) exchange, as the transport names it. */
   readonly destination: string
@@ -40,7 +40,7 @@ export interface OutboundMessage {
   readonly contentType?: string
   /** Messages of one ordering key keep their order where the destination is ordered. */
   readonly orderingKey?: string
-  /** Id for a destination that deduplicates, apart from the message id. @defaultValue messageId */
+  /** Id by which a destination deduplicates, if it differs from the message id. @defaultValue messageId */
   readonly deduplicationId?: string
   /** Delay before delivery, for destinations with `delayedDelivery`. */
   readonly delayMs?: number

@@ -2,17 +2,17 @@ import type { Failure } from '../policies/failure.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutboundMessage } from './transport-message.ts'
 
-/** What a destination can do, as data: the only thing that tests, documentation and validation read. */
+/** The capabilities of a destination. Tests, documentation and validation rely on this data alone. */
 export interface TransportCapabilities {
   /** Deliveries of one key or partition come in order. */
   readonly orderedStream: boolean
-  /** A part of the stream can be paused without giving deliveries back. */
+  /** A part of the stream can be paused without requeuing deliveries. */
   readonly pausable: boolean
   /** A publish can be delayed by the broker. */
   readonly delayedDelivery: boolean
   /** Longest delay of one publish in milliseconds; 0 without `delayedDelivery`. */
   readonly maxDelayMs: number
-  /** `discard` parks the message in a dead-letter place of the broker. */
+  /** `discard` moves the message to a dead-letter queue of the broker. */
   readonly nativeDeadLetter: boolean
   /** Deliveries are settled one by one. */
   readonly perMessageAck: boolean
@@ -24,13 +24,16 @@ export interface TransportCapabilities {
    */
   readonly deliveryLimit?: number
   /**
-   * Redeliveries after which the broker may drop a message although no limit was declared here: by the version of the server,
-   * and for a source that is not declared at all it is a guess. Options are not refused for it.
+   * Redeliveries after which the broker may drop a message although no limit was declared here. Depends on the server
+   * version, and is a guess for an undeclared source. Options are never rejected because of it.
    */
   readonly undeclaredDeliveryLimit?: number
-  /** The broker parks what exceeds `deliveryLimit`, also where `discard` parks nothing. @defaultValue nativeDeadLetter */
+  /**
+   * The broker dead-letters messages that exceed `deliveryLimit`, even if `discard` does not dead-letter.
+   * @defaultValue nativeDeadLetter
+   */
   readonly parksBeyondLimit?: boolean
-  /** Nothing can be published to it, as to the subscription of a topic. @defaultValue false */
+  /** Nothing can be published to it, as with a topic's subscription. @defaultValue false */
   readonly receiveOnly?: boolean
   /**
    * A publish to it may be confirmed but not routed to any queue, as with a topic without subscriptions.
@@ -38,17 +41,17 @@ export interface TransportCapabilities {
    */
   readonly mayDropUnrouted?: boolean
   /**
-   * How long a delivery may be held before it should go back, in milliseconds: less than what the broker allows by
-   * itself. `Infinity` where holding one never costs a redelivery. Absent where that is not known.
+   * How long a delivery may be held before it should be requeued, in milliseconds; below the broker's own limit.
+   * `Infinity` if holding never causes a redelivery. Absent if unknown.
    */
   readonly maxHoldMs?: number
   /** Several messages travel in one request. */
   readonly batchPublish: boolean
-  /** Most messages of one request. */
+  /** Maximum number of messages per request. */
   readonly maxBatchMessages: number
-  /** Most bytes of one request. */
+  /** Maximum size of a request in bytes. */
   readonly maxBatchBytes: number
-  /** Most bytes of one message, body and headers. */
+  /** Maximum size of a message in bytes, including headers. */
   readonly maxMessageBytes: number
   /** Bodies travel as bytes, not as text. */
   readonly binaryBody: boolean
@@ -59,7 +62,7 @@ export interface TransportCapabilities {
 }
 
 /**
- * What became of one publish. `rejected`: the broker has not taken it, and trying again without a change may fail
+ * The outcome of one publish. `rejected`: the broker has not taken it, and trying again without a change may fail
  * again. `ambiguous`: it may or may not have been taken. An unavailable broker is `unavailable`: nothing was sent.
  */
 export type PublishOutcome =
@@ -71,8 +74,8 @@ export type PublishOutcome =
 /** Publishes with confirmation. */
 export interface TransportPublisher {
   /**
-   * Publishes in the order given and answers slot by slot; never rejects for a reason of the broker. An aborted
-   * signal makes what is not answered yet `ambiguous` (sent) or `unavailable` (not sent).
+   * Publishes in the given order and returns one outcome per message; broker failures never cause a rejection. If the
+   * signal aborts, pending messages are reported as `ambiguous` (sent) or `unavailable` (not sent).
    */
   publish(
     messages: readonly OutboundMessage[],
@@ -80,11 +83,11 @@ export interface TransportPublisher {
   ): Promise<readonly PublishOutcome[]>
 }
 
-/** What a subscription starts with. */
+/** Options of a subscription. */
 export interface SubscribeOptions {
   /** Queue, topic or subscription. */
   readonly source: string
-  /** Most deliveries handed out and not settled; the library's own cap. */
+  /** Maximum number of deliveries handed out and not yet settled; enforced by the library. */
   readonly maxInFlight: number
   /** Deliveries that the broker may push ahead. @defaultValue maxInFlight */
   readonly prefetch?: number
@@ -104,11 +107,11 @@ export interface SubscribeOptions {
    * message, the transport should keep only what it needs to settle it. @defaultValue false
    */
   readonly holdsMany?: boolean
-  /** Called when the subscription ended for good without being stopped; the reason names what to do. */
+  /** Called when the subscription has failed permanently, not when it is stopped; the error says what to do. */
   readonly onFailure?: (error: unknown) => void
   /**
-   * Called when the deliveries handed out and not settled were revoked, also by a stop: they settle nothing any more, and
-   * the broker delivers them again.
+   * Called when the unsettled deliveries are revoked, including by a stop: they can no longer be settled, and the
+   * broker redelivers them.
    */
   readonly onRevoked?: () => void
   /** Called for every change of the connection behind the subscription. */
@@ -128,9 +131,9 @@ export interface StopReport {
 export interface Subscription {
   /** Current state. */
   readonly state: SubscriptionState
-  /** Stops handing out; deliveries handed out stay valid. Resolves once no more will come. */
+  /** Stops handing out deliveries; those in flight can still be settled. Resolves once no more will come. */
   pause(): Promise<void>
-  /** Hands out again. */
+  /** Resumes handing out deliveries. */
   resume(): Promise<void>
   /**
    * Stops intake, waits up to `budgetMs` for the deliveries handed out to be settled on the same channel or
@@ -152,7 +155,7 @@ export interface TransportConsumer {
   subscribe(options: SubscribeOptions, onDelivery: (delivery: Delivery) => void): Promise<Subscription>
 }
 
-/** Looks at messages without taking them, for redrive. */
+/** Reads messages without consuming them, for redrive. */
 export interface TransportBrowser {
   /**
    * Returns up to `limit` messages of a source; fewer if their bodies exceed `maxBytes`. A browser may instead stream
@@ -183,7 +186,7 @@ export interface Transport extends AsyncDisposable {
   readonly publisher: TransportPublisher
   /** Consumes with settlement. */
   readonly consumer: TransportConsumer
-  /** Looks without taking, where the broker can. */
+  /** Reads messages without consuming them, if the broker supports it. */
   readonly browser?: TransportBrowser
   /**
    * For redrive: a consumer that does not retain messages after handing them out. Available only if the next
@@ -191,14 +194,14 @@ export interface Transport extends AsyncDisposable {
    */
   readonly scanner?: TransportConsumer
   /**
-   * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs` the
-   * destination includes the place where a publish with that delay waits. With `onlyConsumes` a broker that takes no
-   * publishes may pass.
+   * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs`, it
+   * also checks where messages published with that delay wait. With `onlyConsumes`, a broker that accepts no publishes
+   * may pass.
    */
   probe(
     destination?: string,
     options?: { readonly delayMs?: number; readonly onlyConsumes?: boolean },
   ): Promise<void>
-  /** Closes all connections; subscriptions are stopped without a budget. Idempotent. */
+  /** Closes all connections; subscriptions are stopped without waiting for unsettled deliveries. Idempotent. */
   close(): Promise<void>
 }

@@ -26,7 +26,7 @@ export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'conten
    * tenant, correlation id and trace are inherited, and the handled message becomes the cause.
    */
   readonly from?: HandlerIdentity
-  /** Tells apart two sends of one handler; otherwise body and occurrence do. */
+  /** Distinguishes the sends of one handler. Without it, they are distinguished by body and occurrence count. */
   readonly sendKey?: string
   /** At ingress: the id under which the source delivered it. */
   readonly sourceId?: string
@@ -34,7 +34,7 @@ export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'conten
 
 /** Options of a write with the caller's transaction. */
 export interface TransactionalWriteOptions<TTransaction> extends WriteOptions {
-  /** The caller's own open transaction, as the store takes it. */
+  /** The caller's open transaction, in the form that the store accepts. */
   readonly transaction?: TTransaction
 }
 
@@ -50,11 +50,11 @@ export interface WriteItem {
 
 /** Options of a batch write. */
 export interface BatchOptions<TTransaction> {
-  /** The caller's own open transaction, as the store takes it. */
+  /** The caller's open transaction, in the form that the store accepts. */
   readonly transaction?: TTransaction
 }
 
-/** What both receipts say: the message is stored; nothing about handling or publishing. */
+/** Fields common to inbox and outbox receipts. A receipt confirms storage, not handling or publishing. */
 interface Receipt {
   /** Message id. */
   readonly id: string
@@ -84,7 +84,7 @@ export interface OutboxReceipt extends Receipt {
 
 /** Writes into the inbox. */
 export interface Inbox<TTransaction = unknown> {
-  /** What it accepts, for checks at construction. @defaultValue not known before a message is written */
+  /** The contracts that it accepts, for checks at construction. @defaultValue not known before a message is written */
   readonly contracts?: readonly Pick<MessageContract<unknown>, 'name' | 'version'>[]
   /** Whether each write requires the caller's transaction, which an ingress does not have. @defaultValue false */
   readonly requiresTransaction?: boolean

@@ -6,7 +6,7 @@ import { publishFailures } from './publish-failures.ts'
 import { publishInKeyOrder } from './publish-in-key-order.ts'
 import { publishRefusal } from './publish-refusal.ts'
 
-/** What an adapter brings for a broker that takes one message at a time. */
+/** What an adapter implements for a broker that accepts one message per request. */
 export interface SimpleBroker {
   /** `messaging.system` of the semantic conventions. */
   readonly system: string
@@ -14,7 +14,7 @@ export interface SimpleBroker {
   capabilitiesOf(destination: string): TransportCapabilities
   /** Bytes that a message takes on the wire; undefined where the protocol cannot carry one of its headers or its id. */
   carriedBytes(message: OutboundMessage): number | undefined
-  /** Sends one message that can be sent; never rejects. */
+  /** Sends one message that has passed validation; never rejects. */
   send(message: OutboundMessage, signal: AbortSignal | undefined): Promise<PublishOutcome> | PublishOutcome
   /** Subscribes, with `createSubscription`. */
   readonly subscribe: Subscribe

@@ -1,8 +1,8 @@
 import type { Failure } from '../policies/failure.ts'
 
 /**
- * Why a publish was not confirmed, in words shared by all transports: adapters answer with these, so that nothing
- * else has to know which broker it was. Adapters may add codes of their own, documented in their READMEs.
+ * Reasons why a publish was not confirmed. All adapters return these, so that other code is independent of the broker.
+ * Adapters may add codes of their own, documented in their READMEs.
  */
 export const publishFailures: Readonly<
   Record<
@@ -41,9 +41,9 @@ export const publishFailures: Readonly<
   topologyMismatch: { category: 'CONFIGURATION', code: 'TOPOLOGY_MISMATCH' },
   /** No answer in time. */
   timeout: { category: 'TIMEOUT', code: 'PUBLISH_TIMEOUT' },
-  /** The caller gave up. */
+  /** The caller aborted the publish. */
   cancelled: { category: 'CANCELLED', code: 'PUBLISH_CANCELLED' },
-  /** There is no connection, or it went away before the answer. */
+  /** There is no connection, or it was lost before the response. */
   connectionLost: { category: 'DEPENDENCY', code: 'CONNECTION_LOST' },
   /** The broker is blocking publishes, and did not unblock in time. */
   connectionBlocked: { category: 'THROTTLED', code: 'CONNECTION_BLOCKED' },

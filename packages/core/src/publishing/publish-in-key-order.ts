@@ -4,8 +4,9 @@ import { publishFailures } from './publish-failures.ts'
 
 /**
  * Sends a batch with at most one unconfirmed message per ordering key of a destination: pipelining two would let the
- * second be confirmed after the first was refused. What follows an unconfirmed message of its key is not sent and
- * answers `unavailable` with code `ORDER_HELD`. Messages without a key, and those of other keys, are not held.
+ * second be confirmed after the first was refused. After a message fails to be confirmed, later ones of its key are not
+ * sent, and are reported as `unavailable` with code `ORDER_HELD`. Messages without a key, and those of other keys, are
+ * not held.
  *
  * @param send - starts to send at once, in call order, and calls `answer` once, now or later; never throws.
  */

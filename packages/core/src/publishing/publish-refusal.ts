@@ -20,7 +20,7 @@ export function publishRefusal(
   return (message.delayMs ?? 0) > capabilities.maxDelayMs ? publishFailures.delayUnsupported : undefined
 }
 
-/** What any queue can do, and nothing more: capabilities are declared on top of it, so that none is claimed by mistake. */
+/** The minimal capabilities of any queue. Adapters extend these, so that they claim no capability by mistake. */
 export const plainQueue: TransportCapabilities = Object.freeze({
   orderedStream: false,
   pausable: false,

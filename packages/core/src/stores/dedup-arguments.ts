@@ -6,7 +6,7 @@ import { isStorableText, storeLimits } from './storable.ts'
 type DedupRetention = Pick<RetentionRequest, 'dedupRetentionMs' | 'limit'>
 
 /**
- * Refuses claims that every dedup store has to refuse.
+ * Validates the arguments of a claim, in the same way for every dedup store.
  *
  * @throws ArgumentError that names what was expected.
  */

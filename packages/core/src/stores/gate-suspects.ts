@@ -21,7 +21,7 @@ export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransa
   leaseSuspect(request: LeaseRequest): Promise<SeparateLease>
 }
 
-/** What {@link gateSuspects} works with. */
+/** Options of {@link gateSuspects}. */
 export interface SuspectGating {
   /** Inbox or outbox. */
   readonly axis: Axis

@@ -5,18 +5,18 @@ import { InboxStorageError, StoreUnavailableError } from '../errors/errors.ts'
  * other rows finish, so this is reported as an outage.
  *
  * @throws StoreUnavailableError when there is no room now.
- * @throws InboxStorageError when there never is: the batch alone is larger than the limit.
+ * @throws InboxStorageError when the batch alone exceeds the limit, so that it can never fit.
  */
 export function assertRoom({
   pending,
   count,
   limit,
 }: {
-  /** Rows that wait. */
+  /** Rows already pending. */
   readonly pending: number
   /** Rows to be written. */
   readonly count: number
-  /** Most that may wait. */
+  /** Maximum number of pending rows. */
   readonly limit: number
 }): void {
   if (pending + count <= limit) return
@@ -26,6 +26,6 @@ export function assertRoom({
     )
   }
   throw new StoreUnavailableError(
-    `expected room for ${String(count)} messages, found the limit of ${String(limit)} pending rows reached; they can be written when others have ended, or with a higher maxPendingRows`,
+    `expected room for ${String(count)} messages, found the limit of ${String(limit)} pending rows reached; retry when pending messages have finished, or raise maxPendingRows`,
   )
 }

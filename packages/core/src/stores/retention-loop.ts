@@ -3,23 +3,23 @@ import type { Telemetry } from '../ports/telemetry.ts'
 import { unrecordedWhile } from '../telemetry/unrecorded.ts'
 import { sleep } from '../time/sleep.ts'
 
-/** What {@link runRetentionLoop} works with; `TAges` says how old what is deleted has to be. */
+/** Options of {@link runRetentionLoop}; `TAges` holds the ages after which data is deleted. */
 export interface RetentionLoopOptions<TAges extends object = object> {
   /** True: use the store's default ages. False: another service runs retention. Absent: not configured. */
   readonly retention: boolean | TAges | undefined
   /** The store to clean. One whose data is lost when the process ends needs no warning. */
   readonly store: { readonly isVolatile?: boolean }
-  /** Says that nothing is deleted. */
+  /** Warns that retention is not configured. */
   readonly warn: () => void
   /** Deletes at most `limit` of each kind, and returns the larger count. */
   readonly run: (request: Partial<TAges> & { readonly limit: number }) => Promise<number>
   /** Called for each failure; the loop continues. */
   readonly onError: (error: unknown) => void
-  /** Whose traces it stays out of. */
+  /** Used to keep retention statements out of traces. */
   readonly telemetry: Telemetry
   /** Ends the loop. */
   readonly signal: AbortSignal
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** Uniform in [0, 1); staggers instances that start together. */
   readonly random: () => number

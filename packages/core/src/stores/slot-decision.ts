@@ -1,30 +1,30 @@
 import type { NewMessage } from '../messages/new-message.ts'
 import type { StoredReceipt } from '../ports/message-store.ts'
 
-/** A stored message that an id or a key of a new one points at. */
+/** A stored message with the same id or idempotency key as a new one. */
 export interface KnownMessage {
-  /** What the store remembers of it. */
+  /** Its stored receipt. */
   readonly receipt: StoredReceipt
   /** Its idempotency key. */
   readonly idempotencyKey?: string
-  /** Whether its body is the body of the new message; only asked where the ids are equal. */
+  /** Whether its body is the body of the new message; only read if the ids are equal. */
   readonly sameBody: boolean
   /** Whether it has another topic than the new message. @defaultValue false, also once the topic is deleted */
   readonly otherTopic?: boolean
 }
 
-/** What becomes of one slot of an append. */
+/** The decision for one message of an append. */
 export type SlotDecision =
   | { readonly kind: 'insert' }
   | { readonly kind: 'existing'; readonly receipt: StoredReceipt }
   | { readonly kind: 'conflict'; readonly on: 'key' | 'id' }
 
 /**
- * Decides one slot from what its id and its key point at. The same logical write is `existing`; everything that
- * would map one message onto another is a conflict: an id and a key of different rows, the id of another body,
- * topic, contract, tenant or key, the key of another contract, and under `strict` anything that is taken. Versions of a contract
- * are one: a handler that is run again after an update sends the same message under the new version. Where the id names
- * the send, the body that was stored first stands.
+ * Decides how to append one message, given the stored messages with its id and its key. A repeat of the same logical
+ * write is `existing`. Anything that would confuse two messages is a conflict: id and key match different rows; the id
+ * matches a row with another body, topic, contract, tenant or key; the key matches a row of another contract; or, under
+ * `strict`, either matches at all. Contract versions are not compared: a handler that runs again after an update sends
+ * the same message under the new version. With `idNamesSend`, the body that was stored first is kept.
  */
 export function decideSlot(
   message: NewMessage,

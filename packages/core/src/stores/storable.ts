@@ -2,7 +2,7 @@ import { InboxStorageError } from '../errors/errors.ts'
 import { isUuid } from '../ids/uuid.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 
-/** Bounds that every store keeps, so that what one takes in a test is taken by another in production. */
+/** Limits that every store enforces, so that a message accepted by a test store is also accepted in production. */
 export const storeLimits: {
   /** Characters of a tenant id. */
   readonly tenantLength: number
@@ -22,14 +22,14 @@ export const storeLimits: {
   delayMs: 100 * 365 * 86_400_000,
 })
 
-/** PostgreSQL stores no NUL and no lone surrogate in text: refused before they break a transaction. */
+/** PostgreSQL text cannot hold NUL or lone surrogates, so they are rejected before they can abort a transaction. */
 export function isStorableText(text: string): boolean {
   return !text.includes('\0') && text.isWellFormed()
 }
 
 /**
- * Refuses messages that a store could not write or could not give back unchanged, before anything reaches the
- * caller's transaction.
+ * Refuses messages that a store could not write or could not return unchanged, before anything reaches the caller's
+ * transaction.
  *
  * @throws InboxStorageError that names the slot, the field and what was expected.
  */

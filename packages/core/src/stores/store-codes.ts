@@ -6,5 +6,5 @@ export const leaseExpired: Failure = Object.freeze({ category: 'UNKNOWN', code: 
 /** The failure of a message that was parked because an earlier one of its ordering key was. */
 export const keyParked: Failure = Object.freeze({ category: 'UNKNOWN', code: 'KEY_PARKED' })
 
-/** Failed attempts that a store keeps for one message: the last ones. */
+/** How many of a message's most recent failed attempts a store keeps. */
 export const failureHistoryLength = 20

@@ -11,7 +11,7 @@ export class TransactionEndedError extends InvalidOperationError {
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
-      'expected the transaction of this write to be open until the write has been answered, found it rolled back before; await the write first. Nothing was written',
+      'expected the transaction of this write to stay open until the write completes, found it already rolled back; await the write first. Nothing was written',
     )
     this.name = name
   }
@@ -20,14 +20,14 @@ export class TransactionEndedError extends InvalidOperationError {
 const byHandler = 'TransactionEndedByHandlerError'
 
 /**
- * A transactional handler has ended its transaction itself: what it wrote may be lost or stored, and would be there twice
- * after another attempt. Its message is parked.
+ * A transactional handler ended its transaction itself. Its writes may or may not be committed, and another attempt
+ * could duplicate them, so its message is dead-lettered.
  */
 export class TransactionEndedByHandlerError extends InvalidOperationError {
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
-      'expected a handler to leave the end of its transaction to the library, found it ended: what it wrote may be lost or there twice; use savepoints, or a handler that is not transactional',
+      'expected a handler to leave commit and rollback to the library, found its transaction ended: its writes may be lost or duplicated; use savepoints, or a handler that is not transactional',
     )
     this.name = byHandler
   }
@@ -38,7 +38,7 @@ export function isTransactionEndedByHandler(error: unknown): boolean {
   return isLiteBusError(error, 'INVALID_OPERATION') && error.name === byHandler
 }
 
-/** Tells a `TransactionEndedError` from others, from whichever copy of this package. */
+/** Recognizes a `TransactionEndedError`, from any copy of this package. */
 export function isTransactionEnded(error: unknown): boolean {
   return isLiteBusError(error, 'INVALID_OPERATION') && error.name === name
 }

@@ -5,7 +5,7 @@ import type { InstrumentId, TelemetryScope } from '../ports/telemetry.ts'
 export interface Instrument extends InstrumentId {
   /** What kind of measurement it is. */
   readonly kind: 'counter' | 'histogram' | 'gauge'
-  /** When it moves, or what it shows. */
+  /** What it counts or measures. */
   readonly description: string
   /** Names of its attributes. */
   readonly attributes: readonly string[]
@@ -56,18 +56,18 @@ function ofAxis(axis: Axis): AxisInstruments {
   const done = axis === 'inbox' ? 'succeeded' : 'published'
   return Object.freeze({
     state: gauge('processor.state', 'State of the processor: 0 running, 1 paused, 2 draining.'),
-    passes: counter('processor.passes', 'A batch with messages was leased and everything in it has ended.'),
+    passes: counter('processor.passes', 'A non-empty batch was leased and all its messages have finished.'),
     succeeded: counter(
       `processor.${done}`,
       axis === 'inbox'
-        ? 'A handler succeeded, and that is stored.'
-        : 'The broker confirmed a message, and that is stored.',
+        ? 'A handler succeeded and the outcome was stored.'
+        : 'The broker confirmed a message and the outcome was stored.',
     ),
-    failed: counter('processor.failed', 'An attempt failed, and another one is stored as due.'),
+    failed: counter('processor.failed', 'An attempt failed and a retry was scheduled.'),
     deadLettered: counter('processor.dead_lettered', 'A message became a dead letter.'),
-    loopErrors: counter('processor.loop_errors', 'The store could not be asked for messages.'),
+    loopErrors: counter('processor.loop_errors', 'A poll of the store failed.'),
     leasesAcquired: counter('processor.leases_acquired', 'A message was leased.'),
-    leaseLost: counter('processor.lease_lost', 'A lease ended before its message had.'),
+    leaseLost: counter('processor.lease_lost', 'A lease was lost before its message was settled.'),
     persistSkipped: counter(
       'processor.persist_skipped',
       'An outcome was not stored because the lease was lost.',
@@ -78,7 +78,7 @@ function ofAxis(axis: Axis): AxisInstruments {
     ),
     persistFailed: counter(
       'processor.persist_failed',
-      'The store could not be told an outcome; the message runs again after its lease.',
+      'An outcome could not be stored; the message runs again after its lease expires.',
     ),
     dispatchDuration: define(scope, 'histogram', `litebus.${axis}.processor.dispatch_duration`, {
       unit: 'ms',
@@ -96,7 +96,7 @@ function ofAxis(axis: Axis): AxisInstruments {
     workSignalDegraded: gauge('work_signal.degraded', '1 while new messages are found by polling only.'),
     diagnosticsUnavailable: counter(
       'diagnostics.unavailable',
-      'The store could not answer for the gauges of its queue, which show the last answer.',
+      'The query for the queue gauges failed; they show the last result for up to a minute.',
     ),
     cleanupErrors: counter('cleanup.errors', 'A run of retention failed.'),
   })
@@ -119,7 +119,7 @@ const destination = 'messaging.destination.name'
 const operation = 'messaging.operation.name'
 const errorType = 'error.type'
 
-/** Instruments of what talks to brokers. */
+/** Instruments of the components that use a broker. */
 export interface TransportInstruments {
   readonly ackFailedAfterAccept: Instrument
   readonly breakerOpen: Instrument
@@ -138,18 +138,17 @@ export interface TransportInstruments {
   readonly processDuration: Instrument
 }
 
-/** Instruments of what talks to brokers. */
+/** Instruments of the components that use a broker. */
 export const transportInstruments: TransportInstruments = Object.freeze({
   ackFailedAfterAccept: define('LiteBus.Inbox', 'counter', 'ingress.ack_failed_after_accept', {
-    description:
-      'A delivery is in the inbox, and the broker could not be told; it comes again and is absorbed.',
+    description: 'A delivery was stored in the inbox but its ack failed; the redelivery is deduplicated.',
   }),
   breakerOpen: define(transport, 'gauge', 'litebus.transport.circuit_breaker.open', {
-    description: 'Destinations that are left alone because the broker does not take messages for them.',
+    description: 'Destinations whose messages are held back because the broker does not accept them.',
     attributes: ['litebus.transport.broker'],
   }),
   breakerFailures: define(transport, 'gauge', 'litebus.transport.circuit_breaker.failure_count', {
-    description: 'Failures of the broker in a row, over all destinations.',
+    description: 'Consecutive broker failures, summed over all destinations.',
     attributes: ['litebus.transport.broker'],
   }),
   settlements: define(transport, 'counter', 'litebus.consumer.settlements', {
@@ -157,7 +156,7 @@ export const transportInstruments: TransportInstruments = Object.freeze({
     attributes: [system, destination, 'outcome'],
   }),
   duplicates: define(transport, 'counter', 'litebus.consumer.duplicates', {
-    description: 'A delivery was accepted without a handler, because its work was done before.',
+    description: 'A delivery was acked without running its handler, because it was already processed.',
     attributes: [system, destination],
   }),
   inFlight: define(transport, 'gauge', 'litebus.consumer.in_flight', {
@@ -170,11 +169,11 @@ export const transportInstruments: TransportInstruments = Object.freeze({
     attributes: ['outcome'],
   }),
   connectionBlocked: define(transport, 'gauge', 'litebus.transport.connection.blocked', {
-    description: '1 while RabbitMQ blocks the connection, for want of memory or disk.',
+    description: '1 while RabbitMQ blocks the connection because it is low on memory or disk space.',
     attributes: [system, 'litebus.connection'],
   }),
   intakePaused: define(transport, 'gauge', 'litebus.consumer.intake.paused', {
-    description: '1 while nothing is taken from the source, by reason.',
+    description: '1 while consumption from the source is paused, by reason.',
     attributes: [system, destination, 'reason'],
   }),
   lag: define(transport, 'gauge', 'litebus.consumer.lag', {

@@ -8,19 +8,19 @@ import { readTrace, writeTrace } from '../wire/trace-header.ts'
 import { transportInstruments } from './instruments.ts'
 import { unrecorded } from './unrecorded.ts'
 
-/** What recording publishes works with. */
+/** Options of {@link recordedPublisher}. */
 export interface RecordedPublisherOptions {
   /** Value of `messaging.system`. */
   readonly system: string
   /** Where spans and measurements go. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
 }
 
 /**
- * Records a span and measurements for each message that is published, and has the message carry the context of its span.
- * Without telemetry the publisher is passed through.
+ * Records a span and measurements for each message that is published, and writes the span's trace context into the
+ * message's headers. Without telemetry the publisher is passed through.
  */
 export function recordedPublisher(
   publisher: TransportPublisher,

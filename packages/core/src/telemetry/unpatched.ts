@@ -4,7 +4,7 @@ interface Patch {
   readonly __wrapped: true
 }
 
-/** A method of a client as it was before instrumentations replaced it, for calls that are recorded already. */
+/** Returns a client's original method, without instrumentation wrappers, for calls that are already recorded. */
 export function unpatched<Owner extends object, Name extends keyof Owner>(
   owner: Owner,
   name: Name,

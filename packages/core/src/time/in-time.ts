@@ -2,7 +2,7 @@ import type { Clock } from '../ports/clock.ts'
 
 /** Timeout options. */
 export interface TimeLimit {
-  /** Time. */
+  /** Time source. */
   readonly clock: Clock
   /** Milliseconds to wait. */
   readonly limitMs: number

@@ -1,7 +1,7 @@
 import type { Clock } from '../ports/clock.ts'
 import { clampTimerMs } from './timer-limits.ts'
 
-/** The clock of the machine. */
+/** The system clock. */
 export const systemClock: Clock = Object.freeze({
   now: () => Date.now(),
   monotonic: () => performance.now(),

@@ -1,4 +1,4 @@
-/** Longest delay that timers of JavaScript take: 2³¹−1 ms; anything longer, and `NaN`, fires at once. */
+/** Longest delay that JavaScript timers support: 2³¹−1 ms; anything longer, and `NaN`, fires at once. */
 export const maxTimerMs: number = 2 ** 31 - 1
 
 /** Clamps a delay to the range from 0 to `maxTimerMs`; `NaN` becomes 0. */

@@ -4,7 +4,7 @@ import { isBrokerHeader, isListedHeader } from './header-names.ts'
 
 /** Bounds of the headers of one delivery, checked before anything reads them. */
 export interface HeaderBounds {
-  /** Headers of the application. @defaultValue 64 */
+  /** Maximum number of application headers. @defaultValue 64 */
   readonly maxHeaders: number
   /** Bytes of a name in UTF-8. @defaultValue 128 */
   readonly maxNameBytes: number
@@ -16,7 +16,7 @@ export interface HeaderBounds {
   readonly maxDepth: number
 }
 
-/** The bounds at admission. */
+/** The default bounds for incoming messages. */
 export const headerBounds: HeaderBounds = Object.freeze({
   maxHeaders: 64,
   maxNameBytes: 128,
@@ -26,9 +26,8 @@ export const headerBounds: HeaderBounds = Object.freeze({
 })
 
 /**
- * Checks headers against the bounds. Headers that LiteBus lists count towards no total, so that a message can never
- * become unreadable by being retried, but each of their values is bounded like any other; what a broker added on its
- * way does not count at all.
+ * Checks headers against the bounds. Headers defined by LiteBus do not count towards the totals, so that retries cannot
+ * make a message unreadable, but each of their values has the usual limit. Headers added by a broker are not checked.
  *
  * @throws InboxIngressError naming the bound; never the value.
  */
@@ -57,7 +56,7 @@ export function checkHeaderBounds(headers: Headers, bounds: HeaderBounds = heade
   }
 }
 
-/** Bytes of a header, undefined where its name or value is over a bound. Total. */
+/** Size of a header in bytes; undefined if its name or value exceeds a bound. Never throws. */
 export function boundedSize(
   name: string,
   value: HeaderValue,

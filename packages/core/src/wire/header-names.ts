@@ -18,7 +18,7 @@ export const wireHeaders: {
   readonly orderingKey: 'litebus-ordering-key'
   /** Time at which the message becomes due, ISO 8601. */
   readonly visibleAfter: 'litebus-visible-after'
-  /** Delay after which it becomes due: decimal seconds or an ISO 8601 duration. Wins over the time. */
+  /** Delay after which it becomes due: decimal seconds or an ISO 8601 duration. Overrides `visibleAfter`. */
   readonly visibleAfterDelay: 'litebus-visible-after-delay'
   /** W3C traceparent, or JSON with tracestate. */
   readonly traceContext: 'litebus-trace-context'
@@ -56,13 +56,13 @@ export const hopHeaders: {
   readonly failureCode: 'msg.failure-code'
   /** Where the message was consumed. */
   readonly originDestination: 'msg.origin-destination'
-  /** Retries made by copies so far. */
+  /** Number of retries so far that republished the message. */
   readonly retryAttempt: 'msg.retry-attempt'
   /** First failure, ISO 8601. */
   readonly firstFailureAt: 'msg.first-failure-at'
   /** Last failure, ISO 8601. */
   readonly lastFailureAt: 'msg.last-failure-at'
-  /** `true` on a dead letter, and on nothing else: one that is moved back by hand begins with its first attempt. */
+  /** `true` on dead letters only, so that one that is moved back manually restarts at its first attempt. */
   readonly deadLetter: 'msg.dead-letter'
   /** Redrive that brought the message back. */
   readonly redriveId: 'msg.redrive-id'
@@ -89,12 +89,12 @@ const reserved: ReadonlySet<string> = new Set<string>([
   ...Object.values(legacyHeaders).map((name) => name.toLowerCase()),
 ])
 
-/** Headers that a broker adds on its way; they say nothing to applications and do not count towards the bounds. */
+/** Headers added by a broker; they are hidden from applications and do not count towards the bounds. */
 const brokerHeader = /^x-(?:death|first-death-.*|last-death-.*|delivery-count|acquired-count)$/
 
 /**
  * Tells whether a name belongs to LiteBus: one of the listed headers, or any name of the `litebus-` and `msg.`
- * families, which applications must not use. In any case.
+ * families, which applications must not use. Case-insensitive.
  */
 export function isReservedHeader(name: string): boolean {
   if (reserved.has(name)) return true
@@ -102,13 +102,13 @@ export function isReservedHeader(name: string): boolean {
   return reserved.has(lower) || lower.startsWith('litebus-') || lower.startsWith('msg.')
 }
 
-/** Tells whether a broker added the header on its way. */
+/** Tells whether a broker added the header. */
 export function isBrokerHeader(name: string): boolean {
   // Check the prefix first: this runs for every header of every message, and few names match.
   return (name.startsWith('x-') || name.startsWith('X-')) && brokerHeader.test(name.toLowerCase())
 }
 
-/** Tells whether the header is one of the listed ones, which do not count towards the bounds. */
+/** Tells whether the header is one that LiteBus defines; these do not count towards the bounds. */
 export function isListedHeader(name: string): boolean {
   return reserved.has(name) || reserved.has(name.toLowerCase())
 }

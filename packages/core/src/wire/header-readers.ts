@@ -3,7 +3,7 @@ import type { Headers, HeaderValue } from '../ports/transport-message.ts'
 
 const decoder = new TextDecoder('utf-8', { fatal: true })
 
-/** Finds a header by name: exactly first, then in any case. */
+/** Finds a header by name: an exact match first, then a case-insensitive one. */
 export function findHeader(headers: Headers, name: string): HeaderValue | undefined {
   if (Object.hasOwn(headers, name)) return headers[name]
   // Most lookups are for absent headers, on every message: avoid allocating an array, and compare lengths first.
@@ -31,7 +31,7 @@ export function readText(headers: Headers, name: string): string | undefined {
   return trimmed === '' ? undefined : trimmed
 }
 
-/** Reads an optional header as text; what cannot be read as text is as good as absent. */
+/** Reads an optional header as text; an unreadable value counts as absent. */
 export function readLenientText(headers: Headers, name: string): string | undefined {
   const value = findHeader(headers, name)
   const text = value === undefined ? undefined : textOf(value)?.trim()
@@ -41,7 +41,7 @@ export function readLenientText(headers: Headers, name: string): string | undefi
 /**
  * Reads a header as a positive integer of at most 2³¹−1.
  *
- * @throws FormatError when it is present and anything else.
+ * @throws FormatError when the header has any other value.
  */
 export function readPositiveInteger(headers: Headers, name: string): number | undefined {
   const number = readNonNegativeInteger(headers, name)
@@ -52,7 +52,7 @@ export function readPositiveInteger(headers: Headers, name: string): number | un
 /**
  * Reads a header as an integer from 0 to 2³¹−1.
  *
- * @throws FormatError when it is present and anything else.
+ * @throws FormatError when the header has any other value.
  */
 export function readNonNegativeInteger(headers: Headers, name: string): number | undefined {
   const text = readText(headers, name)
@@ -108,7 +108,7 @@ function malformed({ name, expected, value }: MalformedHeader, found: string): F
   })
 }
 
-/** Bytes of a simple value; tables and lists have no size that says anything. */
+/** Size of a string or bytes value; undefined for other types. */
 function sizeOf(value: HeaderValue): number | undefined {
   if (value instanceof Uint8Array) return value.byteLength
   return typeof value === 'string' ? Buffer.byteLength(value) : undefined

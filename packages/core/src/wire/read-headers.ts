@@ -18,13 +18,13 @@ import { readLenientText, readPositiveInteger, readText } from './header-readers
 import { readTrace } from './trace-header.ts'
 import { visibilityOf } from './visibility-header.ts'
 
-/** What the headers of a delivery say. */
+/** The metadata read from a delivery's headers. */
 export interface WireMetadata {
   /** Contract name. */
   readonly contractName: string
   /** Contract version. */
   readonly contractVersion: number
-  /** Id in the `litebus-message-id` header; trust decides whether it counts. */
+  /** Id in the `litebus-message-id` header; whether it is used depends on whether the publisher is trusted. */
   readonly messageId?: string
   /** Correlation id. */
   readonly correlationId?: string
@@ -42,13 +42,13 @@ export interface WireMetadata {
   readonly trace?: TraceContext
   /** Headers of the application, as text, as far as the bounds of headers allow. */
   readonly headers: Readonly<Record<string, string>>
-  /** How many headers were left out, since they are over a bound or no text; absent where none was. */
+  /** Number of headers omitted because they exceed a bound or are not text; absent if there are none. */
   readonly omittedHeaders?: number
 }
 
 /** How headers are read. */
 export interface ReadHeadersOptions {
-  /** Whether tenant and idempotency key of the publisher count. */
+  /** Whether to use the tenant and idempotency key that the publisher sent. */
   readonly trustApplicationHeaders: boolean
   /** Wall clock in milliseconds. */
   readonly nowMs: number

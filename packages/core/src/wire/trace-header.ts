@@ -6,7 +6,7 @@ import { wireHeaders } from './header-names.ts'
 
 const traceparentPattern = /^[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}$/
 
-/** Writes the trace context twice: natively for every other stack, and in one header of our own. */
+/** Writes the trace context twice: in the W3C headers for other frameworks, and in one LiteBus header. */
 export function writeTrace(trace: TraceContext | undefined, headers: Record<string, string>): void {
   if (trace === undefined) return
   headers[wireHeaders.traceparent] = trace.traceparent
@@ -19,8 +19,8 @@ export function writeTrace(trace: TraceContext | undefined, headers: Record<stri
 }
 
 /**
- * Reads the trace context: our own header first (it survives brokers and proxies that rewrite the native ones),
- * then the native ones. What is malformed is as good as absent: a trace must never stop a message.
+ * Reads the trace context from the LiteBus header, which survives brokers and proxies that rewrite the W3C headers, or
+ * else from those. A malformed value counts as absent: a bad trace must never block a message.
  */
 export function readTrace(headers: Headers): TraceContext | undefined {
   const own = parseOwn(readLenientText(headers, wireHeaders.traceContext))
@@ -53,7 +53,7 @@ function parseOwn(text: string | undefined): { traceparent: string; tracestate?:
   }
 }
 
-/** No store keeps NUL or a lone surrogate in text: such a value would have the whole message refused. */
+/** Stores reject NUL and lone surrogates in text, so such a value would cause the whole message to be rejected. */
 function storable(text: string | undefined): string | undefined {
   return text === undefined || !isStorableText(text) ? undefined : text
 }

@@ -6,8 +6,9 @@ import { findHeader, textOf } from './header-readers.ts'
 const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
 
 /**
- * Reads when a message becomes due. The relative header wins; a time without a zone is UTC; a value that is not a delay or a time, is negative,
- * or lies more than ten years ahead is ignored: a message that is due early is better than one that is due never.
+ * Reads when a message becomes due. The relative header wins; a time without a zone is UTC; a value that is not a delay
+ * or a time, is negative, or lies more than ten years ahead is ignored: it is better to handle a message early than
+ * never.
  */
 export function readVisibility(headers: Headers, nowMs: number): Visibility | undefined {
   const visibility = visibilityOf(headers, nowMs)

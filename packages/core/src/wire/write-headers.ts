@@ -4,7 +4,7 @@ import { writeTrace } from './trace-header.ts'
 
 type WireMessage = Omit<StoredMessage, 'body' | 'createdAt'>
 
-/** Headers of a message on the wire: those of the application, then ours, which win. */
+/** Headers of a message on the wire: the application's headers plus the LiteBus headers, which take precedence. */
 export function writeHeaders(message: WireMessage): Record<string, string> {
   const headers: Record<string, string> = {}
   for (const name in message.headers) {

@@ -18,7 +18,7 @@ import { prepareNow, type WriterSettings } from './prepare-message.ts'
 
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
-  /** Face of a store. */
+  /** The inbox or outbox of a storage. */
   readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady'>
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
@@ -31,11 +31,12 @@ export interface WriterOptions<TTransaction> {
   readonly ordering?: 'happensBefore' | 'commit'
   /** Messages without their own trace context get that of the code that writes them. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Refuses to write without the caller's transaction, which is forgotten easily. @defaultValue false */
+  /** Refuses to write without the caller's transaction, which is easy to forget. @defaultValue false */
   readonly requireTransaction?: boolean
   /**
-   * Refuses messages that JSON would change in silence: a `Map` becomes `{}`, `NaN` becomes `null`, a `Date` arrives as
-   * text. Otherwise the first one of a contract is logged. @defaultValue false
+   * Refuses messages that JSON would silently change: a `Map` becomes `{}`, `NaN` becomes `null`, a `Date` arrives as
+   * text. If false, the first such message of each contract is logged.
+   * @defaultValue false
    */
   readonly strictPayloads?: boolean
   /** Where log lines go. @defaultValue warnings and errors go to the console */
@@ -53,7 +54,7 @@ const writerShape: OptionShape<WriterOptions<never>> = {
   logger: optional.logger,
 }
 
-/** What both writers do: prepare, append, answer slot by slot. */
+/** The logic shared by inbox and outbox: prepares messages, appends them, and returns one result for each. */
 export interface MessageWriter<TTransaction> {
   /** Writes all items or none. */
   write(items: readonly WriteItem[], options?: BatchOptions<TTransaction>): Promise<readonly AppendResult[]>

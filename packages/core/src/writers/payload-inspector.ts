@@ -5,9 +5,9 @@ import type { Logger } from '../ports/logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
 
 /**
- * Looks at a message that JSON will carry.
+ * Checks whether JSON serialization would change a message.
  *
- * @throws PayloadError where it would be changed and that is refused.
+ * @throws PayloadError in strict mode, if it would be changed.
  */
 export type PayloadInspector = (contract: MessageContract<unknown>, message: unknown) => void
 
@@ -44,7 +44,7 @@ export function createPayloadInspector({
     const loss = lossOf(contract, message, { triesDates: count < trials })
     if (loss === undefined) return
     told.add(name)
-    logger.warn('a message arrives as another one than was written: JSON cannot carry it', {
+    logger.warn('JSON serialization changes a message: its receiver gets different values', {
       contractName: name,
       contractVersion: version,
       loss,

@@ -13,15 +13,18 @@ import type { Mutable } from '../options/mutable.ts'
 import type { WriteItem, WriteOptions } from '../ports/writers.ts'
 import { writeFaults } from './write-faults.ts'
 
-/** What a writer knows besides the message. */
+/** A writer's settings for preparing messages. */
 export interface WriterSettings {
   /** Contracts that may be written. */
   readonly registry: ContractRegistry
   /** Largest body in bytes; 0 means no limit. */
   readonly maxMessageBytes: number
-  /** Whether the content type of a contract's serializer is stored, for a relay to announce. @defaultValue false */
+  /**
+   * Whether the content type of a contract's serializer is stored, for a relay to publish with the message.
+   * @defaultValue false
+   */
   readonly storesContentType?: boolean
-  /** Looks at messages before they are serialized. */
+  /** Checks messages before they are serialized. */
   readonly inspect?: PayloadInspector
   /** Trace context of the code that writes. */
   readonly currentTrace?: (() => TraceContext | undefined) | undefined

@@ -11,7 +11,7 @@ const maxKeyLength = 512
 const modes: ReadonlySet<string> = new Set(['returnExisting', 'strict'])
 const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
 
-/** Names every fault of the options of one write, never a value: keys and headers can be personal data. */
+/** Lists every fault in the options of one write, without quoting values: keys and headers can be personal data. */
 export function writeFaults(options: WriteOptions): readonly string[] {
   const faults = [
     textFault('tenantId', options.tenantId),

@@ -12,7 +12,7 @@ const facts = (messageId: string) => ({
   message: { destination: 'q', messageId, body: new Uint8Array(), headers: {} },
 })
 
-/** A clock whose timers fire when told. */
+/** A clock whose timers the test fires manually. */
 function stoppedClock(): Clock & { fire(): void } {
   const pending = new Set<() => void>()
   return {
@@ -155,7 +155,7 @@ describe('the delivery ledger', () => {
     expect(handed()).toEqual(['1', '2'])
     const second = deliveries[1]?.returnToQueue({ delayMs: 1000 })
     const third = deliveries[2]?.returnToQueue({ delayMs: 1000 })
-    // The third one has no place beside the others: it keeps its own.
+    // The third delayed return exceeds the separate limit, so it keeps its in-flight slot.
     expect(handed()).toEqual(['1', '2', '3'])
     expect([ledger.inFlight, ledger.waitingReturns, ledger.buffered]).toEqual([3, 2, 1])
     clock.fire()

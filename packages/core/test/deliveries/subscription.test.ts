@@ -8,7 +8,7 @@ import {
   type SubscriptionState,
 } from '@litebus/core/adapter'
 
-/** A clock whose timers fire when told: all of them, or those of up to so many milliseconds. */
+/** A clock whose timers the test fires manually: all of them, or those up to a given delay. */
 function stoppedClock(): Clock & { fire(upToMs?: number): void } {
   const pending = new Map<() => void, number>()
   return {
@@ -27,7 +27,7 @@ function stoppedClock(): Clock & { fire(upToMs?: number): void } {
   }
 }
 
-/** Everything that can go on without a timer has gone on. */
+/** Waits until all work that needs no timer has run. */
 const idle = (): Promise<void> =>
   new Promise((resolve) => {
     setImmediate(resolve)
