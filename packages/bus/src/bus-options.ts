@@ -9,7 +9,7 @@ import {
   type Telemetry,
   type Transport,
 } from '@litebus/core'
-import { portRules, readOptions, type OptionShape } from '@litebus/core/adapter'
+import { optional, portRules, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
@@ -67,32 +67,39 @@ export interface BusOptions<TTransaction> {
 
 const shape: OptionShape<BusOptions<never>> = {
   storage: { members: ['inbox', 'outbox'] },
-  handlers: 'list?',
+  handlers: optional.kind('list?', []),
   transport: { ...portRules.transport, optional: true },
   source: 'text?',
-  sends: 'list?',
+  sends: optional.kind('list?', []),
   routing: 'object?',
-  requireTransaction: 'boolean?',
-  strictPayloads: 'boolean?',
+  requireTransaction: optional.kind('boolean?', false),
+  strictPayloads: optional.kind('boolean?', false),
+  // The writers and the ingress check it and apply its default.
   maxMessageBytes: 'any?',
-  migrate: 'boolean?',
+  migrate: optional.kind('boolean?', true),
   onError: 'function?',
   worker: 'object?',
   relay: 'object?',
   ingress: 'object?',
-  logger: portRules.logger,
+  logger: optional.logger,
   telemetry: portRules.telemetry,
-  clock: portRules.clock,
+  clock: optional.clock,
 }
 
+type Defaulted = 'handlers' | 'sends' | 'requireTransaction' | 'strictPayloads' | 'migrate' | 'logger' | 'clock'
+
+/** Options with their defaults filled in. */
+export type ResolvedBusOptions<TTransaction> = BusOptions<TTransaction> &
+  Required<Pick<BusOptions<TTransaction>, Defaulted>>
+
 /**
- * Reads the options of a bus.
+ * Validates the options of a bus and applies their defaults.
  *
  * @throws OptionsError naming every fault.
  */
-export function readBusOptions<TTransaction>(given: BusOptions<TTransaction>): BusOptions<TTransaction> {
-  const options = readOptions('bus', given, { shape })
-  const { transport, source, sends = [], handlers = [] } = options
+export function readBusOptions<TTransaction>(given: BusOptions<TTransaction>): ResolvedBusOptions<TTransaction> {
+  const { options } = resolveOptions<typeof given, Exclude<keyof typeof given, Defaulted>>('bus', given, { shape })
+  const { transport, source, sends, handlers } = options
   const faults: string[] = []
   if (transport === undefined) {
     if (source !== undefined) faults.push('expected a transport for source, found none')

@@ -1,6 +1,4 @@
 import {
-  consoleLogger,
-  systemClock,
   type MessageContract,
   type TransactionalWriteOptions,
 } from '@litebus/core'
@@ -9,7 +7,7 @@ import { createHost, type Host, type HostedPart, type StopBudget } from '@litebu
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
-import { readBusOptions, type BusOptions, type BusStorage } from './bus-options.ts'
+import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
 
 /** Stop budget shared by the parts that have no `graceMs` of their own. */
@@ -45,7 +43,7 @@ export interface Bus<TTransaction> extends Host {
  */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TTransaction> {
   const options = readBusOptions(given)
-  const { clock = systemClock, logger = consoleLogger } = options
+  const { clock, logger } = options
   const parts = partsOf(options)
   const shutdownBudgetMs = parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, sharedStopMs)
   const host = createHost({ parts, shutdownBudgetMs, clock, logger })
@@ -62,9 +60,8 @@ function commonOf<TTransaction>({ clock, logger, telemetry }: BusOptions<TTransa
   })
 }
 
-function createSend<TTransaction>(options: BusOptions<TTransaction>): Bus<TTransaction>['send'] {
-  const { storage, transport, handlers = [], sends = [] } = options
-  const { requireTransaction = false, strictPayloads = false } = options
+function createSend<TTransaction>(options: ResolvedBusOptions<TTransaction>): Bus<TTransaction>['send'] {
+  const { storage, transport, handlers, sends, requireTransaction, strictPayloads } = options
   const writer = { requireTransaction, strictPayloads, ...sizeLimitOf(options), ...writerOf(options) }
   if (transport === undefined) {
     const contracts = handlers.map(({ contract }) => contract)
@@ -82,9 +79,8 @@ function createSend<TTransaction>(options: BusOptions<TTransaction>): Bus<TTrans
 }
 
 /** The parts in start order: dependencies first. */
-function partsOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, transport, migrate = true } = options
-  const { clock = systemClock, logger = consoleLogger } = options
+function partsOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
+  const { storage, transport, migrate, clock, logger } = options
   const parts: HostedPart[] = [
     { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.(), probe: () => probeStorage(storage) },
   ]
@@ -133,8 +129,8 @@ function processorPart(
   }
 }
 
-function relayOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, transport, sends = [], routing, relay: more } = options
+function relayOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
+  const { storage, transport, sends, routing, relay: more } = options
   if (transport === undefined || sends.length === 0) return []
   const relay = createOutboxProcessor({
     retention: true,
@@ -147,8 +143,8 @@ function relayOf<TTransaction>(options: BusOptions<TTransaction>): readonly Host
   return [processorPart('relay', relay, more)]
 }
 
-function workerOf<TTransaction>(options: BusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, transport, source, handlers = [], onError, worker: more } = options
+function workerOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
+  const { storage, transport, source, handlers, onError, worker: more } = options
   if (handlers.length === 0) return []
   const worker = createInboxProcessor({
     retention: true,

@@ -27,7 +27,7 @@ import {
   type TransportCapabilities,
 } from '@litebus/core/adapter'
 import { checkDeadLetterHeaders, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
-import { checkDedup, resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
+import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
 
 /** Options of {@link createConsumer}. */
 export interface ConsumerOptions<TTransaction = unknown> {
@@ -167,7 +167,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     ...options,
     onError: isolateErrorListener(given.onError, logger),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
-    dedup: resolveDedup(given.dedup, options),
+    dedup: resolveDedup(checks, given.dedup, options),
   }
   checks.text('source', resolved.source)
   checks.that(
@@ -181,7 +181,6 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     `expected timeoutBudget to be an object or false, found ${typeof given.timeoutBudget}`,
   )
   checkTimeoutBudget(checks, resolved.timeoutBudget)
-  checkDedup(checks, resolved)
   checkDeadLetterHeaders(checks, resolved.deadLetterHeaders)
   checks.that(
     resolved.retry.deadLetterDestination !== resolved.source,

@@ -1,7 +1,7 @@
 import type { AnyMessageHandler, RetentionRequest, Transport } from '@litebus/core'
 import {
-  definedOptions,
-  optionFaults,
+  optional,
+  resolveGroup,
   type DedupStore,
   type OptionChecks,
   type OptionShape,
@@ -32,67 +32,62 @@ export interface ConsumerDedupOptions<TTransaction = unknown> {
 /** The lease runs from the claim: the store has to have time to answer it. */
 const claimMarginMs = 1000
 
-const dedupShape: OptionShape<ConsumerDedupOptions> = {
-  store: { members: ['claim', 'complete', 'completeInTransaction', 'release', 'probe'] },
-  scope: 'text?',
-  leaseMs: 'any?',
-  retention: 'any?',
+/** The consumer options that the defaults depend on. */
+interface DedupContext {
+  readonly transport: Pick<Transport, 'system' | 'readerOf'>
+  readonly source: string
+  readonly executionBudgetMs: number
+  readonly handlers: readonly AnyMessageHandler[]
+}
+
+function dedupShape({ transport, source, executionBudgetMs }: DedupContext): OptionShape<ConsumerDedupOptions> {
+  return {
+    store: { members: ['claim', 'complete', 'completeInTransaction', 'release', 'probe'] },
+    scope: {
+      ...optional.text(transport.readerOf?.(source) ?? JSON.stringify([transport.system, source])),
+      kind: 'text?',
+    },
+    leaseMs: optional.duration(2 * executionBudgetMs, { min: 1 }),
+    retention: {
+      ...optional.any(undefined),
+      check: (checks, name, retention: NonNullable<ConsumerDedupOptions['retention']> | null) => {
+        checks.that(
+          typeof retention === 'boolean' || typeof retention?.dedupRetentionMs === 'number',
+          `expected ${name} to be true, false or { dedupRetentionMs }, found another value`,
+        )
+      },
+    },
+  }
 }
 
 /** Options with their defaults. */
 export type ResolvedDedup = Required<Omit<ConsumerDedupOptions, 'retention'>> &
   Pick<ConsumerDedupOptions, 'retention'>
 
-/** The defaults, or nothing where no store is given. */
+/**
+ * Applies the defaults and adds every fault to `checks`. Returns undefined without `dedup`; transactional handlers are
+ * then faults.
+ */
 export function resolveDedup(
-  given: ConsumerDedupOptions | undefined,
-  {
-    transport,
-    source,
-    executionBudgetMs,
-  }: {
-    readonly transport: Pick<Transport, 'system' | 'readerOf'>
-    readonly source: string
-    readonly executionBudgetMs: number
-  },
-): ResolvedDedup | undefined {
-  if (given === undefined) return undefined
-  const scope = transport.readerOf?.(source) ?? JSON.stringify([transport.system, source])
-  return { leaseMs: 2 * executionBudgetMs, scope, ...definedOptions(given) }
-}
-
-/** Names every fault, transactional handlers without a store among them. */
-export function checkDedup(
   checks: OptionChecks,
-  {
-    dedup,
-    handlers,
-    executionBudgetMs,
-  }: {
-    readonly dedup: ResolvedDedup | undefined
-    readonly handlers: readonly AnyMessageHandler[]
-    readonly executionBudgetMs: number
-  },
-): void {
-  if (dedup !== undefined) {
-    checks.faults.push(...optionFaults('dedup.', dedup, { shape: dedupShape }))
-    checks.text('dedup.scope', dedup.scope)
-    checks.duration('dedup.leaseMs', dedup.leaseMs, { min: 1 })
-    const { retention = false } = dedup
-    checks.that(
-      typeof retention === 'boolean' || typeof retention.dedupRetentionMs === 'number',
-      'expected dedup.retention to be true, false or { dedupRetentionMs }, found another value',
-    )
-    checks.that(
-      !(dedup.leaseMs < executionBudgetMs + claimMarginMs),
-      `expected dedup.leaseMs above executionBudgetMs by at least ${String(claimMarginMs)} ms (${String(executionBudgetMs + claimMarginMs)}), found ${String(dedup.leaseMs)}: another consumer would take the message while its handler runs`,
-    )
-    return
+  given: ConsumerDedupOptions | undefined,
+  context: DedupContext,
+): ResolvedDedup | undefined {
+  if (given === undefined) {
+    for (const { contract, transactional } of context.handlers) {
+      checks.that(
+        transactional !== true,
+        `expected handlers that are not transactional, found one of ${contract.name}: give the consumer dedup, whose store has the transaction that completes a message, or put an inbox behind an ingress`,
+      )
+    }
+    return undefined
   }
-  for (const { contract, transactional } of handlers) {
-    checks.that(
-      transactional !== true,
-      `expected handlers that are not transactional, found one of ${contract.name}: give the consumer dedup, whose store has the transaction that completes a message, or put an inbox behind an ingress`,
-    )
-  }
+  const { options: dedup, faults } = resolveGroup('dedup.', given, dedupShape(context))
+  checks.faults.push(...faults)
+  const leastMs = context.executionBudgetMs + claimMarginMs
+  checks.that(
+    !(dedup.leaseMs < leastMs),
+    `expected dedup.leaseMs above executionBudgetMs by at least ${String(claimMarginMs)} ms (${String(leastMs)}), found ${String(dedup.leaseMs)}: another consumer would take the message while its handler runs`,
+  )
+  return dedup
 }

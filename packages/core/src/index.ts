@@ -206,17 +206,19 @@ export {
 } from './messages/new-message.ts'
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
-  optionFaults,
-  /** @deprecated Import it from `@litebus/core/adapter`. */
   portRules,
-  /** @deprecated Import it from `@litebus/core/adapter`. */
-  readOptions,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   type OptionRule,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   type OptionShape,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   type PortRule,
+} from './options/option-rules.ts'
+export {
+  /** @deprecated Import it from `@litebus/core/adapter`. */
+  optionFaults,
+  /** @deprecated Import it from `@litebus/core/adapter`. */
+  readOptions,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   type ReadOptions,
 } from './options/read-options.ts'

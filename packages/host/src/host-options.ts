@@ -3,6 +3,7 @@ import {
   isolateLogger,
   optionFaults,
   optional,
+  rangeFaults,
   resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
@@ -64,7 +65,7 @@ const shape: OptionShape<HostOptions> = {
   parts: 'list',
   shutdownBudgetMs: optional.derived(optional.duration(undefined), defaultBudgetMs),
   probeTimeoutMs: optional.duration(2000, { min: 1 }),
-  exitAfterMs: optional.any(1000),
+  exitAfterMs: optional.duration(1000, { or: false }),
   logger: optional.logger,
   clock: optional.clock,
 }
@@ -73,7 +74,12 @@ const partShape: OptionShape<HostedPart> = {
   name: 'text',
   start: 'function?',
   stop: 'function?',
-  stopBudgetMs: 'any?',
+  stopBudgetMs: {
+    ...optional.any(undefined),
+    check: (checks, option, budgetMs: number, { name }: HostedPart) => {
+      checks.duration(`${option} of ${name}`, budgetMs)
+    },
+  },
   probe: 'function?',
 }
 
@@ -101,18 +107,18 @@ export function resolveHostOptions(given: HostOptions): Required<HostOptions> {
     optionFaults(`parts[${String(index)}].`, part, { shape: partShape }),
   )
   if (misnamed.length > 0) throw new OptionsError('host', misnamed)
-  for (const { name, stopBudgetMs } of resolved.parts) {
+  for (const part of resolved.parts) {
+    const { name } = part
     checks.text('part.name', name)
     checks.that(!names.has(name), `expected unique part names, found ${name} twice`)
     names.add(name)
-    if (stopBudgetMs !== undefined) checks.duration(`stopBudgetMs of ${name}`, stopBudgetMs)
+    checks.faults.push(...rangeFaults('', part, partShape))
   }
   const kept = keptMs(resolved.parts)
   checks.that(
     !(kept > resolved.shutdownBudgetMs),
     `expected stopBudgetMs of all parts within shutdownBudgetMs (${String(resolved.shutdownBudgetMs)}), found ${String(kept)}`,
   )
-  if (resolved.exitAfterMs !== false) checks.duration('exitAfterMs', resolved.exitAfterMs)
   if (checks.faults.length > 0) throw new OptionsError('host', checks.faults)
   return Object.freeze({ ...resolved, logger: isolateLogger(resolved.logger) })
 }

@@ -11,12 +11,13 @@ import {
   type Transport,
 } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   isolateLogger,
   isolateTelemetry,
   optionFaults,
   portRules,
   optional,
+  required,
   resolveGroup,
   resolveOptions,
   type OptionShape,
@@ -125,7 +126,10 @@ const shape: OptionShape<IngressOptions> = {
   probe: 'function?',
   requeueOnFailure: optional.any(true),
   maxMessageBytes: optional.integer(4 * 1024 * 1024),
-  identity: 'any?',
+  identity: optional.derived(
+    optional.oneOf(undefined, ['brokerDelivery', 'message']),
+    ({ trustApplicationHeaders }: Required<IngressOptions>) => (trustApplicationHeaders ? 'message' : 'brokerDelivery'),
+  ),
   requireStableIdentity: optional.any(true),
   trustApplicationHeaders: optional.any(false),
   contractOf: 'function?',
@@ -138,10 +142,10 @@ const shape: OptionShape<IngressOptions> = {
   backlog: 'object?',
   allowLossyLimit: optional.any(false),
   holdLimitMs: optional.derived(
-    optional.any(undefined),
+    optional.duration(undefined, { or: Number.POSITIVE_INFINITY }),
     ({ transport, source }: IngressOptions) => transport.capabilitiesOf(source).maxHoldMs ?? defaultHoldMs,
   ),
-  requeueBackoff: optional.kind('object?', {}),
+  requeueBackoff: backoffRule(),
   executionBudgetMs: optional.duration(30_000, { min: 1 }),
   settlementBudgetMs: optional.duration(5000, { min: 1 }),
   retryPollIntervalMs: optional.duration(5000, { min: 1 }),
@@ -158,8 +162,8 @@ const batchShape: OptionShape<IngressBatchOptions> = {
 }
 
 const backlogShape: OptionShape<IngressBacklogOptions> = {
-  high: 'any?',
-  low: 'any?',
+  high: required.integer({ min: 1 }),
+  low: required.integer({ max: ({ high }: IngressBacklogOptions) => high }),
   pendingCount: 'function',
   intervalMs: optional.duration(1000, { min: 1 }),
 }
@@ -191,14 +195,12 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   const batching = resolveGroup<IngressBatchOptions>('batch.', given.batch ?? { enabled: false }, batchShape)
   const watched =
     given.backlog === undefined ? undefined : resolveGroup('backlog.', given.backlog, backlogShape)
-  const trusted = options.trustApplicationHeaders
   const resolved: ResolvedIngressOptions = {
     ...options,
-    identity: trusted ? 'message' : (given.identity ?? 'brokerDelivery'),
     batch: batching.options,
     backlog: watched?.options,
   }
-  const { batch, backlog, maxInFlightMessages } = resolved
+  const { batch, maxInFlightMessages } = resolved
   checks.text('source', resolved.source)
   checks.that(
     options.inbox.requiresTransaction !== true,
@@ -209,11 +211,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     `expected batch.size of at most maxInFlightMessages (${String(maxInFlightMessages)}), found ${String(batch.size)}: the batch would never fill`,
   )
   checks.that(
-    ['brokerDelivery', 'message'].includes(resolved.identity),
-    `expected identity to be 'brokerDelivery' or 'message', found ${resolved.identity}`,
-  )
-  checks.that(
-    !trusted || given.identity !== 'brokerDelivery',
+    !options.trustApplicationHeaders || options.identity !== 'brokerDelivery',
     "identity 'brokerDelivery' contradicts trustApplicationHeaders: true, which takes the id of the message",
   )
   checks.that(
@@ -235,17 +233,9 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     )
   }
   checkDeadLetterHeaders(checks, resolved.deadLetterHeaders)
-  if (backlog !== undefined) {
-    checks.integer('backlog.high', backlog.high, { min: 1 })
-    checks.integer('backlog.low', backlog.low, { min: 0, max: backlog.high })
-  }
-  if (resolved.holdLimitMs !== Number.POSITIVE_INFINITY) {
-    checks.duration('holdLimitMs', resolved.holdLimitMs)
-  }
   const faults = [
     ...checks.faults,
     ...lossyLimitFaults(resolved),
-    ...backoffFaults('requeueBackoff', resolved.requeueBackoff),
     ...batching.faults,
     ...(watched?.faults ?? []),
     ...(options.onDiscard === undefined

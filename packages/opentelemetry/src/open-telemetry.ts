@@ -11,7 +11,7 @@ import {
   type TracerProvider,
 } from '@opentelemetry/api'
 import { OptionsError, type Telemetry } from '@litebus/core'
-import { readOptions, type Span, type SpanOptions } from '@litebus/core/adapter'
+import { optional, resolveOptions, type Span, type SpanOptions } from '@litebus/core/adapter'
 import { createMeters } from './meters.ts'
 import { silenced } from './silenced.ts'
 import { contextOf, headersOf } from './trace-headers.ts'
@@ -38,19 +38,15 @@ const kinds = { producer: SpanKind.PRODUCER, consumer: SpanKind.CONSUMER } as co
  * @throws OptionsError naming every fault.
  */
 export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
-  const options = readOptions('openTelemetry', given, {
+  const { options, checks } = resolveOptions<OpenTelemetryOptions, 'meterProvider' | 'tracerProvider'>('openTelemetry', given, {
     shape: {
       meterProvider: { members: ['getMeter'], optional: true },
       tracerProvider: { members: ['getTracer'], optional: true },
-      messageTrace: 'any?',
+      messageTrace: optional.oneOf('parent', ['parent', 'link']),
     },
   })
-  const { messageTrace = 'parent' } = options
-  if (!['parent', 'link'].includes(messageTrace)) {
-    throw new OptionsError('openTelemetry', [
-      `expected messageTrace to be 'parent' or 'link', found ${messageTrace}`,
-    ])
-  }
+  if (checks.faults.length > 0) throw new OptionsError('openTelemetry', checks.faults)
+  const { messageTrace } = options
   const tracers = new Map<string, { readonly provider: TracerProvider; readonly tracer: Tracer }>()
   const tracerOf = (scope: string): Tracer => {
     const provider = options.tracerProvider ?? trace.getTracerProvider()

@@ -1,24 +1,18 @@
-import {
-  systemClock,
-  noTelemetry,
-  OptionsError,
-  consoleLogger,
-  type MessageContract,
-  type MessageStore,
-  type Transport,
-} from '@litebus/core'
+import { OptionsError, type MessageContract, type MessageStore, type Transport } from '@litebus/core'
 import {
   createContractRegistry,
   isolateLogger,
   isolateTelemetry,
+  optional,
   optionFaults,
   portRules,
+  rangeFaults,
   readOptions,
+  withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
   createProcessor,
-  processorDefaults,
   processorStoreRule,
   processorTuningShape,
   type Dispatcher,
@@ -49,6 +43,8 @@ export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly circuitBreaker?: CircuitBreakerOptions
 }
 
+type Lease = Required<Pick<ProcessorTuning, 'leaseMs'>>
+
 const shape: OptionShape<OutboxProcessorOptions<never>> = {
   ...processorTuningShape,
   store: processorStoreRule,
@@ -56,7 +52,11 @@ const shape: OptionShape<OutboxProcessorOptions<never>> = {
   dispatcher: { members: ['dispatch'], optional: true },
   routing: 'object?',
   contentType: 'text?',
-  publishTimeoutMs: 'any?',
+  publishTimeoutMs: optional.where(
+    optional.derived(optional.any(undefined), ({ leaseMs }: Lease) => Math.min(30_000, leaseMs / 2)),
+    (timeoutMs: number, { leaseMs }: Lease) => timeoutMs > 0 && timeoutMs < leaseMs,
+    ({ leaseMs }: Lease) => `above 0 and below leaseMs (${String(leaseMs)})`,
+  ),
   validate: 'list?',
   circuitBreaker: 'object?',
 }
@@ -84,8 +84,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     circuitBreaker,
     ...tuning
   } = options
-  const leaseMs = tuning.leaseMs ?? processorDefaults.leaseMs
-  const timeoutMs = publishTimeoutMs ?? Math.min(30_000, leaseMs / 2)
+  const filled = withDefaults<OutboxProcessorOptions<TTransaction>>(options, shape)
   const breaker = resolveBreakerOptions(circuitBreaker)
   const faults = [...breaker.faults, ...optionFaults('routing.', routing ?? {}, { shape: routingShape })]
   if (tuning.store.axis !== 'outbox') {
@@ -96,17 +95,13 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
       `expected exactly one of transport and dispatcher, found ${transport === undefined ? 'none' : 'both'}`,
     )
   }
-  if (!(timeoutMs > 0 && timeoutMs < leaseMs)) {
-    faults.push(
-      `expected publishTimeoutMs above 0 and below leaseMs (${String(leaseMs)}), found ${String(timeoutMs)}`,
-    )
-  }
+  // The processor checks the ranges of its own options.
+  faults.push(...rangeFaults('', filled, { publishTimeoutMs: shape.publishTimeoutMs }))
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
-  const batchSize = tuning.batchSize ?? processorDefaults.batchSize
   return createProcessor({
-    concurrency: Math.min(2 * batchSize, maxConcurrency),
+    concurrency: Math.min(2 * filled.batchSize, maxConcurrency),
     onHookFailure: 'completeDespiteHookFailure',
     ...tuning,
     dispatcher: createTransportDispatcher({
@@ -114,13 +109,13 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
       transport,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
       contentType,
-      publishTimeoutMs: timeoutMs,
+      publishTimeoutMs: filled.publishTimeoutMs,
       maxBatch: 1000,
       breaker,
-      telemetry: isolateTelemetry(tuning.telemetry ?? noTelemetry),
-      clock: tuning.clock ?? systemClock,
-      random: tuning.random ?? Math.random,
-      logger: isolateLogger(tuning.logger ?? consoleLogger),
+      telemetry: isolateTelemetry(filled.telemetry),
+      clock: filled.clock,
+      random: filled.random,
+      logger: isolateLogger(filled.logger),
     }),
   })
 }

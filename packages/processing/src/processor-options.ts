@@ -11,7 +11,7 @@ import {
   type TimeoutBudgetOptions,
 } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   checkTimeoutBudget,
   guardClassifier,
   isolateLogger,
@@ -161,16 +161,16 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   ),
   pollMs: optional.duration(processorDefaults.pollMs, { min: 1 }),
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
-  backoff: optional.kind('object?', {}),
+  backoff: backoffRule(),
   timeoutBudget: 'any?',
   maxPerKey: optional.integer(processorDefaults.maxPerKey, { min: 1, max: 10_000 }),
-  onKeyDeadLetter: optional.any('block'),
+  onKeyDeadLetter: optional.oneOf('block', ['block', 'park', 'skip']),
   tenants: 'filter?',
   contracts: 'filter?',
   keepErrorText: optional.any(true),
   onError: 'function?',
   hooks: optional.kind('object?', {}),
-  onHookFailure: optional.any('deadLetter'),
+  onHookFailure: optional.oneOf('deadLetter', ['deadLetter', 'completeDespiteHookFailure']),
   honorShutdownTokenOnPersist: optional.any(false),
   graceMs: optional.duration(processorDefaults.graceMs),
   executionBudgetMs: optional.duration(processorDefaults.executionBudgetMs, { min: 1 }),
@@ -190,7 +190,7 @@ export const processorStoreRule: PortRule = {
 
 const shape: OptionShape<ProcessorOptions<never>> = {
   ...processorTuningShape,
-  name: optional.derived(optional.any(undefined), ({ store }: ProcessorOptions<never>) => store.axis),
+  name: optional.derived(optional.text(undefined), ({ store }: ProcessorOptions<never>) => store.axis),
   store: processorStoreRule,
   dispatcher: { members: ['dispatch'] },
 }
@@ -243,7 +243,6 @@ export function resolveProcessorOptions<TTransaction>(
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
   checkTimeoutBudget(checks, resolved.timeoutBudget)
-  checks.text('name', resolved.name)
   checks.that(resolved.name.length <= 100, 'expected name of at most 100 characters')
   checks.texts('tenants', resolved.tenants)
   checks.texts('contracts', resolved.contracts)
@@ -251,18 +250,9 @@ export function resolveProcessorOptions<TTransaction>(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
   )
-  checks.that(
-    ['block', 'park', 'skip'].includes(resolved.onKeyDeadLetter),
-    `expected onKeyDeadLetter to be 'block', 'park' or 'skip', found ${resolved.onKeyDeadLetter}`,
-  )
-  checks.that(
-    ['deadLetter', 'completeDespiteHookFailure'].includes(resolved.onHookFailure),
-    `expected onHookFailure to be 'deadLetter' or 'completeDespiteHookFailure', found ${resolved.onHookFailure}`,
-  )
   const faults = [
     ...checks.faults,
     ...retentionFaults(given.retention),
-    ...backoffFaults('backoff', resolved.backoff),
     ...optionFaults('hooks.', resolved.hooks, { shape: hooksShape }),
   ]
   if (faults.length > 0) throw new OptionsError('processor', faults)

@@ -1,9 +1,24 @@
 /* Arguments are read strictly: a filter that is misspelt or left undefined would mean every dead letter. */
 import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
-import { checkOptions, optional, optionFaults, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, optionFaults, rangeFaults, required, resolveGroup, type DefaultedRule, type OptionShape } from '@litebus/core/adapter'
+import type { DeadLetterFilter } from './dead-letter.ts'
 import type { RedrivePace } from './execute.ts'
 import type { RedriveRequest } from './plan.ts'
+
+type OffsetRange = NonNullable<DeadLetterFilter['offsets']>[number]
+
+/** An explicit `undefined` is rejected too, since it would match any time. */
+const timeRule: DefaultedRule = {
+  ...optional.any(undefined),
+  required: true,
+  check: (checks, name, time: unknown, request: object) => {
+    checks.that(
+      !Object.hasOwn(request, name) || (types.isDate(time) && !Number.isNaN(time.getTime())),
+      `expected ${name} to be a valid Date, found ${String(time)}; leave it out where any time is meant`,
+    )
+  },
+}
 
 const requestShape: OptionShape<RedriveRequest> = {
   places: 'filter?',
@@ -12,18 +27,36 @@ const requestShape: OptionShape<RedriveRequest> = {
   tenants: 'filter?',
   messageIds: 'filter?',
   offsets: 'filter?',
-  from: 'any?',
-  before: 'any?',
+  from: timeRule,
+  before: timeRule,
   target: 'text?',
   redriveId: 'text?',
-  limit: optional.integer(undefined, { min: 1, max: 60_000 }),
-  forPurge: 'boolean?',
-  maxRedrives: optional.integer(undefined, { min: 1, max: 1_000_000 }),
+  limit: optional.integer(10_000, { min: 1, max: 60_000 }),
+  forPurge: optional.kind('boolean?', false),
+  maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
+}
+
+/** Defaults of a {@link RedriveRequest}. */
+export const requestDefaults = defaultsOf(requestShape) as Required<
+  Pick<RedriveRequest, 'limit' | 'forPurge' | 'maxRedrives'>
+>
+
+const offsetsShape: OptionShape<OffsetRange> = {
+  partition: required.integer(),
+  from: required.integer(),
+  to: required.integer({ min: ({ from }: OffsetRange) => from }),
 }
 
 const paceShape: OptionShape<RedrivePace> = {
-  stages: optional.kind('list?', Object.freeze([1, 10])),
-  ratePerSecond: optional.any(100),
+  stages: {
+    ...optional.kind('list?', Object.freeze([1, 10])),
+    check: (checks, name, sizes: unknown) => {
+      for (const size of Array.isArray(sizes) ? (sizes as number[]) : []) {
+        checks.integer(name, size, { min: 1, max: 1_000_000 })
+      }
+    },
+  },
+  ratePerSecond: optional.where(optional.any(100), (rate: number) => rate > 0, 'above 0'),
   maxFailures: optional.integer(0, { max: 1_000_000 }),
   watchMs: optional.duration(30_000),
 }
@@ -40,22 +73,10 @@ export function checkShape<T extends object>(given: T, shape: OptionShape<NoInfe
 /** @throws ArgumentError naming what is wrong with a request or a filter. */
 export function checkRequest(request: RedriveRequest): void {
   checkShape(request, requestShape)
-  const checks = checkOptions()
-  checks.faults.push(...resolveGroup('', request, requestShape).faults)
-  for (const range of request.offsets ?? []) {
-    refuse(optionFaults('offsets.', range, { shape: { partition: 'any?', from: 'any?', to: 'any?' } }))
-    checks.integer('offsets.partition', range.partition, { min: 0 })
-    checks.integer('offsets.from', range.from, { min: 0 })
-    checks.integer('offsets.to', range.to, { min: range.from })
-  }
-  for (const name of ['from', 'before'] as const) {
-    const time = request[name]
-    checks.that(
-      !Object.hasOwn(request, name) || (types.isDate(time) && !Number.isNaN(time.getTime())),
-      `expected ${name} to be a valid Date, found ${String(time)}; leave it out where any time is meant`,
-    )
-  }
-  refuse(checks.faults)
+  refuse([
+    ...rangeFaults('', request, requestShape),
+    ...(request.offsets ?? []).flatMap((range) => resolveGroup('offsets.', range, offsetsShape).faults),
+  ])
 }
 
 /**
@@ -64,11 +85,7 @@ export function checkRequest(request: RedriveRequest): void {
  * @throws ArgumentError naming what is wrong with it.
  */
 export function resolvePace(given: RedrivePace): Required<RedrivePace> {
-  checkShape(given, paceShape)
   const { options: pace, faults } = resolveGroup('', given, paceShape)
-  const checks = checkOptions()
-  for (const size of pace.stages) checks.integer('stages', size, { min: 1, max: 1_000_000 })
-  checks.that(pace.ratePerSecond > 0, `expected ratePerSecond above 0, found ${String(pace.ratePerSecond)}`)
-  refuse([...checks.faults, ...faults])
+  refuse(faults)
   return pace
 }

@@ -50,7 +50,8 @@ export interface BrokerPlaceOptions {
   readonly keepsReturned?: boolean
   /**
    * Most bytes of bodies in memory. With a transport that has a `scanner` (RabbitMQ, Kafka) the place is read again for each
-   * such window; without one, the others wait in a temporary file. @defaultValue 64 MiB
+   * such window; without one, the others wait in a temporary file. 
+   * @defaultValue 64 MiB; 512 MiB for listing a place through the transport's `browser` (Service Bus)
    */
   readonly maxHeldBytes?: number
   /**
@@ -72,25 +73,24 @@ export interface BrokerPlaceOptions {
 const shape: OptionShape<BrokerPlaceOptions> = {
   transport: portRules.transport,
   source: 'text',
-  name: 'text?',
+  name: optional.derived(optional.kind('text?', undefined), ({ source }: BrokerPlaceOptions) => source),
   principal: 'text?',
   inbox: { members: ['query'], optional: true },
-  keepsReturned: 'boolean?',
-  maxHeldBytes: 'any?',
+  keepsReturned: optional.kind('boolean?', false),
+  maxHeldBytes: optional.any(64 * 1024 * 1024),
   maxSpilledBytes: optional.any(4 * 1024 * 1024 * 1024),
   quietMs: optional.any(1000),
-  retentionMs: optional.any(7 * 86_400_000),
+  retentionMs: optional.where(optional.any(7 * 86_400_000), (ms: number) => ms > 0, 'above 0', 'use Infinity for a topic that keeps everything'),
   clock: optional.clock,
 }
 
-/** Options without a default in their rule. That of `maxHeldBytes` depends on how the place is read. */
-type Optional = 'name' | 'principal' | 'inbox' | 'keepsReturned' | 'maxHeldBytes'
+/** Options without a default. */
+type Optional = 'principal' | 'inbox'
 type ResolvedOptions = Required<Omit<BrokerPlaceOptions, Optional>> & Pick<BrokerPlaceOptions, Optional>
 
 /** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
 const roomForReturns = { least: 100, most: 1000 }
-const defaultMaxHeldBytes = 64 * 1024 * 1024
-/** Of a browser that answers with all messages at once. */
+/** Replaces the default of `maxHeldBytes` for a browser, which may return all messages at once. */
 const defaultMaxBrowsedBytes = 512 * 1024 * 1024
 /** How often one window is read while letters are missing. */
 const readingsOfWindow = 3
@@ -104,15 +104,11 @@ function roomFor(limit: number): number {
 
 /** Dead letters of a broker. What is looked at is held by one subscription, and goes back when the place is closed. */
 export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
-  const { options: resolved } = resolveOptions<BrokerPlaceOptions, Optional>('broker place', options, {
+  const { options: resolved, checks } = resolveOptions<BrokerPlaceOptions, Optional>('broker place', options, {
     shape,
   })
-  if (!(resolved.retentionMs > 0)) {
-    throw new OptionsError('broker place', [
-      `expected retentionMs above 0, found ${String(resolved.retentionMs)}; use Infinity for a topic that keeps everything`,
-    ])
-  }
-  const { transport, source, name = source, principal } = resolved
+  if (checks.faults.length > 0) throw new OptionsError('broker place', checks.faults)
+  const { transport, source, name, principal } = resolved
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {
     name,
@@ -129,7 +125,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       : {}),
     async open(limit, { onlyLooks = false } = {}) {
       if (onlyLooks && transport.browser !== undefined)
-        return browse(transport.browser, resolved, { name, limit })
+        return browse(transport.browser, options, { name, limit })
       // SQS knows the limit of a queue only once it was asked for. What is wrong besides, subscribing tells.
       if (transport.scanner === undefined) await transport.probe(source).catch(() => undefined)
       const { deliveryLimit } = transport.capabilitiesOf(source)
@@ -234,7 +230,7 @@ async function openBroker(
 ): Promise<OpenPlace> {
   const { transport, source, inbox, quietMs, clock } = options
   const { scanner } = transport
-  const { maxHeldBytes = defaultMaxHeldBytes, maxSpilledBytes } = options
+  const { maxHeldBytes, maxSpilledBytes } = options
   const file = scanner === undefined && !onlyLooks ? new SpillFile(maxSpilledBytes) : undefined
   const held = new HeldLetters(name, maxHeldBytes, { file, limit })
   if (onlyLooks) held.keepNoMore()

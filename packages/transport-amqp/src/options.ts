@@ -1,12 +1,13 @@
 import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   defaultsOf,
-  definedOptions,
   isolateLogger,
   isolateTelemetry,
   optional,
+  reconnectDefaults,
   resolveOptions,
+  resolveReconnect,
   type OptionShape,
   type OutboundMessage,
 } from '@litebus/core/adapter'
@@ -97,10 +98,7 @@ const shape: OptionShape<AmqpTransportOptions> = {
   connect: 'function?',
   heartbeatSeconds: optional.integer(10, { min: 0, max: 65_535 }),
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
-  reconnect: optional.kind(
-    'object?',
-    Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
-  ),
+  reconnect: backoffRule(reconnectDefaults),
   topology: optional.kind('object?', Object.freeze({})),
   publishWindow: optional.integer(1000, { min: 1 }),
   publishWindowBytes: optional.integer(32 * 1024 * 1024, { min: 1 }),
@@ -137,7 +135,6 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
   )
   const faults = [
     ...checks.faults,
-    ...backoffFaults('reconnect', resolved.reconnect),
     ...topologyFaults(resolved.topology),
   ]
   if (faults.length > 0) throw new OptionsError('amqpTransport', faults)
@@ -146,7 +143,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     topology: withNamedQueueArguments(resolved.topology),
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
-    reconnect: { ...amqpTransportDefaults.reconnect, ...definedOptions(resolved.reconnect) },
+    reconnect: resolveReconnect(resolved.reconnect),
   }
 }
 

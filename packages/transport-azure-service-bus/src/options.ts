@@ -5,14 +5,14 @@ import {
 } from '@azure/service-bus'
 import { OptionsError, type BackoffOptions, type Clock, type Logger } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   defaultsOf,
   isolateLogger,
   optional,
-  optionFaults,
+  reconnectDefaults,
   resolveGroup,
   resolveOptions,
-  type OptionChecks,
+  resolveReconnect,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { destinationOf } from './entity-path.ts'
@@ -90,13 +90,6 @@ type Access = 'connectionString' | 'namespace' | 'createClient'
 export type ResolvedServiceBusOptions = Required<Omit<AzureServiceBusTransportOptions, Access>> &
   Pick<AzureServiceBusTransportOptions, Access>
 
-const defaultReconnect: BackoffOptions = Object.freeze({
-  initialDelayMs: 100,
-  multiplier: 2,
-  maxDelayMs: 30_000,
-  jitter: 'full',
-})
-
 const shape: OptionShape<AzureServiceBusTransportOptions> = {
   connectionString: 'text?',
   namespace: 'object?',
@@ -109,7 +102,7 @@ const shape: OptionShape<AzureServiceBusTransportOptions> = {
   answerTimeoutMs: optional.duration(10_000, { min: 1 }),
   maxConcurrentSessions: optional.integer(8, { min: 1 }),
   sessionIdleMs: optional.duration(1000, { min: 1 }),
-  reconnect: optional.kind('object?', defaultReconnect),
+  reconnect: backoffRule(reconnectDefaults),
   missingSourceGraceMs: optional.duration(30_000),
   watchMs: optional.duration(30_000, { min: 1 }),
   logger: optional.logger,
@@ -151,13 +144,12 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
   )
   if (options.namespace !== undefined) checks.text('namespace.host', options.namespace.host)
   options.entities.forEach((entity, index) => {
-    checkEntity(checks, `entities[${String(index)}]`, entity)
+    checks.faults.push(...resolveGroup(`entities[${String(index)}].`, entity, entityShape).faults)
   })
-  checks.faults.push(...backoffFaults('reconnect', options.reconnect))
   if (checks.faults.length > 0) throw new OptionsError(subject, checks.faults)
   return {
     ...options,
-    reconnect: { ...defaultReconnect, ...options.reconnect },
+    reconnect: resolveReconnect(options.reconnect),
     logger: isolateLogger(options.logger),
   }
 }
@@ -169,11 +161,6 @@ function isConnectionString(text: string): boolean {
   } catch {
     return false
   }
-}
-
-function checkEntity(checks: OptionChecks, prefix: string, entity: ServiceBusEntity): void {
-  const faults = optionFaults(`${prefix}.`, entity, { shape: entityShape })
-  checks.faults.push(...(faults.length > 0 ? faults : resolveGroup(`${prefix}.`, entity, entityShape).faults))
 }
 
 /** What was declared for a path, which the service reads without regard to case. */

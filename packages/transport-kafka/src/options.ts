@@ -1,11 +1,13 @@
 import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   defaultsOf,
   isolateLogger,
   isolateTelemetry,
   optional,
+  reconnectDefaults,
   resolveOptions,
+  resolveReconnect,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { isConfluentClient, type ConfluentClient } from './confluent/confluent-client.ts'
@@ -94,7 +96,7 @@ const kafkaShape: OptionShape<KafkaTransportOptions> = {
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: 'object?',
   groupId: 'any?',
-  onOffsetOutOfRange: optional.any('fail'),
+  onOffsetOutOfRange: optional.oneOf('fail', ['fail', 'earliest']),
   commitIntervalMs: optional.duration(50),
   commitCount: optional.integer(500, { min: 1 }),
   fetchMaxWaitMs: optional.duration(250, { min: 1 }),
@@ -109,10 +111,7 @@ const kafkaShape: OptionShape<KafkaTransportOptions> = {
   metadataMaxAgeMs: optional.duration(60_000),
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
   joinTimeoutMs: optional.duration(60_000, { min: 1 }),
-  reconnect: optional.kind(
-    'object?',
-    Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
-  ),
+  reconnect: backoffRule(reconnectDefaults),
   missingSourceGraceMs: optional.duration(30_000),
   closeTimeoutMs: optional.duration(5000, { min: 1 }),
   logger: optional.logger,
@@ -147,23 +146,18 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     'expected groupId to be a text that is not blank, or a function of the topic',
   )
   checks.that(
-    ['fail', 'earliest'].includes(resolved.onOffsetOutOfRange),
-    `expected onOffsetOutOfRange to be 'fail' or 'earliest', found ${resolved.onOffsetOutOfRange}`,
-  )
-  checks.that(
     resolved.heartbeatIntervalMs * 2 <= resolved.sessionTimeoutMs,
     'expected heartbeatIntervalMs to be at most half of sessionTimeoutMs',
   )
   const isKafkaJs = resolved.client === undefined || !isConfluentClient(resolved.client)
   const faults = [
     ...checks.faults,
-    ...backoffFaults('reconnect', resolved.reconnect),
     ...(isKafkaJs ? kafkaJsFaults(resolved) : []),
   ]
   if (faults.length > 0) throw new OptionsError('kafkaTransport', faults)
   return {
     ...resolved,
-    reconnect: { ...kafkaTransportDefaults.reconnect, ...resolved.reconnect },
+    reconnect: resolveReconnect(resolved.reconnect),
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
   }

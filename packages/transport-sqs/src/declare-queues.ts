@@ -7,7 +7,7 @@ import {
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
 import { OptionsError, systemClock, TopologyMismatchError } from '@litebus/core'
-import { optional, resolveOptions, type OptionChecks, type OptionShape } from '@litebus/core/adapter'
+import { optional, required, resolveGroup, resolveOptions, withDefaults, type OptionChecks, type OptionShape } from '@litebus/core/adapter'
 import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.ts'
 import { isFifo } from './queues.ts'
 import { requestWithin } from './request-within.ts'
@@ -45,11 +45,16 @@ const shape: OptionShape<DeclareSqsQueuesOptions> = {
   clientOptions: 'object?',
   client: { members: ['send', 'destroy'], optional: true },
   queues: 'list',
-  mode: optional.any('create'),
+  mode: optional.oneOf('create', ['create', 'verify']),
   requestTimeoutMs: optional.duration(10_000, { min: 1 }),
 }
 
-const defaultMaxReceiveCount = 10
+const queueShape: OptionShape<SqsQueue> = { name: required.text, deadLetter: 'object?', attributes: 'object?' }
+
+const deadLetterShape: OptionShape<NonNullable<SqsQueue['deadLetter']>> = {
+  queue: required.text,
+  maxReceiveCount: optional.integer(10, { min: 1, max: 1000 }),
+}
 
 type Attributes = Readonly<Partial<Record<string, string>>>
 
@@ -110,29 +115,19 @@ function targetsFirst(queues: readonly SqsQueue[]): readonly SqsQueue[] {
 
 function checkDeclaration(
   checks: OptionChecks,
-  { queues, mode, client, clientOptions }: DeclareSqsQueuesOptions,
+  { queues, client, clientOptions }: DeclareSqsQueuesOptions,
 ): void {
-  checks.that(
-    mode === undefined || ['create', 'verify'].includes(mode),
-    `expected mode to be 'create' or 'verify', found ${String(mode)}`,
-  )
   checks.that(
     client === undefined || clientOptions === undefined,
     'expected either client or clientOptions, found both',
   )
-  queues.forEach(({ name, deadLetter }, index) => {
+  queues.forEach((queue, index) => {
     const place = `queues[${String(index)}]`
-    checks.text(`${place}.name`, name)
-    if (deadLetter === undefined) return
-    checks.text(`${place}.deadLetter.queue`, deadLetter.queue)
-    checks.integer(
-      `${place}.deadLetter.maxReceiveCount`,
-      deadLetter.maxReceiveCount ?? defaultMaxReceiveCount,
-      {
-        min: 1,
-        max: 1000,
-      },
-    )
+    const { options, faults } = resolveGroup<SqsQueue>(`${place}.`, queue, queueShape)
+    const { name, deadLetter }: SqsQueue = options
+    checks.faults.push(...faults)
+    if (faults.length > 0 || deadLetter === undefined) return
+    checks.faults.push(...resolveGroup(`${place}.deadLetter.`, deadLetter, deadLetterShape).faults)
     checks.that(
       checks.faults.length > 0 || isFifo(name) === isFifo(deadLetter.queue),
       `expected ${place} and its dead-letter queue to be both FIFO queues or none, found ${name} and ${deadLetter.queue}`,
@@ -152,7 +147,7 @@ async function declareQueue(
     if (target === undefined) throw missingQueue(deadLetter.queue)
     wanted['RedrivePolicy'] = JSON.stringify({
       deadLetterTargetArn: target['QueueArn'],
-      maxReceiveCount: deadLetter.maxReceiveCount ?? defaultMaxReceiveCount,
+      maxReceiveCount: withDefaults(deadLetter, deadLetterShape).maxReceiveCount,
     })
   }
   const found = await attributesOf(account, name)

@@ -1,12 +1,15 @@
 import type { SQSClient, SQSClientConfig } from '@aws-sdk/client-sqs'
 import { OptionsError, type BackoffOptions, type Clock, type Headers, type Logger } from '@litebus/core'
 import {
-  backoffFaults,
+  backoffRule,
   defaultsOf,
   isolateLogger,
   optional,
   readLenientText,
+  reconnectDefaults,
   resolveOptions,
+  resolveReconnect,
+  type DefaultedRule,
   type OptionShape,
   type OutboundMessage,
 } from '@litebus/core/adapter'
@@ -86,8 +89,8 @@ const longestVisibilityMs = 12 * 3_600_000
 const shape: OptionShape<SqsTransportOptions> = {
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: { members: ['send', 'destroy'], optional: true },
-  visibilityTimeoutMs: optional.duration(30_000, { min: 1000, max: longestVisibilityMs }),
-  receiveWaitMs: optional.duration(20_000, { max: 20_000 }),
+  visibilityTimeoutMs: wholeSeconds(optional.duration(30_000, { min: 1000, max: longestVisibilityMs })),
+  receiveWaitMs: wholeSeconds(optional.duration(20_000, { max: 20_000 })),
   maxConcurrentReceives: optional.integer(4, { min: 1 }),
   maxMessageBytes: optional.integer(mebibyte, { min: 1024 }),
   maxBatchBytes: optional.integer(mebibyte, { min: 1024 }),
@@ -96,10 +99,7 @@ const shape: OptionShape<SqsTransportOptions> = {
   requestTimeoutMs: optional.duration(10_000, { min: 1 }),
   fairShareOf: optional.kind('function?', tenantOf),
   metadataMaxAgeMs: optional.duration(300_000),
-  reconnect: optional.kind(
-    'object?',
-    Object.freeze({ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }),
-  ),
+  reconnect: backoffRule(reconnectDefaults),
   missingSourceGraceMs: optional.duration(30_000),
   closeTimeoutMs: optional.duration(1000),
   logger: optional.logger,
@@ -115,10 +115,6 @@ export const sqsTransportDefaults: Required<Omit<SqsTransportOptions, Optional>>
 /** Fills in the defaults and reports every fault at once; no fault quotes options of the client. */
 export function resolveSqsOptions(given: SqsTransportOptions): ResolvedSqsOptions {
   const { options, checks } = resolveOptions<SqsTransportOptions, Optional>('sqsTransport', given, { shape })
-  for (const name of ['visibilityTimeoutMs', 'receiveWaitMs'] as const) {
-    const value = options[name]
-    checks.that(value % 1000 === 0, `expected ${name} to be whole seconds, found ${String(value)}`)
-  }
   checks.that(
     options.client === undefined || given.clientOptions === undefined,
     'expected either client or clientOptions, found both',
@@ -127,9 +123,12 @@ export function resolveSqsOptions(given: SqsTransportOptions): ResolvedSqsOption
     options.maxMessageBytes <= options.maxBatchBytes,
     'expected maxBatchBytes to have room for maxMessageBytes',
   )
-  const faults = [...checks.faults, ...backoffFaults('reconnect', options.reconnect)]
-  if (faults.length > 0) throw new OptionsError('sqsTransport', faults)
-  return { ...options, logger: isolateLogger(options.logger) }
+  if (checks.faults.length > 0) throw new OptionsError('sqsTransport', checks.faults)
+  return { ...options, reconnect: resolveReconnect(options.reconnect), logger: isolateLogger(options.logger) }
+}
+
+function wholeSeconds(rule: DefaultedRule): DefaultedRule {
+  return optional.where(rule, (ms: number) => ms % 1000 === 0, 'to be whole seconds')
 }
 
 function tenantOf({ headers }: { readonly headers: Headers }): string | undefined {

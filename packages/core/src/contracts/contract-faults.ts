@@ -1,4 +1,5 @@
-import { optionFaults, optionsOf, type OptionShape } from '../options/read-options.ts'
+import type { OptionShape } from '../options/option-rules.ts'
+import { optionFaults, optionsOf } from '../options/read-options.ts'
 import type { MessageContract } from './message-contract.ts'
 
 const shape: OptionShape<MessageContract<unknown>> = {

@@ -4,7 +4,8 @@ import type { Delivery, ReturnOptions, SettlementResult } from '../ports/deliver
 import { sleep } from '../time/sleep.ts'
 import { createLinkedList, type ListEntry } from './linked-list.ts'
 import { createSettlementAuthority, type SettlementAuthority } from './settlement-authority.ts'
-import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
+import { optional, portRules, type OptionShape } from '../options/option-rules.ts'
+import { resolveOptions } from '../options/read-options.ts'
 
 /** The data of a delivery; the ledger adds the settlement methods. */
 export type DeliveryFacts = Omit<Delivery, 'accept' | 'returnToQueue' | 'discard' | 'extend' | 'isLost'>
@@ -59,7 +60,7 @@ const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
   onRevoked: 'function?',
   clock: { ...portRules.clock, optional: false },
   nativeReturnDelay: 'any?',
-  maxWaitingReturns: 'any?',
+  maxWaitingReturns: optional.any(0),
   onWaitingReturns: 'function?',
 }
 
@@ -120,8 +121,8 @@ const faultReturnDelayMs = 1000
 
 /** Creates an empty, unpaused ledger. */
 export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
-  const options = readOptions('delivery ledger', given, { shape: ledgerShape })
-  const { driver, maxWaitingReturns = 0 } = options
+  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns' | 'nativeReturnDelay'>('delivery ledger', given, { shape: ledgerShape })
+  const { driver, maxWaitingReturns } = options
   const buffer: { readonly ref: Ref; readonly facts: DeliveryFacts }[] = []
   const inFlight = createLinkedList<Entry<Ref>>()
   /** The subset of `inFlight` that waits for a delayed requeue without using a slot. */

@@ -1,6 +1,6 @@
 import { TransportUnavailableError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
-import { backoffDelayMs, type BackoffOptions } from '../policies/backoff.ts'
+import { backoffDelayMs, reconnectDefaults, type BackoffOptions } from '../policies/backoff.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Delivery } from '../ports/delivery.ts'
 import { isolateSubscriber } from '../ports/isolate-subscriber.ts'
@@ -133,8 +133,6 @@ export interface ManagedSubscription<Ref> extends Subscription {
   fail(error: Error): void
 }
 
-const defaultReconnect: BackoffOptions = { initialDelayMs: 100, maxDelayMs: 30_000 }
-
 /** Classifies an attach error when the driver has no `explain`. */
 function defaultFailure(error: unknown): AttachFailure {
   return { error: error as Error, missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH') }
@@ -147,7 +145,7 @@ function defaultFailure(error: unknown): AttachFailure {
  */
 export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { request, driver, clock = systemClock, logger = consoleLogger, random = Math.random } = setup
-  const { reconnect = defaultReconnect, missingSourceGraceMs = 0, watchMs = 30_000 } = setup
+  const { reconnect = reconnectDefaults, missingSourceGraceMs = 0, watchMs = 30_000 } = setup
   const { answerTimeoutMs: limitMs = 5000, attachTimeoutMs = 60_000 } = setup
   const { keepsAttachedWhilePaused = false, recoversByItself = false } = setup
   const { keepsAttachedWhileStopping = keepsAttachedWhilePaused } = setup

@@ -16,7 +16,7 @@ export interface OptionChecks {
   that(condition: boolean, fault: string): void
 }
 
-/** Starts an empty collection of faults. */
+/** Creates an empty collection of faults. */
 export function checkOptions(): OptionChecks {
   const faults: string[] = []
   const within = (value: number, min: number, max: number): boolean => value >= min && value <= max

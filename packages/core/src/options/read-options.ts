@@ -1,68 +1,14 @@
 import { unknownName } from './likely-name.ts'
 import { OptionsError } from '../errors/errors.ts'
-import { consoleLogger } from '../ports/logger.ts'
-import { noTelemetry } from '../ports/telemetry.ts'
-import { systemClock } from '../time/system-clock.ts'
 import { definedOptions } from './defined-options.ts'
 import { checkOptions, type OptionChecks } from './option-checks.ts'
+import type { DefaultedRule, OptionRule, OptionShape, PortRule } from './option-rules.ts'
 
-/** Requires an option to be an object or function with the given members. */
-export interface PortRule {
-  /** Names of the required members. */
-  readonly members: readonly string[]
-  /** Whether it may be left out. @defaultValue false */
-  readonly optional?: boolean
-}
-
-/**
- * The required type of an option; `?` marks it as optional. `any`: validated elsewhere. `filter`: a list whose omission
- * matches everything, so an explicit `undefined` is rejected.
- */
-type OptionKind =
-  'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
-
-/** Declares the kind, range and default of an option. Created by {@link optional}. */
-export interface DefaultedRule {
-  /** What kind of value it must be. */
-  readonly kind: OptionKind
-  /** For numbers: an integer, or a duration in milliseconds. */
-  readonly number?: 'integer' | 'duration'
-  /** Least value of a number. */
-  readonly min?: number
-  /** Greatest value of a number. */
-  readonly max?: number
-  /** The value used if the option is omitted. */
-  readonly default: unknown
-  /** Computes the default from the other options. Applied by {@link resolveOptions}. */
-  readonly derive?: (options: never) => unknown
-}
-
-/** The validation rule of an option. */
-export type OptionRule = OptionKind | DefaultedRule
-
-/** Requires a rule for every option of `T`. Names without a rule are rejected. */
-export type OptionShape<T> = { readonly [K in keyof Required<T>]: OptionRule }
-
-/** How options are read. */
+/** Settings of {@link readOptions}. */
 export interface ReadOptions {
   /** Allows unknown names, for components that receive their parent's options. @defaultValue false */
   readonly open?: boolean
 }
-
-/** Rules for the ports that most options have. */
-export const portRules: {
-  readonly logger: PortRule
-  readonly telemetry: PortRule
-  readonly clock: PortRule
-  readonly random: 'function?'
-  readonly transport: PortRule
-} = Object.freeze({
-  logger: { members: ['debug', 'info', 'warn', 'error'], optional: true },
-  telemetry: { members: ['count', 'record', 'observe', 'startSpan'], optional: true },
-  clock: { members: ['now', 'monotonic', 'schedule'], optional: true },
-  random: 'function?',
-  transport: { members: ['system', 'capabilitiesOf', 'publisher', 'consumer', 'probe'] },
-})
 
 /**
  * Validates the options of a factory. `undefined` counts as omitted; missing, mistyped and unknown options are faults.
@@ -81,8 +27,7 @@ export function readOptions<T extends object>(
 }
 
 /**
- * Copies the options that were given, with those that an instance has from its class: they pass the validation, and a
- * spread would leave them out.
+ * Copies the given options, including those inherited from a class: they pass validation, but a spread would omit them.
  */
 export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): T {
   const options = definedOptions<object>(given) as Record<string, unknown>
@@ -104,7 +49,7 @@ export function optionFaults<T extends object>(
   { shape, open = false }: { readonly shape: OptionShape<NoInfer<T>> } & ReadOptions,
 ): string[] {
   const value: unknown = given
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (kindOf(value) !== 'object') {
     const what = prefix === '' ? 'an object of options' : `${prefix.slice(0, -1)} to be an object`
     return [`expected ${what}, found ${kindOf(value)}`]
   }
@@ -123,32 +68,6 @@ export function optionFaults<T extends object>(
   }
   return faults
 }
-
-/** Bounds of a number; without `min` an integer or duration begins at 0. */
-type Range = Pick<DefaultedRule, 'min' | 'max'>
-
-/** Rule builders for optional options, taking the default; pass `undefined` for a number without one, or with a `derived` one. */
-export const optional: {
-  readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
-  readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
-  readonly any: (value: unknown) => DefaultedRule
-  readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
-  readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
-  readonly logger: DefaultedRule
-  readonly telemetry: DefaultedRule
-  readonly clock: DefaultedRule
-  readonly random: DefaultedRule
-} = Object.freeze({
-  integer: (value, range = {}) => ({ kind: 'any?', number: 'integer', min: 0, ...range, default: value }),
-  duration: (value, range = {}) => ({ kind: 'any?', number: 'duration', min: 0, ...range, default: value }),
-  any: (value) => ({ kind: 'any?', default: value }),
-  kind: (kind, value) => ({ kind, default: value }),
-  derived: (rule, derive) => ({ ...rule, derive }),
-  logger: { kind: portRules.logger, default: consoleLogger },
-  telemetry: { kind: portRules.telemetry, default: noTelemetry },
-  clock: { kind: portRules.clock, default: systemClock },
-  random: { kind: 'function?', default: () => Math.random() },
-})
 
 /** The defaults of all options that have one. */
 export function defaultsOf(shape: object): Readonly<Record<string, unknown>> {
@@ -176,13 +95,10 @@ export function resolveOptions<T extends object, Optional extends keyof T>(
   readonly options: Required<Omit<T, Optional>> & Pick<T, Optional>
   readonly checks: OptionChecks
 } {
-  const read = readOptions(subject, given, { shape, open })
-  const filled: Record<string, unknown> = { ...defaultsOf(shape), ...read }
-  for (const [name, rule] of Object.entries<OptionRule>(shape)) {
-    if (isDefaulted(rule) && rule.derive !== undefined) filled[name] ??= rule.derive(filled as never)
-  }
-  const options = filled as Required<Omit<T, Optional>> & Pick<T, Optional>
-  return { options, checks: checkRanges('', options, shape) }
+  const options = withDefaults(readOptions(subject, given, { shape, open }), shape)
+  const checks = checkOptions()
+  checks.faults.push(...rangeFaults('', options, shape))
+  return { options, checks }
 }
 
 /** Resolves a nested group of options, such as `batch.`. Returns its faults, to be thrown with the parent's. */
@@ -191,22 +107,34 @@ export function resolveGroup<T extends object>(
   given: T,
   shape: OptionShape<NoInfer<T>>,
 ): { readonly options: Required<T>; readonly faults: readonly string[] } {
-  const options = { ...defaultsOf(shape), ...optionsOf(given, shape) } as Required<T>
-  return {
-    options,
-    faults: [...optionFaults(prefix, given, { shape }), ...checkRanges(prefix, options, shape).faults],
-  }
+  const misnamed = optionFaults(prefix, given, { shape })
+  if (kindOf(given) !== 'object') return { options: defaultsOf(shape) as Required<T>, faults: misnamed }
+  const options = withDefaults(given, shape)
+  return { options, faults: [...misnamed, ...rangeFaults(prefix, options, shape)] }
 }
 
-function checkRanges(prefix: string, options: object, shape: object): OptionChecks {
+/** Applies the defaults without validation. Options that have no default stay undefined. */
+export function withDefaults<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): Required<T> {
+  const options: Record<string, unknown> = { ...defaultsOf(shape), ...optionsOf(given, shape) }
+  for (const [name, rule] of Object.entries<OptionRule>(shape)) {
+    if (isDefaulted(rule) && rule.derive !== undefined) options[name] ??= rule.derive(options as never)
+  }
+  return options as Required<T>
+}
+
+/** Returns a fault for each value that is out of range. Does not check names or types. */
+export function rangeFaults<T extends object>(
+  prefix: string,
+  options: T,
+  shape: Partial<OptionShape<NoInfer<T>>>,
+): string[] {
   const checks = checkOptions()
   for (const [name, rule] of Object.entries(shape as Readonly<Record<string, OptionRule>>)) {
-    const value = (options as Readonly<Record<string, number>>)[name]
-    if (!isDefaulted(rule) || rule.number === undefined || value === undefined) continue
-    const { number, min = 0, max } = rule
-    checks[number](prefix + name, value, max === undefined ? { min } : { min, max })
+    const value: unknown = Reflect.get(options, name)
+    if (!isDefaulted(rule) || (value === undefined && rule.required !== true)) continue
+    rule.check?.(checks, prefix + name, value as never, options as never)
   }
-  return checks
+  return checks.faults
 }
 
 function isDefaulted(rule: OptionRule): rule is DefaultedRule {

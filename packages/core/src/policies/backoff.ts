@@ -1,11 +1,6 @@
 import { definedOptions } from '../options/defined-options.ts'
-import {
-  defaultsOf,
-  optional,
-  optionFaults,
-  type DefaultedRule,
-  type OptionShape,
-} from '../options/read-options.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
+import { defaultsOf, optionFaults, rangeFaults } from '../options/read-options.ts'
 import { clampTimerMs } from '../time/timer-limits.ts'
 
 /** How long to wait before the next attempt. */
@@ -22,13 +17,21 @@ export interface BackoffOptions {
   readonly jitter?: 'full' | 'equal' | 'none'
 }
 
-const backoffShape = {
-  kind: optional.any('exponential'),
-  initialDelayMs: { ...optional.any(1000), min: 0 },
-  multiplier: { ...optional.any(2), min: 1 },
-  maxDelayMs: { ...optional.any(300_000), min: 0 },
-  jitter: optional.any('full'),
-} satisfies OptionShape<BackoffOptions>
+const backoffShape: OptionShape<BackoffOptions> = {
+  kind: optional.oneOf('exponential', ['exponential', 'fixed']),
+  initialDelayMs: finiteNumber(1000, 0),
+  multiplier: finiteNumber(2, 1),
+  maxDelayMs: finiteNumber(300_000, 0),
+  jitter: optional.oneOf('full', ['full', 'equal', 'none']),
+}
+
+function finiteNumber(value: number, min: number): DefaultedRule {
+  return optional.where(
+    optional.any(value),
+    (given: number) => Number.isFinite(given) && given >= min,
+    `to be a finite number of at least ${String(min)}`,
+  )
+}
 
 /** Defaults of `BackoffOptions`. */
 export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptions>
@@ -55,21 +58,26 @@ export function backoffDelayMs(attempt: number, options: BackoffOptions, random:
 /** Lists every fault of backoff options; `name` is their path in the options. */
 export function backoffFaults(name: string, options: BackoffOptions): string[] {
   const faults = optionFaults(`${name}.`, options, { shape: backoffShape })
-  if (faults.length > 0) return faults
-  const resolved = { ...backoffDefaults, ...definedOptions(options) }
-  for (const [field, { min }] of Object.entries<DefaultedRule>(backoffShape)) {
-    const value = Reflect.get(resolved, field) as number
-    if (min === undefined || (Number.isFinite(value) && value >= min)) continue
-    faults.push(
-      `expected ${name}.${field} to be a finite number of at least ${String(min)}, found ${String(value)}`,
-    )
+  return faults.length > 0 ? faults : rangeFaults(`${name}.`, definedOptions(options), backoffShape)
+}
+
+/** Default backoff between attempts to reconnect to a broker. */
+export const reconnectDefaults: BackoffOptions = Object.freeze({
+  initialDelayMs: 100,
+  multiplier: 2,
+  maxDelayMs: 30_000,
+  jitter: 'full',
+})
+
+/** Completes a `reconnect` option with {@link reconnectDefaults}. */
+export function resolveReconnect(given: BackoffOptions): BackoffOptions {
+  return { ...reconnectDefaults, ...definedOptions(given) }
+}
+
+/** The rule of an option that holds {@link BackoffOptions}, with its default. */
+export function backoffRule(value: BackoffOptions = {}): DefaultedRule {
+  return {
+    ...optional.kind('object?', Object.freeze(value)),
+    check: (checks, name, given: BackoffOptions) => checks.faults.push(...backoffFaults(name, given)),
   }
-  const { kind, jitter } = resolved
-  if (!['exponential', 'fixed'].includes(kind)) {
-    faults.push(`expected ${name}.kind to be 'exponential' or 'fixed', found ${kind}`)
-  }
-  if (!['full', 'equal', 'none'].includes(jitter)) {
-    faults.push(`expected ${name}.jitter to be 'full', 'equal' or 'none', found ${jitter}`)
-  }
-  return faults
 }

@@ -1,9 +1,11 @@
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
+import { optionFaults, rangeFaults, withDefaults } from '../options/read-options.ts'
 import type { TransportCapabilities } from '../ports/transport.ts'
-import { backoffDelayMs, backoffFaults, type BackoffOptions } from './backoff.ts'
-import { failureCategories, type FailureCategory } from './failure.ts'
+import { backoffDelayMs, backoffRule, type BackoffOptions } from './backoff.ts'
+import { categoriesRule } from './categories-rule.ts'
+import type { FailureCategory } from './failure.ts'
 
-/** Where a retry happens. `none` never retries; `blocking` is `inline` under the name that other stacks use. */
+/** Where a retry happens. `none` never retries; `blocking` is an alias of `inline`, as other libraries call it. */
 export type RetryMode =
   'none' | 'inline' | 'blocking' | 'pausePartition' | 'retryDestination' | 'brokerDelayed'
 
@@ -11,19 +13,19 @@ export type RetryMode =
 export interface RetryProfile {
   /** Where a retry happens. @defaultValue 'none' */
   readonly mode?: RetryMode
-  /** Attempts in all, the first delivery included. @defaultValue 1 for mode `none`, 10 otherwise */
+  /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`, 10 otherwise */
   readonly maxAttempts?: number
-  /** Whether a retry may overtake or must wait. @defaultValue neither: no path that needs one of them is taken */
+  /** Whether later messages may overtake a retried one. @defaultValue unset: modes that need either value are rejected */
   readonly ordering?: 'preserve' | 'allowReorder'
   /** Whether the destination is ordered. @defaultValue false */
   readonly destinationOrdered?: boolean
-  /** Categories that are retried although they are not by default. @defaultValue none */
+  /** Additional failure categories to retry. @defaultValue none */
   readonly retryableCategories?: readonly FailureCategory[]
   /** What happens to a failure that is not retryable. @defaultValue 'deadLetter' */
   readonly onPermanent?: 'deadLetter' | 'reject'
-  /** Where dead-letter copies go; needed unless the broker parks natively. */
+  /** Destination of dead-letter copies; required unless the broker dead-letters natively. */
   readonly deadLetterDestination?: string
-  /** Where retry copies go, for mode `retryDestination`. */
+  /** Destination of retry copies, for mode `retryDestination`. */
   readonly retryDestination?: string
   /** Delay between attempts. */
   readonly backoff?: BackoffOptions
@@ -36,11 +38,11 @@ export interface ResolvedRetryProfile extends Omit<
 > {
   /** Where a retry happens. */
   readonly mode: RetryMode
-  /** Attempts in all, the first delivery included. */
+  /** Total attempts, including the first delivery. */
   readonly maxAttempts: number
   /** Whether the destination is ordered. */
   readonly destinationOrdered: boolean
-  /** Categories that are retried although they are not by default. */
+  /** Additional failure categories to retry. */
   readonly retryableCategories: ReadonlySet<FailureCategory>
   /** What happens to a failure that is not retryable. */
   readonly onPermanent: 'deadLetter' | 'reject'
@@ -48,30 +50,44 @@ export interface ResolvedRetryProfile extends Omit<
   readonly backoff: BackoffOptions
 }
 
+const modes: readonly RetryMode[] = [
+  'none',
+  'inline',
+  'blocking',
+  'pausePartition',
+  'retryDestination',
+  'brokerDelayed',
+]
+
+/** Profiles often come from JSON, so `null` selects the default too. */
+function nullable(rule: DefaultedRule): DefaultedRule {
+  return optional.derived(rule, () => rule.default)
+}
+
 const profileShape: OptionShape<RetryProfile> = {
-  mode: 'any?',
-  maxAttempts: 'any?',
-  ordering: 'any?',
-  destinationOrdered: 'any?',
-  retryableCategories: 'list?',
-  onPermanent: 'any?',
+  mode: optional.where(
+    nullable(optional.any('none')),
+    (mode: RetryMode) => modes.includes(mode),
+    `to be one of ${modes.join(', ')}`,
+  ),
+  maxAttempts: optional.where(
+    optional.derived(optional.any(undefined), ({ mode }: RetryProfile) => (mode === 'none' ? 1 : 10)),
+    (attempts: number) => Number.isSafeInteger(attempts) && attempts >= 1,
+    'to be a positive integer',
+  ),
+  ordering: optional.oneOf(undefined, ['preserve', 'allowReorder']),
+  destinationOrdered: nullable(optional.any(false)),
+  retryableCategories: nullable(categoriesRule([])),
+  onPermanent: nullable(optional.oneOf('deadLetter', ['deadLetter', 'reject'])),
   deadLetterDestination: 'text?',
   retryDestination: 'text?',
-  backoff: 'object?',
+  backoff: nullable(backoffRule()),
 }
 
 /** Fills in the defaults of a profile. */
 export function resolveRetryProfile(profile: RetryProfile): ResolvedRetryProfile {
-  const mode = profile.mode ?? 'none'
-  return Object.freeze({
-    ...profile,
-    mode,
-    maxAttempts: profile.maxAttempts ?? (mode === 'none' ? 1 : 10),
-    destinationOrdered: profile.destinationOrdered ?? false,
-    retryableCategories: new Set(profile.retryableCategories ?? []),
-    onPermanent: profile.onPermanent ?? 'deadLetter',
-    backoff: profile.backoff ?? {},
-  })
+  const filled = withDefaults(profile, profileShape)
+  return Object.freeze({ ...filled, retryableCategories: new Set(filled.retryableCategories) })
 }
 
 type RetryCapabilities = Pick<
@@ -82,10 +98,10 @@ type RetryCapabilities = Pick<
 type DelayCapabilities = Pick<TransportCapabilities, 'delayedDelivery' | 'maxDelayMs'>
 
 /**
- * Names every contradiction of a profile, within itself and with the transport. A profile with any is refused at
- * construction, so that a reordering path is never reached by falling through.
+ * Lists every conflict within a profile, and between it and the transport. Consumers reject such a profile when they
+ * are created, so that no fallback reorders messages unnoticed.
  *
- * @param copies - what the place can do that retry copies go to. @defaultValue the capabilities of the source
+ * @param copies - capabilities of the destination of retry copies. @defaultValue the capabilities of the source
  */
 export function retryProfileFaults(
   profile: RetryProfile,
@@ -96,28 +112,9 @@ export function retryProfileFaults(
   if (misnamed.length > 0) return misnamed
   const resolved = resolveRetryProfile(profile)
   const { mode, ordering, maxAttempts } = resolved
-  const faults = backoffFaults('backoff', resolved.backoff)
+  const faults = rangeFaults('', withDefaults(profile, profileShape), profileShape)
   const refuse = (condition: boolean, fault: string): void => {
     if (condition) faults.push(fault)
-  }
-  refuse(!modes.has(mode), `expected mode to be one of ${[...modes].join(', ')}, found ${mode}`)
-  refuse(
-    !Number.isSafeInteger(maxAttempts) || maxAttempts < 1,
-    `expected maxAttempts to be a positive integer, found ${String(maxAttempts)}`,
-  )
-  refuse(
-    ordering !== undefined && !orderings.has(ordering),
-    `expected ordering to be 'preserve' or 'allowReorder', found ${String(ordering)}`,
-  )
-  refuse(
-    !permanents.has(resolved.onPermanent),
-    `expected onPermanent to be 'deadLetter' or 'reject', found ${resolved.onPermanent}`,
-  )
-  for (const category of resolved.retryableCategories) {
-    refuse(
-      !failureCategories.includes(category),
-      `expected retryableCategories of the twelve categories, found ${category}`,
-    )
   }
   refuse(
     mode === 'none' && maxAttempts > 1,
@@ -165,21 +162,10 @@ export function retryProfileFaults(
   return faults
 }
 
-/** The longest delay that attempts of a profile reach, before jitter. */
+/** The longest backoff delay within `maxAttempts`, before jitter. */
 function longestBackoffMs({ backoff, maxAttempts }: ResolvedRetryProfile): number {
   return maxAttempts < 2 ? 0 : backoffDelayMs(maxAttempts - 1, { ...backoff, jitter: 'none' }, () => 0)
 }
-
-const modes: ReadonlySet<string> = new Set<RetryMode>([
-  'none',
-  'inline',
-  'blocking',
-  'pausePartition',
-  'retryDestination',
-  'brokerDelayed',
-])
-const orderings: ReadonlySet<string> = new Set(['preserve', 'allowReorder'])
-const permanents: ReadonlySet<string> = new Set(['deadLetter', 'reject'])
 
 function blank(text: string | undefined): boolean {
   return text === undefined || text === ''

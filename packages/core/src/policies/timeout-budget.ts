@@ -1,8 +1,10 @@
 import { definedOptions } from '../options/defined-options.ts'
 import { type OptionChecks } from '../options/option-checks.ts'
-import { defaultsOf, optional, resolveGroup, type OptionShape } from '../options/read-options.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
+import { defaultsOf, resolveGroup } from '../options/read-options.ts'
 import type { Clock } from '../ports/clock.ts'
-import { failureCategories, type FailureCategory } from './failure.ts'
+import { categoriesRule } from './categories-rule.ts'
+import type { FailureCategory } from './failure.ts'
 
 /**
  * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
@@ -70,7 +72,7 @@ export function createTimeoutBudget(
 }
 
 const shape: OptionShape<TimeoutBudgetOptions> = {
-  categories: optional.kind('list?', Object.freeze(['TIMEOUT', 'DEPENDENCY'])),
+  categories: categoriesRule(['TIMEOUT', 'DEPENDENCY']),
   refillMs: optional.duration(5 * 60_000, { min: 1 }),
   perSuccess: optional.integer(1, { max: 1000 }),
   max: optional.integer(10, { min: 1, max: 1_000_000 }),
@@ -91,11 +93,4 @@ export function checkTimeoutBudget(
 ): void {
   if (budget === undefined) return
   checks.faults.push(...resolveGroup('timeoutBudget.', budget, shape).faults)
-  const categories: readonly FailureCategory[] = Array.isArray(budget.categories) ? budget.categories : []
-  for (const category of categories) {
-    checks.that(
-      failureCategories.includes(category),
-      `expected timeoutBudget.categories of the twelve categories, found ${category}`,
-    )
-  }
 }

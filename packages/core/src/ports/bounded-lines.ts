@@ -1,4 +1,5 @@
-import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
+import { optional, portRules, type OptionShape } from '../options/option-rules.ts'
+import { resolveOptions } from '../options/read-options.ts'
 import type { Clock, Timer } from './clock.ts'
 
 /** Rate-limits log lines, so that a flood of events cannot flood the log. */
@@ -8,24 +9,24 @@ export interface BoundedLines {
    * receives the number of events that its line represents.
    */
   tell(kind: string, write: (count: number) => void, count?: number): void
-  /** Writes what was not told yet. */
+  /** Writes the pending summary lines. */
   close(): void
 }
 
-/** How much is written. */
+/** Limits of {@link createBoundedLines}. */
 export interface LineBounds {
   /** Times the rate-limit windows. */
   readonly clock: Clock
-  /** Lines of a kind that are written at once. @defaultValue 10 */
+  /** Lines of one kind that are written immediately in each window. @defaultValue 10 */
   readonly lines?: number
-  /** How long a window lasts. @defaultValue 10 000 */
+  /** Length of a window, in milliseconds. @defaultValue 10 000 */
   readonly windowMs?: number
 }
 
 const shape: OptionShape<LineBounds> = {
   clock: { ...portRules.clock, optional: false },
-  lines: 'any?',
-  windowMs: 'any?',
+  lines: optional.any(10),
+  windowMs: optional.any(10_000),
 }
 
 /** Limit on tracked kinds, since handlers can supply any number of codes. */
@@ -38,9 +39,9 @@ interface Kind {
   readonly end: Timer
 }
 
-/** Starts with nothing told. */
+/** Creates a rate limiter for log lines. */
 export function createBoundedLines(given: LineBounds): BoundedLines {
-  const { clock, lines = 10, windowMs = 10_000 } = readOptions('bounded lines', given, { shape })
+  const { clock, lines, windowMs } = resolveOptions<LineBounds, never>('bounded lines', given, { shape }).options
   const kinds = new Map<string, Kind>()
 
   const end = (name: string): void => {

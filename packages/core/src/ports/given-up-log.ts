@@ -1,5 +1,6 @@
 import { transportInstruments } from '../telemetry/instruments.ts'
-import { portRules, readOptions, type OptionShape } from '../options/read-options.ts'
+import { portRules, type OptionShape } from '../options/option-rules.ts'
+import { readOptions } from '../options/read-options.ts'
 import type { Failure } from '../policies/failure.ts'
 import { createBoundedLines } from './bounded-lines.ts'
 import type { Clock } from './clock.ts'

@@ -3,7 +3,8 @@ import { isUuid, normalizeUuid } from '../ids/uuid.ts'
 import { messageStates } from '../messages/message-state.ts'
 import { definedOptions } from '../options/defined-options.ts'
 import { checkOptions } from '../options/option-checks.ts'
-import { optionFaults, type OptionShape } from '../options/read-options.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
+import { optionFaults, resolveGroup } from '../options/read-options.ts'
 import type { MessageFilter, MessageQuery, RetentionRequest } from '../ports/message-query.ts'
 import { isStorableText, storeLimits } from './storable.ts'
 
@@ -20,25 +21,40 @@ const filterShape: OptionShape<MessageFilter> = {
   createdBefore: 'object?',
 }
 
+const pageShape: OptionShape<Pick<MessageQuery, 'limit' | 'after'>> = {
+  limit: optional.integer(100, { min: 1, max: 1000 }),
+  after: {
+    ...optional.any('0'),
+    check: (checks, name, after: unknown) => {
+      const isCursor = typeof after === 'string' && /^\d{1,18}$/.test(after)
+      checks.that(isCursor, `expected ${name} to be the cursor of a page, found another value`)
+    },
+  },
+}
+
+const requeueShape = { limit: optional.integer(1000, { min: 1 }) }
+
+const purgeShape = { all: optional.any(false), limit: optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 }) }
+
 const retentionShape: OptionShape<RetentionRequest> = {
-  retentionMs: 'any?',
-  dedupRetentionMs: 'any?',
-  limit: 'any?',
+  retentionMs: optional.duration(7 * day, { max: storeLimits.delayMs }),
+  dedupRetentionMs: optional.duration(30 * day, { max: storeLimits.delayMs }),
+  limit: optional.integer(10_000, { min: 1 }),
 }
 
 /** A message query with its defaults. */
 export interface ResolvedMessageQuery {
-  /** What to look for. */
+  /** The messages to return. */
   readonly filter: MessageFilter
-  /** Rows a page. */
+  /** Rows per page. */
   readonly limit: number
-  /** Sequence of the last row of the page before, in decimal digits; `0` for the first page. */
+  /** Sequence of the last row of the previous page, in decimal digits; `0` for the first page. */
   readonly after: string
 }
 
 /**
- * Reads the filter of an operator: ids in lower case, fields given as `undefined` left out. A field that no store knows
- * is refused, because a filter without it would mean more messages.
+ * Validates a filter, lower-cases its ids and drops `undefined` fields. An unknown field is rejected, because ignoring
+ * it would match more messages.
  *
  * @throws ArgumentError that names every fault.
  */
@@ -61,28 +77,22 @@ function missingValues(given: object): string[] {
 }
 
 /**
- * Reads a query.
+ * Validates a query and applies its defaults.
  *
  * @throws ArgumentError that names every fault.
  */
 export function readMessageQuery(query: MessageQuery): ResolvedMessageQuery {
   refuseNoObject('message query', query)
-  const {
-    after = '0',
-    limit = 100,
-    ...rest
-  }: Omit<MessageQuery, 'after'> & { readonly after?: unknown } = query
+  const { after, limit, ...rest } = query
   const filter = readMessageFilter(rest)
-  const checks = checkOptions()
-  checks.integer('limit', limit, { min: 1, max: 1000 })
-  const isCursor = typeof after === 'string' && /^\d{1,18}$/.test(after)
-  checks.that(isCursor, 'expected after to be the cursor of a page, found another value')
-  refuse('message query', checks.faults)
-  return { filter, limit, after: String(after) }
+  const page = definedOptions<Pick<MessageQuery, 'limit' | 'after'>>({ limit, after })
+  const { options, faults } = resolveGroup('', page, pageShape)
+  refuse('message query', faults)
+  return { filter, ...options }
 }
 
 /**
- * Reads what is to be requeued.
+ * Validates the arguments of `requeue` and applies their defaults.
  *
  * @throws ArgumentError that names every fault.
  */
@@ -91,38 +101,28 @@ export function readRequeue(
   options: { readonly limit?: number } = {},
 ): { readonly filter: MessageFilter; readonly limit: number } {
   refuseNoObject('requeue', options)
-  const { limit = 1000 } = options
   const read = readMessageFilter(filter)
-  refuse('requeue', [
-    ...missingValues(filter),
-    ...missingValues(options),
-    ...optionFaults('', options, { shape: { limit: 'any?' } }),
-    ...limitFaults(limit),
-  ])
-  return { filter: read, limit }
+  const resolved = resolveGroup('', options, requeueShape)
+  refuse('requeue', [...missingValues(filter), ...missingValues(options), ...resolved.faults])
+  return { filter: read, limit: resolved.options.limit }
 }
 
 /**
- * Reads what is to be deleted.
+ * Validates the arguments of `purge` and applies their defaults.
  *
  * @throws ArgumentError that names every fault.
- * @throws InvalidOperationError when that is everything, and nobody said so.
+ * @throws InvalidOperationError if the filter is empty and `all` is not `true`.
  */
 export function readPurge(
   filter: MessageFilter,
   options: { readonly all?: boolean; readonly limit?: number } = {},
 ): { readonly filter: MessageFilter; readonly limit: number } {
   refuseNoObject('purge', options)
-  // Untyped code may pass any truthy value.
-  const { all, limit = Number.MAX_SAFE_INTEGER }: { readonly all?: unknown; readonly limit?: number } =
-    options
   const read = readMessageFilter(filter)
-  refuse('purge', [
-    ...missingValues(filter),
-    ...missingValues(options),
-    ...optionFaults('', options, { shape: { all: 'any?', limit: 'any?' } }),
-    ...limitFaults(limit),
-  ])
+  const resolved = resolveGroup('', options, purgeShape)
+  refuse('purge', [...missingValues(filter), ...missingValues(options), ...resolved.faults])
+  // Untyped code may pass any truthy value.
+  const { all, limit }: { readonly all: unknown; readonly limit: number } = resolved.options
   if (Object.keys(read).length === 0 && all !== true) {
     throw new InvalidOperationError(
       'expected a filter or { all: true }: this purge would delete every message',
@@ -132,22 +132,14 @@ export function readPurge(
 }
 
 /**
- * Reads a retention request; an identity is never forgotten before its payload.
+ * Validates a retention request and applies its defaults. A message's id is kept at least as long as its payload.
  *
  * @throws ArgumentError that names every fault.
  */
 export function readRetention(request: RetentionRequest = {}): Required<RetentionRequest> {
-  refuseNoObject('retention', request)
-  const { retentionMs = 7 * day, dedupRetentionMs = 30 * day, limit = 10_000 } = request
-  const checks = checkOptions()
-  checks.duration('retentionMs', retentionMs, { max: storeLimits.delayMs })
-  checks.duration('dedupRetentionMs', dedupRetentionMs, { max: storeLimits.delayMs })
-  refuse('retention', [
-    ...optionFaults('', request, { shape: retentionShape }),
-    ...checks.faults,
-    ...limitFaults(limit),
-  ])
-  return { retentionMs, dedupRetentionMs: Math.max(retentionMs, dedupRetentionMs), limit }
+  const { options, faults } = resolveGroup('', request, retentionShape)
+  refuse('retention', faults)
+  return { ...options, dedupRetentionMs: Math.max(options.retentionMs, options.dedupRetentionMs) }
 }
 
 function valueFaults(filter: MessageFilter): string[] {
@@ -190,13 +182,7 @@ function everyOf(list: readonly unknown[] = [], isRight: (value: unknown) => boo
   return Array.from(list).every(isRight)
 }
 
-function limitFaults(limit: number): readonly string[] {
-  const checks = checkOptions()
-  checks.integer('limit', limit, { min: 1 })
-  return checks.faults
-}
-
-/** Code without types may pass `null`, or nothing. */
+/** Untyped code may pass `null` or `undefined`. */
 function refuseNoObject(subject: string, given: object): void {
   refuse(subject, optionFaults('', given, { shape: {}, open: true }))
 }

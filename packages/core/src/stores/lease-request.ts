@@ -1,28 +1,32 @@
 import { ArgumentError } from '../errors/errors.ts'
-import { checkOptions } from '../options/option-checks.ts'
+import { optional, required, type OptionShape } from '../options/option-rules.ts'
+import { rangeFaults } from '../options/read-options.ts'
 import type { LeaseRequest } from '../ports/lease.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
-  /** Most rows of one ordering key in one lease. */
+  /** Maximum rows of one ordering key in one lease. */
   readonly maxPerKey: number
-  /** What a parked message does to its key. */
+  /** How a dead letter affects later messages of its ordering key. */
   readonly onKeyDeadLetter: 'block'
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
+const ranges: Partial<OptionShape<LeaseRequest>> = {
+  owner: required.text,
+  limit: required.integer({ min: 1, max: 10_000 }),
+  leaseMs: required.duration({ min: 1 }),
+  maxAttempts: required.integer({ min: 1 }),
+  maxPerKey: optional.integer(leaseRequestDefaults.maxPerKey, { min: 1, max: 10_000, or: null }),
+}
+
 /**
- * Refuses a lease request that no store could answer.
+ * Validates a lease request.
  *
  * @throws ArgumentError that names every fault.
  */
 export function assertLeaseRequest(request: LeaseRequest): void {
-  const checks = checkOptions()
-  checks.text('owner', request.owner)
-  checks.integer('limit', request.limit, { min: 1, max: 10_000 })
-  checks.duration('leaseMs', request.leaseMs, { min: 1 })
-  checks.integer('maxAttempts', request.maxAttempts, { min: 1 })
-  checks.integer('maxPerKey', request.maxPerKey ?? leaseRequestDefaults.maxPerKey, { min: 1, max: 10_000 })
-  if (checks.faults.length > 0) throw new ArgumentError(`lease request: ${checks.faults.join('; ')}`)
+  const faults = rangeFaults('', request, ranges)
+  if (faults.length > 0) throw new ArgumentError(`lease request: ${faults.join('; ')}`)
 }
 
 /** Identifies a processor to a {@link SuspectGate} by its axis, owner and message filter. */

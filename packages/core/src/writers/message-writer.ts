@@ -7,7 +7,8 @@ import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Mutable } from '../options/mutable.ts'
-import { optional, resolveOptions, type OptionShape } from '../options/read-options.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
+import { resolveOptions } from '../options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../ports/isolate.ts'
 import type { AppendResult, MessageStore, StoredReceipt } from '../ports/message-store.ts'
 import type { Telemetry } from '../ports/telemetry.ts'
@@ -47,7 +48,7 @@ const writerShape: OptionShape<WriterOptions<never>> = {
   store: { members: ['axis', 'append'] },
   contracts: 'list',
   maxMessageBytes: optional.integer(4 * 1024 * 1024),
-  ordering: optional.any('happensBefore'),
+  ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
   telemetry: optional.telemetry,
   requireTransaction: optional.kind('boolean?', false),
   strictPayloads: optional.kind('boolean?', false),
@@ -88,10 +89,6 @@ export function createMessageWriter<TTransaction>(
   } = options
   if (store.axis !== axis)
     checks.faults.unshift(`expected the ${axis} face of a store, found the ${store.axis}`)
-  checks.that(
-    ['happensBefore', 'commit'].includes(ordering),
-    `expected ordering to be 'happensBefore' or 'commit', found ${ordering}`,
-  )
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
   const isolated = isolateTelemetry(telemetry)
   const settings: WriterSettings = {

@@ -1,7 +1,7 @@
-import { checkOptions, type OptionChecks } from '@litebus/core/adapter'
+import { checkOptions, rangeFaults, type OptionChecks } from '@litebus/core/adapter'
 import { allQueues, delayQueueName, maxDelays } from './delay-queues.ts'
 import { withNamedArguments } from './named-arguments.ts'
-import { misnamed } from './topology-names.ts'
+import { misnamed, queueDefaults, queueShape, topologyShape } from './topology-names.ts'
 import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** The broker takes a time to live of 32 bits. */
@@ -12,10 +12,7 @@ export function topologyFaults(topology: AmqpTopology): readonly string[] {
   const misspelt = misnamed(topology)
   if (misspelt.length > 0) return misspelt
   const checks = checkOptions()
-  checks.that(
-    topology.mode === undefined || ['assert', 'verify'].includes(topology.mode),
-    `expected topology.mode to be 'assert' or 'verify', found ${String(topology.mode)}`,
-  )
+  checks.faults.push(...rangeFaults('topology.', topology, topologyShape))
   topology.queues?.forEach((queue, index) => {
     checkQueue(checks, `topology.queues[${String(index)}]`, queue)
   })
@@ -50,7 +47,7 @@ function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void 
   checkName(checks, `${path}.name`, given.name)
   checkArguments(checks, path, given)
   const queue = withNamedArguments(given)
-  const quorum = (queue.kind ?? 'quorum') === 'quorum'
+  const quorum = (queue.kind ?? queueDefaults.kind) === 'quorum'
   const onlyClassic = (['exclusive', 'autoDelete', 'maxPriority'] as const).filter(
     (name) => queue[name] !== undefined && queue[name] !== false,
   )
@@ -82,14 +79,8 @@ function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void 
         `${queue.overflow ?? 'nothing'}: the broker accepts that and silently dead-letters at most once`,
     )
   }
-  for (const name of ['deliveryLimit', 'maxLength', 'maxLengthBytes', 'messageTtlMs'] as const) {
-    const value = queue[name]
-    if (value !== undefined) checks.integer(`${path}.${name}`, value, { min: 0 })
-  }
+  checks.faults.push(...rangeFaults(`${path}.`, queue, queueShape))
   checkDelays(checks, path, queue)
-  if (queue.expiresMs !== undefined) checks.integer(`${path}.expiresMs`, queue.expiresMs, { min: 1 })
-  if (queue.maxPriority !== undefined)
-    checks.integer(`${path}.maxPriority`, queue.maxPriority, { min: 1, max: 255 })
 }
 
 function checkArguments(checks: OptionChecks, path: string, queue: AmqpQueue): void {

@@ -1,28 +1,30 @@
-import { optionFaults, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, optionFaults, type OptionShape } from '@litebus/core/adapter'
 import type { AmqpBinding, AmqpDeadLetter, AmqpExchange, AmqpQueue, AmqpTopology } from './topology.ts'
 
-const topologyShape: OptionShape<AmqpTopology> = {
-  mode: 'any?',
+/** The rules of a topology. */
+export const topologyShape: OptionShape<AmqpTopology> = {
+  mode: optional.oneOf('assert', ['assert', 'verify']),
   queues: 'list?',
   exchanges: 'list?',
   bindings: 'list?',
 }
 
-const queueShape: OptionShape<AmqpQueue> = {
+/** The rules of a queue. Kinds and overflow modes are left to the broker, which may know more of them. */
+export const queueShape: OptionShape<AmqpQueue> = {
   name: 'any?',
-  kind: 'any?',
-  durable: 'any?',
-  exclusive: 'any?',
-  autoDelete: 'any?',
+  kind: optional.any('quorum'),
+  durable: optional.any(true),
+  exclusive: optional.any(false),
+  autoDelete: optional.any(false),
   deadLetter: 'object?',
-  deliveryLimit: 'any?',
-  maxLength: 'any?',
-  maxLengthBytes: 'any?',
+  deliveryLimit: optional.integer(undefined),
+  maxLength: optional.integer(undefined),
+  maxLengthBytes: optional.integer(undefined),
   overflow: 'any?',
-  messageTtlMs: 'any?',
-  expiresMs: 'any?',
-  maxPriority: 'any?',
-  ordered: 'any?',
+  messageTtlMs: optional.integer(undefined),
+  expiresMs: optional.integer(undefined, { min: 1 }),
+  maxPriority: optional.integer(undefined, { min: 1, max: 255 }),
+  ordered: optional.any(false),
   singleActiveConsumer: 'any?',
   delays: 'list?',
   arguments: 'object?',
@@ -36,10 +38,10 @@ const deadLetterShape: OptionShape<AmqpDeadLetter> = {
 
 const exchangeShape: OptionShape<AmqpExchange> = {
   name: 'any?',
-  type: 'any?',
-  durable: 'any?',
-  autoDelete: 'any?',
-  internal: 'any?',
+  type: optional.any('topic'),
+  durable: optional.any(true),
+  autoDelete: optional.any(false),
+  internal: optional.any(false),
   alternateExchange: 'any?',
   arguments: 'object?',
 }
@@ -51,6 +53,16 @@ const bindingShape: OptionShape<AmqpBinding> = {
   routingKey: 'any?',
   arguments: 'object?',
 }
+
+/** Defaults of an {@link AmqpQueue}. */
+export const queueDefaults = defaultsOf(queueShape) as Required<
+  Pick<AmqpQueue, 'kind' | 'durable' | 'exclusive' | 'autoDelete' | 'ordered'>
+>
+
+/** Defaults of an {@link AmqpExchange}. */
+export const exchangeDefaults = defaultsOf(exchangeShape) as Required<
+  Pick<AmqpExchange, 'type' | 'durable' | 'autoDelete' | 'internal'>
+>
 
 /**
  * Reports unknown option names, and lists or objects of the wrong type: a misspelt limit would silently not be

@@ -1,0 +1,160 @@
+import { consoleLogger } from '../ports/logger.ts'
+import { noTelemetry } from '../ports/telemetry.ts'
+import { systemClock } from '../time/system-clock.ts'
+import type { OptionChecks } from './option-checks.ts'
+
+/** Requires an option to be an object or function with the given members. */
+export interface PortRule {
+  /** Names of the required members. */
+  readonly members: readonly string[]
+  /** Whether it may be left out. @defaultValue false */
+  readonly optional?: boolean
+}
+
+/**
+ * The required type of an option; `?` marks it as optional. `any`: the type is not checked. `filter`: a list whose
+ * omission matches everything, so an explicit `undefined` is rejected.
+ */
+export type OptionKind =
+  'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
+
+/** Declares the kind, range and default of an option. Created by {@link optional} and {@link required}. */
+export interface DefaultedRule {
+  /** The required type. */
+  readonly kind: OptionKind
+  /** The value used if the option is omitted. */
+  readonly default: unknown
+  /** Computes the default from the other options, also for `null`. */
+  readonly derive?: (options: never) => unknown
+  /** Adds a fault if the value is out of range. `options` holds the other options of its group. */
+  readonly check?: (checks: OptionChecks, name: string, value: never, options: never) => void
+  /** Runs `check` for an omitted option too. @defaultValue false */
+  readonly required?: boolean
+}
+
+/** The validation rule of an option. */
+export type OptionRule = OptionKind | DefaultedRule
+
+/** Requires a rule for every option of `T`. Names without a rule are rejected. */
+export type OptionShape<T> = { readonly [K in keyof Required<T>]: OptionRule }
+
+/** A constant, or a function of the other options. */
+type Dependent<T> = T | ((options: never) => T)
+
+/** The inclusive bounds of a number. */
+interface Range {
+  /** @defaultValue 0 */
+  readonly min?: Dependent<number>
+  /** @defaultValue the largest safe integer, or for a duration the longest timer */
+  readonly max?: Dependent<number>
+  /** A value that is allowed outside the bounds, such as `Infinity` or `false`. */
+  readonly or?: unknown
+}
+
+/** Rules for the ports that most options have. */
+export const portRules: {
+  readonly logger: PortRule
+  readonly telemetry: PortRule
+  readonly clock: PortRule
+  readonly random: 'function?'
+  readonly transport: PortRule
+} = Object.freeze({
+  logger: { members: ['debug', 'info', 'warn', 'error'], optional: true },
+  telemetry: { members: ['count', 'record', 'observe', 'startSpan'], optional: true },
+  clock: { members: ['now', 'monotonic', 'schedule'], optional: true },
+  random: 'function?',
+  transport: { members: ['system', 'capabilitiesOf', 'publisher', 'consumer', 'probe'] },
+})
+
+/** Builds rules of optional options. `value` is the default, or `undefined` if there is none or it is `derived`. */
+export const optional: {
+  /** An integer within a range. */
+  readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
+  /** Milliseconds within a range. */
+  readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
+  /** One of two or more strings. */
+  readonly oneOf: (value: string | undefined, choices: readonly string[]) => DefaultedRule
+  /** Text that is not blank and can be stored. */
+  readonly text: (value: string | undefined) => DefaultedRule
+  /** Any value. */
+  readonly any: (value: unknown) => DefaultedRule
+  /** Any value of one type. */
+  readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
+  /** Adds a default that is computed from the other options. */
+  readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
+  /** Adds a condition, with the fault `expected {name} {expected}, found {value}; {advice}`. */
+  readonly where: (
+    rule: DefaultedRule,
+    accepts: (value: never, options: never) => boolean,
+    expected: Dependent<string>,
+    advice?: string,
+  ) => DefaultedRule
+  readonly logger: DefaultedRule
+  readonly telemetry: DefaultedRule
+  readonly clock: DefaultedRule
+  readonly random: DefaultedRule
+} = Object.freeze({
+  integer: (value, range) => numberRule('integer', value, range),
+  duration: (value, range) => numberRule('duration', value, range),
+  oneOf(value, choices) {
+    const quoted = choices.map((choice) => `'${choice}'`)
+    const expected = `to be ${quoted.slice(0, -1).join(', ')} or ${String(quoted.at(-1))}`
+    return optional.where(optional.any(value), (given: string) => choices.includes(given), expected)
+  },
+  text: (value) => ({
+    ...optional.any(value),
+    check: (checks, name, given) => {
+      checks.text(name, given)
+    },
+  }),
+  any: (value) => ({ kind: 'any?', default: value }),
+  kind: (kind, value) => ({ kind, default: value }),
+  derived: (rule, derive) => ({ ...rule, derive }),
+  where: (rule, accepts, expected, advice) => ({
+    ...rule,
+    check(checks, name, value, options) {
+      rule.check?.(checks, name, value, options)
+      if (accepts(value, options)) return
+      const fault = `expected ${name} ${valueOf(expected, options)}, found ${String(value)}`
+      checks.faults.push(advice === undefined ? fault : `${fault}; ${advice}`)
+    },
+  }),
+  logger: { kind: portRules.logger, default: consoleLogger },
+  telemetry: { kind: portRules.telemetry, default: noTelemetry },
+  clock: { kind: portRules.clock, default: systemClock },
+  random: { kind: 'function?', default: () => Math.random() },
+})
+
+/** Builds rules of required options. An omitted option is reported as out of range. */
+export const required: {
+  /** An integer within a range. */
+  readonly integer: (range?: Range) => DefaultedRule
+  /** Milliseconds within a range. */
+  readonly duration: (range?: Range) => DefaultedRule
+  /** Text that is not blank and can be stored. */
+  readonly text: DefaultedRule
+} = Object.freeze({
+  integer: (range) => ({ ...optional.integer(undefined, range), required: true }),
+  duration: (range) => ({ ...optional.duration(undefined, range), required: true }),
+  text: { ...optional.text(undefined), required: true },
+})
+
+function numberRule(
+  number: 'integer' | 'duration',
+  value: number | undefined,
+  { min = 0, max, or }: Range = {},
+): DefaultedRule {
+  return {
+    kind: 'any?',
+    default: value,
+    check(checks, name, given: number, options) {
+      if (or !== undefined && given === or) return
+      const least = valueOf(min, options)
+      checks[number](name, given, max === undefined ? { min: least } : { min: least, max: valueOf(max, options) })
+    },
+  }
+}
+
+function valueOf<T extends number | string>(dependent: Dependent<T>, options: never): T {
+  return typeof dependent === 'function' ? dependent(options) : dependent
+}
