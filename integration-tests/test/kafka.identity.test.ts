@@ -69,7 +69,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     }
   }
 
-  it('tells it from the one at its place in a topic that was deleted and made again', async () => {
+  it('tells it from the one at its place in a topic that was deleted and recreated', async () => {
     await using resources = new AsyncDisposableStack()
     const { topic, storage, connect, send, makeAgain, ingest, numbers } = await open(resources)
     const handled: number[] = []
@@ -198,7 +198,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     await makeAgain()
     await send(...[10, 11, 12, 13, 14].map(foreign))
     await expectSeen(8)
-    expect(lines).toContainEqual(expect.stringContaining('deleted and made again'))
+    expect(lines).toContainEqual(expect.stringContaining('deleted and recreated'))
     expect(subscription.state).toBe('consuming')
   }, 60_000)
 })

@@ -131,7 +131,7 @@ it('takes a message once whose lock was lost while it was stored', async () => {
   await eventually(
     () => {
       expect(server.counts('orders')).toEqual(untouched)
-      expect(warnings.filter((text) => text.startsWith('the lock of a delivery is lost'))).toHaveLength(1)
+      expect(warnings.filter((text) => text.startsWith('the lock of a delivery was lost'))).toHaveLength(1)
     },
     { expectation: 'the message to be settled' },
   )

@@ -3,7 +3,7 @@ import type { AmqpDriverChannel, AmqpDriverConnection } from './driver.ts'
 
 /** A connection whose promises all settle. */
 export interface BoundConnection extends AmqpDriverConnection {
-  /** Opens a channel. `recorded`: instrumentations of the client do not see what it delivers. */
+  /** Opens a channel. With `recorded`, its deliveries bypass client instrumentation. */
   createChannel(use?: { readonly recorded?: boolean | undefined }): Promise<AmqpDriverChannel>
 }
 
@@ -46,7 +46,7 @@ export function boundDriver(
   })
   const { connection } = driver as { readonly connection?: unknown }
   const boundConnection: BoundConnection & { readonly connection: unknown } = {
-    // The socket is found through it.
+    // Exposed so that `socketOf` can find the socket.
     connection,
     on: (event, listener) => driver.on(event, listener),
     async createChannel({ recorded = false } = {}) {

@@ -4,11 +4,11 @@ import type { DeadLetters } from './topology/dead-letters.ts'
 import type { DefaultLimit } from './topology/default-limit.ts'
 import { keepsItsOrder, type AmqpQueue } from './topology/topology.ts'
 
-/** What is known besides the declaration. */
+/** Facts that capabilities depend on, besides the queue's declaration. */
 export interface LimitFacts {
-  /** What becomes of discarded messages. */
+  /** Whether discarded messages have a dead-letter target. */
   readonly deadLetters: Pick<DeadLetters, 'areKept'>
-  /** The limit that the server sets by itself. */
+  /** The server's default delivery limit. */
   readonly defaultLimit: DefaultLimit
 }
 
@@ -28,7 +28,8 @@ export function amqpCapabilities(
   const atWorst = deliveryLimit ?? defaultLimit.atWorst(queue ?? { name: destination })
   return {
     orderedStream: queue !== undefined && keepsItsOrder(queue),
-    // What was pushed ahead is handed out behind what went back, and nothing can be told to wait at the broker.
+    // RabbitMQ cannot pause part of a queue or hold a requeued message for a delay, and prefetched messages overtake a
+    // requeued one.
     pausable: false,
     delayedDelivery: delays.length > 0,
     maxDelayMs: Math.max(0, ...delays),

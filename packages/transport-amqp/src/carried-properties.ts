@@ -6,8 +6,8 @@ const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Numb
 const isText = (value: unknown): boolean => value !== '' && isShortString(value)
 
 /**
- * Properties that a copy of a message keeps, by their names in the protocol, with those of the client. Not `user-id`, which
- * has to be the user who publishes, and not `expiration`, which a dead letter of the broker loses as well.
+ * Properties that a copy of a message keeps, with their protocol and client names. Excludes `user-id`, which must be
+ * the publishing user, and `expiration`, which the broker also removes when it dead-letters.
  */
 const carried: readonly (readonly [
   name: string,
@@ -23,7 +23,7 @@ const carried: readonly (readonly [
   ['timestamp', 'timestamp', isCount],
 ]
 
-/** What of a delivery its copies have to keep; undefined where there is nothing. */
+/** The properties that copies of a delivery must keep; undefined if there are none. */
 export function readCarriedProperties(properties: AmqpDriverProperties): BrokerProperties | undefined {
   let found: Record<string, string | number> | undefined
   for (const [name, key, fits] of carried) {
@@ -33,7 +33,7 @@ export function readCarriedProperties(properties: AmqpDriverProperties): BrokerP
   return found
 }
 
-/** The same for the client, when the copy is published. */
+/** Converts carried properties to the client's names, for publishing a copy. */
 export function writeCarriedProperties(given: BrokerProperties): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     carried.filter(([name, , fits]) => fits(given[name])).map(([name, key]) => [key, given[name]]),

@@ -2,10 +2,10 @@ import { readServerClose, type ServerClose } from './server-close.ts'
 
 /** Why a connection was lost. It has no reply code of its own, since the pending request may be unrelated to the loss. */
 export class ConnectionLossError extends Error {
-  /** What the broker said, if it closed the connection. */
+  /** The broker's close reason, if it closed the connection. */
   readonly close: ServerClose | undefined
 
-  /** Made from what the client says about the end of its connection, if anything. */
+  /** `reason` is the client's error for the closed connection, if any. */
   constructor(reason?: unknown) {
     const close = reason === undefined ? undefined : readServerClose(reason)
     super(
@@ -21,7 +21,7 @@ export class ConnectionLossError extends Error {
   }
 }
 
-/** Replies to a declaration that the broker cannot follow: command invalid, not allowed, not implemented, internal error. */
+/** Reply codes for a refused declaration: command invalid, not allowed, not implemented, internal error. */
 const refusals: ReadonlySet<number | undefined> = new Set([503, 530, 540, 541])
 
 /** The broker's reply if it closed the connection because of a request; undefined for any other loss. */

@@ -16,9 +16,9 @@ import { destroySocket, dial, secretsOf } from './socket.ts'
 
 /** A connection that is open. */
 export interface OpenConnection {
-  /** The connection of the client; every wait for an answer on it ends, at the latest with the connection. */
+  /** The client's connection; every pending call settles, at the latest when the connection ends. */
   readonly driver: BoundConnection
-  /** Aborts when it is gone. */
+  /** Aborts when the connection is lost. */
   readonly lost: AbortSignal
 }
 
@@ -28,34 +28,34 @@ interface Watched extends OpenConnection {
   readonly abandon: (reason?: unknown) => void
 }
 
-/** One of the two connections of a transport: opened when first needed, then kept open for ever. */
+/** One of a transport's two connections: opened on first use, and reopened after every loss. */
 export interface AmqpConnection {
   /** The open connection, if there is one. */
   readonly current: OpenConnection | undefined
-  /** True while the broker takes no publishes on it. */
+  /** True while the broker blocks publishes on this connection. */
   readonly blocked: boolean
-  /** True once it is used. */
+  /** True after first use. */
   readonly started: boolean
   /** True once closed by its owner. */
   readonly closed: boolean
   /**
-   * The open connection, or what the attempt under way brings; between two attempts it rejects at once.
+   * The open connection, or the result of the current connection attempt. Rejects at once between attempts.
    *
-   * @throws TransportUnavailableError TransportClosedError
+   * @throws TransportUnavailableError if the attempt failed, TransportClosedError after `close`.
    */
   ready(): Promise<OpenConnection>
   /** The open connection, or the next one, however many attempts that takes; undefined when the signal aborts. */
   next(signal: AbortSignal): Promise<OpenConnection | undefined>
-  /** Listens for opened, lost, blocked and unblocked; the result stops listening. */
+  /** Listens for opened, lost, blocked and unblocked. Returns a function that removes the listener. */
   onChange(listener: () => void): () => void
-  /** Closes it for good. */
+  /** Closes the connection permanently. */
   close(): Promise<void>
 }
 
 /** How long a connection must last for the next attempt to start without a pause. */
 const stableAfterMs = 5000
 
-/** How long the same reason is not logged again. */
+/** Minimum interval between log lines with the same reason. */
 const repeatMs = 30_000
 
 /** A connection that is not open yet. `prepare` runs on every new one before it is used. */
@@ -85,7 +85,7 @@ export function createAmqpConnection(
       destroySocket(driver)
       lost.abort(new ConnectionLossError(reason))
     }
-    // Without a listener an error event would end the process; the close event that follows tells the same.
+    // An unhandled error event would crash the process. The close event that follows reports the loss.
     driver.on('error', (error: Error) => {
       logger.warn('the AMQP connection failed', { role, reason: safeText(error, secrets) })
     })
@@ -97,7 +97,7 @@ export function createAmqpConnection(
     })
     driver.on('unblocked', () => {
       blocked = false
-      logger.info('the broker takes publishes again', { role })
+      logger.info('the broker unblocked this connection', { role })
       changed()
     })
     const limits = { clock, limitMs: options.connectTimeoutMs, lost: lost.signal }
@@ -131,7 +131,7 @@ export function createAmqpConnection(
   const pause = (attempt: number): Promise<void> =>
     sleep(clock, backoffDelayMs(attempt, options.reconnect, options.random), over.signal)
 
-  /** The same reason is not logged at each attempt. */
+  /** The last logged failure, so that the same reason is not logged on every attempt. */
   let told: { readonly reason: string; readonly atMs: number } | undefined
 
   const run = async (): Promise<void> => {
@@ -154,7 +154,7 @@ export function createAmqpConnection(
         blocked = false
         if (!isOver()) logger.warn('the AMQP connection is lost and will be opened again', { role })
         changed()
-        // One that broke at once counts as a failed attempt, so that a broker that drops clients is not hammered.
+        // A short-lived connection counts as a failed attempt, to back off from a broker that keeps dropping clients.
         if (clock.monotonic() - openedAt >= stableAfterMs) attempt = 0
         else await pause(attempt)
       } catch (error) {
@@ -194,7 +194,7 @@ export function createAmqpConnection(
       signal?.addEventListener('abort', finish, { once: true })
     })
 
-  /** The moment between the loss of a connection and the end of its run counts as no connection. */
+  /** A lost connection is unusable even before the reconnect loop has cleared `current`. */
   const usable = (): OpenConnection | undefined => (current?.lost.aborted === false ? current : undefined)
 
   return {

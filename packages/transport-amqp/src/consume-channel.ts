@@ -14,25 +14,25 @@ import { createSettledTags } from './settled-tags.ts'
  */
 type ChannelSettlement = 'ack' | 'requeue' | 'release' | 'discard'
 
-/** One generation of a consuming channel; delivery numbers mean nothing outside of it. */
+/** One generation of a consuming channel; its delivery tags are valid only on it. */
 export interface ConsumeChannel {
   /** False once it closed. */
   readonly open: boolean
-  /** Consumers that it has. */
+  /** Number of consumers on the channel. */
   readonly consumers: number
-  /** Starts a consumer; false when all were cancelled before it had begun. */
+  /** Starts a consumer; false if all consumers were cancelled while it was starting. */
   consume(source: string, prefetch: number): Promise<boolean>
   /** Ends all consumers; deliveries stay valid. */
   cancel(): Promise<void>
-  /** Ends the latest one. */
+  /** Cancels the most recently started consumer. */
   cancelSpare(): Promise<void>
   /** Sends a settlement; `settled` once its frame has left on the open channel. */
   settle(message: AmqpDriverMessage, how: ChannelSettlement): Promise<SendResult>
-  /** Closes it; the broker delivers what is unsettled again. */
+  /** Closes the channel; the broker redelivers its unsettled messages. */
   close(): Promise<void>
 }
 
-/** Acknowledgements that wait for the end of the turn. */
+/** Acknowledgements batched until the next tick. */
 interface GatheredAcks {
   readonly byTag: Map<number, AmqpDriverMessage>
   readonly sent: Promise<SentAcks>
@@ -44,13 +44,13 @@ interface SentAcks {
   readonly result: SendResult
 }
 
-/** What happens on a consuming channel. */
+/** Callbacks of a consuming channel. */
 interface ConsumeEvents {
   /** A delivery. */
   readonly onMessage: (channel: ConsumeChannel, message: AmqpDriverMessage) => void
   /** The broker cancelled the consumer; the channel and its deliveries stay valid. */
   readonly onCancelled: (channel: ConsumeChannel) => void
-  /** The channel is gone; `close` is what the broker said, if it closed it. */
+  /** The channel closed; `close` is the broker's reason, if the broker closed it. */
   readonly onEnd: (channel: ConsumeChannel, close: ServerClose | undefined) => void
 }
 
@@ -87,7 +87,7 @@ export async function openConsumeChannel(
     end(undefined)
   })
 
-  /** The client takes its own message back and reads the number of the delivery from it. */
+  /** The client expects its own message object, and reads the delivery tag from it. */
   const send = (how: ChannelSettlement | 'ackUpTo', message: AmqpDriverMessage): boolean => {
     if (!open) return false
     try {
@@ -110,7 +110,7 @@ export async function openConsumeChannel(
     settled.add(message.fields.deliveryTag)
     return afterFlush()
   }
-  /** Deliveries that end together are acknowledged together, when nothing else is left to do in this turn. */
+  /** Batches acknowledgements and sends them together on the next tick. */
   const acknowledge = async (message: AmqpDriverMessage): Promise<SendResult> => {
     gathering ??= gather()
     const { byTag, sent } = gathering

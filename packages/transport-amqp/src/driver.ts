@@ -39,7 +39,7 @@ export interface AmqpDriverMessage {
   readonly content: Uint8Array
   /** Fields of the delivery or return. */
   readonly fields: {
-    /** Number of the delivery on its channel. */
+    /** Delivery tag, unique per channel. */
     readonly deliveryTag: number
     /** True when the broker says that it was delivered before. */
     readonly redelivered: boolean
@@ -71,7 +71,7 @@ export interface AmqpDriverChannel extends AmqpDriverEmitter {
     pattern: string,
     args: Record<string, unknown>,
   ): Promise<unknown>
-  /** Limits unacknowledged deliveries of coming consumers. */
+  /** Limits the unacknowledged deliveries of consumers started afterwards. */
   prefetch(count: number): Promise<unknown>
   /** Starts a consumer; `null` means that the broker cancelled it. */
   consume(
@@ -85,7 +85,7 @@ export interface AmqpDriverChannel extends AmqpDriverEmitter {
   ack(message: never, allUpTo: boolean): void
   /** Refuses a delivery. */
   nack(message: never, allUpTo: boolean, requeue: boolean): void
-  /** Refuses a delivery whose handling failed; `nack` does it where this is missing. */
+  /** Rejects a delivery whose handling failed; `nack` is used if the client lacks this method. */
   reject?(message: never, requeue: boolean): void
   /** Closes the channel. */
   close(): Promise<void>

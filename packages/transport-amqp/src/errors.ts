@@ -5,15 +5,13 @@ import { readServerClose } from './server-close.ts'
 /** The client's only error text when the broker refuses a virtual host by closing the connection. */
 const refusedOpen = 'Expected ConnectionOpenOk; got <ConnectionClose'
 const refusedVirtualHost =
-  'expected the broker to open the virtual host, found that it refuses: the virtual host does not exist, the user has no permission for it, or it has as many connections as it may have'
+  'expected the broker to open the virtual host, found that it refuses: the virtual host does not exist, ' +
+  'the user has no permission for it, or it has reached its connection limit'
 
-/** The broker says no more than this to a wrong name or password. */
+/** The broker's only reply to a wrong user name or password. */
 const refusedLogin = 'ACCESS_REFUSED - Login was refused'
 
-/**
- * Text of an error of the client or the broker without credentials: those of a URL in it, and the password in use
- * wherever it stands.
- */
+/** The text of a client or broker error, without URL credentials or any occurrence of the password. */
 export function safeText(error: unknown, secrets: readonly string[] = []): string {
   const close = readServerClose(error)
   const code = (error as { readonly code?: unknown } | null | undefined)?.code
@@ -43,7 +41,8 @@ export function missingSource(source: string): TopologyMismatchError {
 /** The user may not consume; `reason` is what the broker says. */
 export function forbiddenSource(source: string, reason: string, cause: unknown): TopologyMismatchError {
   return new TopologyMismatchError(
-    `expected the broker to let its user consume from ${source}, found: ${reason}; grant that permission, or leave the declaration to others with topology.mode verify where it is the one to configure`,
+    `expected the broker to let its user consume from ${source}, found: ${reason}; grant that permission, ` +
+      'or, if configure is the missing permission, use topology.mode verify and declare the queue elsewhere',
     { cause },
   )
 }
@@ -55,9 +54,11 @@ export function missingDestination(name: string): TopologyMismatchError {
   )
 }
 
-/** Nothing takes what a queue discards. */
+/** A queue's dead-letter target does not exist. */
 export function missingDeadLetterTarget(source: string, targets: readonly string[]): TopologyMismatchError {
   return new TopologyMismatchError(
-    `expected a queue named ${targets.join(' or ')} for the dead letters of ${source}, found none: the broker would drop them without a word; declare it in topology.queues, create it before the consumer starts, or leave out deadLetter and name a dead-letter destination there`,
+    `expected a queue named ${targets.join(' or ')} for the dead letters of ${source}, found none: ` +
+      'the broker would silently drop them; declare it in topology.queues, create it before the consumer starts, ' +
+      'or leave out deadLetter and name a dead-letter destination there',
   )
 }

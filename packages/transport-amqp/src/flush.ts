@@ -9,15 +9,15 @@ export interface Flush {
   done(): Promise<boolean>
 }
 
-/** How often a full socket is looked at again. */
+/** Polling interval while the socket has unwritten data. */
 const fullSocketPollMs = 5
 
-/** Joins all settlements of one turn of the event loop into one wait. */
+/** All settlements of one event loop turn share one wait. */
 export function createFlush(connection: OpenConnection, clock: Clock): Flush {
   let joining: Promise<boolean> | undefined
   const flush = async (): Promise<boolean> => {
-    // The client writes a frame into a stream of its channel and moves it to the socket in the next turn: two turns
-    // later it is there. Only a socket that the peer does not read takes longer.
+    // The client writes a frame to its channel's stream and moves it to the socket in the next turn, so it is there
+    // after two turns. It takes longer only if the peer is not reading.
     await immediate()
     joining = undefined
     await immediate()

@@ -10,7 +10,7 @@ export interface WriteGathering extends Disposable {
   readonly published: () => void
 }
 
-/** Gathers the writes of one connection; a client that hides its socket writes as it does. */
+/** Coalesces the writes of one connection; does nothing if the client does not expose its socket. */
 export function gatherWrites(connection: AmqpDriverConnection): WriteGathering {
   const socket = socketOf(connection)
   if (!canGather(socket)) return { published: () => undefined, [Symbol.dispose]: () => undefined }
@@ -33,8 +33,8 @@ export function gatherWrites(connection: AmqpDriverConnection): WriteGathering {
       if (gathering) return
       gathering = true
       socket.cork()
-      // amqplib (its `Mux`, up to 2.3) learns of the message in the next tick and moves it to the socket in an immediate
-      // of that tick, which this one follows. Were that to change, each message would be written by itself again.
+      // amqplib (its `Mux`, up to 2.3) sees the message on the next tick and schedules an immediate to write it to the
+      // socket. Our immediate runs after that one. If amqplib changes this, each message is written separately again.
       process.nextTick(setImmediate, releaseTurn)
     },
     [Symbol.dispose]() {

@@ -6,19 +6,19 @@ import { valueBytes } from './typed-headers.ts'
 /** Longest short string of the protocol: header names, ids, routing keys. */
 const maxShortStringBytes = 255
 /**
- * Most bytes of an encoded header table. The client encodes it into 64 KiB; older versions of it cut longer tables
- * off, and the broker closes the connection.
+ * Maximum size of an encoded header table. The client encodes it into a 64 KiB buffer; older versions truncate longer
+ * tables, and the broker then closes the connection.
  */
 export const maxHeaderTableBytes = 60_000
-/** Headers that the broker reads as lists: text in them closes the channel. */
+/** Headers that the broker expects to be lists: a string value makes it close the channel. */
 const brokerHeaders: ReadonlySet<string> = new Set(['CC', 'BCC', 'x-death'])
 
-/** Most bytes that a character of UTF-16 takes in UTF-8: short texts are known to fit without encoding them. */
+/** Maximum UTF-8 bytes per UTF-16 code unit, so that short strings can be checked without encoding them. */
 const maxBytesPerCharacter = 3
 
 /**
- * Bytes of body and headers; undefined where the protocol cannot carry ids or headers without closing a channel. An
- * upper bound is enough far below the limits.
+ * Size of body and headers; undefined if sending the ids or headers would close the channel. Small header tables are
+ * estimated with an upper bound.
  */
 export function carriedBytes(message: OutboundMessage): number | undefined {
   const { destination, messageId, routingKey = '', contentType = '', headers, body } = message
@@ -47,7 +47,7 @@ export function carriedBytes(message: OutboundMessage): number | undefined {
 /** Header tables up to this size are only estimated; the error is negligible against the message size limit. */
 const roughlyMeasuredBytes = 1024
 
-/** Bytes of the encoded table; values are checked to be text before. */
+/** Size of the encoded header table. The caller has checked that `headers` holds only strings. */
 export function headerTableBytes({ headers, typedHeaders }: OutboundMessage): number {
   let bytes = 4
   for (const [name, value] of Object.entries({ ...headers, ...typedHeaders })) {
@@ -71,7 +71,7 @@ export function isShortString(text: unknown): boolean {
 /** Deepest nesting of tables and lists that is read; what is deeper becomes null. */
 const maxDepth = 16
 
-/** Header table of any publisher: every type of the protocol becomes a header value, nothing throws. */
+/** Reads any publisher's header table, converting every AMQP type to a header value. Never throws. */
 export function readHeaders(message: AmqpDriverMessage): Readonly<Record<string, HeaderValue>> {
   // A copy is several times cheaper than a new table, and most values are text, which stays as it is.
   const table: Record<string, unknown> = { ...message.properties.headers }
@@ -105,7 +105,7 @@ function readObject(value: object, depth: number): HeaderValue {
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, readValue(item, depth + 1)]))
 }
 
-/** Seconds since the epoch; undefined where they are no date. */
+/** Converts seconds since the epoch to a date; undefined if invalid. */
 export function readTimestamp(value: unknown): Date | undefined {
   if (typeof value !== 'number') return undefined
   const date = new Date(value * 1000)

@@ -2,7 +2,7 @@ import type { AmqpConnection, OpenConnection } from './connection.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { readServerClose } from './server-close.ts'
 
-/** What is known about an exchange; an error when it could not be asked. */
+/** Result of an exchange check; an error if the check failed. */
 type ExchangeAnswer = 'exists' | 'missing' | { readonly error: unknown }
 
 /**
@@ -10,13 +10,13 @@ type ExchangeAnswer = 'exists' | 'missing' | { readonly error: unknown }
  * close the publish channel, and make every other publish on it ambiguous.
  */
 export interface KnownExchanges {
-  /** Answers at once where it is known, else after asking, in the order of the calls. */
+  /** Calls back at once if the exchange is cached, otherwise after the check, in call order. */
   ask(exchange: string, answer: (found: ExchangeAnswer) => void): void
-  /** The broker said that it is gone. */
+  /** Removes an exchange from the cache, after the broker named it in a channel close. */
   forget(exchange: string): void
 }
 
-/** Knows nothing yet. */
+/** Creates an empty cache. */
 export function createKnownExchanges(connection: AmqpConnection): KnownExchanges {
   let knownOn: OpenConnection | undefined
   const known = new Set<string>()

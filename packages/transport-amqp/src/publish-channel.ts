@@ -14,7 +14,7 @@ import { frameMaxOf } from './socket.ts'
 export interface OutstandingPublish extends PublishIdentity {
   /** The message. */
   readonly message: OutboundMessage
-  /** Where it stands; `done` when it has its outcome. */
+  /** Progress of the publish; `done` once it has an outcome. */
   state: 'waiting' | 'sent' | 'done'
   /** Receives the outcome; later calls change nothing. */
   settle(outcome: PublishOutcome): void
@@ -22,7 +22,7 @@ export interface OutstandingPublish extends PublishIdentity {
   readonly within: <T>(work: () => T) => T
 }
 
-/** One generation of the confirm channel: what is sent on it is answered by it, at the latest when it closes. */
+/** One generation of the confirm channel. Every publish sent on it gets an outcome, at the latest when it closes. */
 export interface PublishChannel {
   /** False once it closed. */
   readonly open: boolean

@@ -6,14 +6,14 @@ import { writeTable } from './typed-headers.ts'
 
 /** The broker takes an expiration of 32 bits. */
 const maxExpirationMs = 4_294_967_295
-/** Stands for the consumer of replies on the same channel, which a transport never has. */
+/** The direct reply-to pseudo-queue. It needs a consumer on the publishing channel, which a transport never has. */
 const replyPseudoQueue = 'amq.rabbitmq.reply-to'
-/** Bytes of a header frame besides its table and texts: its own frame, class, size and flags, and what has a fixed size. */
+/** Size of a header frame without its table and strings: framing; class, size and flags; fixed-size properties. */
 const fixedBytes = 8 + 14 + 10
-/** Texts of up to 255 bytes that a publish may have. */
+/** Maximum number of short-string properties (up to 255 bytes each) in a publish. */
 const maxTexts = 9
 
-/** What is published with. */
+/** Settings for building publish properties. */
 export interface PublishSettings {
   /** Options of the transport. */
   readonly options: ResolvedAmqpOptions
@@ -22,8 +22,8 @@ export interface PublishSettings {
 }
 
 /**
- * Properties of a publish; undefined where the broker would close the channel or the connection because of them, and make
- * every other message on it ambiguous.
+ * Builds the properties of a publish. Returns undefined if they would make the broker close the channel or connection,
+ * which would make every other pending publish ambiguous.
  */
 export function publishProperties(
   message: OutboundMessage,

@@ -5,7 +5,7 @@ import type { ResolvedAmqpOptions } from './options.ts'
 import { openPublishChannel, type OutstandingPublish, type PublishChannel } from './publish-channel.ts'
 import type { ServerClose } from './server-close.ts'
 
-/** Publishes in order over one confirm channel at a time, as many unconfirmed as the window allows. */
+/** Publishes in order over one confirm channel at a time; the publish window limits unconfirmed messages. */
 export interface PublishQueue {
   /** Sends it as soon as there is a channel with room. */
   add(publish: OutstandingPublish): void
@@ -70,7 +70,7 @@ export function createPublishQueue(
   const closed = (close: ServerClose | undefined): void => {
     channel = undefined
     if (close !== undefined) {
-      options.logger.warn('the broker closed the publish channel; it is opened again', {
+      options.logger.warn('the broker closed the publish channel; reopening it', {
         code: close.code,
         reason: close.text,
       })

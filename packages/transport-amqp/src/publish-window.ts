@@ -4,7 +4,7 @@ import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
 import type { ServerClose } from './server-close.ts'
 import { writeTable } from './typed-headers.ts'
 
-/** What identifies a publish when the broker returns it: a return carries no number. */
+/** Fields that match a returned message to its publish, since a return has no sequence number. */
 export interface PublishIdentity {
   /** Exchange. */
   readonly exchange: string
@@ -12,7 +12,7 @@ export interface PublishIdentity {
   readonly routingKey: string
   /** Message id. */
   readonly messageId: string
-  /** Headers, with the types in which they travel. */
+  /** Headers, with their wire types. */
   readonly headers: Readonly<Record<string, HeaderValue>>
   /** Body. */
   readonly body: Uint8Array
@@ -27,8 +27,8 @@ export interface Answered<T> {
 }
 
 /**
- * Publishes sent on one channel and not answered, by their number. A state machine without I/O: the broker's events
- * go in, outcomes come out.
+ * The unconfirmed publishes of one channel, by sequence number. A state machine without I/O that turns broker events
+ * into outcomes.
  */
 export interface PublishWindow<T extends PublishIdentity> {
   /** Unconfirmed publishes that have not been abandoned. */
@@ -45,7 +45,7 @@ export interface PublishWindow<T extends PublishIdentity> {
   acked(tag: number, multiple: boolean): readonly Answered<T>[]
   /** The broker refused one, or all up to it. */
   nacked(tag: number, multiple: boolean): readonly Answered<T>[]
-  /** The channel is gone: everything gets its outcome now. */
+  /** The channel closed: returns an outcome for every pending publish. */
   closed(close: ServerClose | undefined): readonly Answered<T>[]
 }
 
@@ -59,7 +59,7 @@ interface Slot<T> {
 
 /** The window of a fresh channel: its first publish has number 1. */
 export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<T> {
-  /** In order of their numbers. */
+  /** In sequence number order. */
   const slots = new Map<number, Slot<T>>()
   let lastTag = 0
   let active = 0
@@ -115,7 +115,7 @@ export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<
       activeBytes += entry.body.byteLength
     },
     abandon(entry) {
-      // Looked for one by one: it is rare, and an index would cost every publish.
+      // Linear search: abandoning is rare, and an index would slow down every publish.
       for (const slot of slots.values()) if (slot.entry === entry) release(slot)
     },
     returned(identity) {
@@ -178,7 +178,7 @@ function sameAddress(entry: PublishIdentity, other: PublishIdentity): boolean {
 function sameContent(entry: PublishIdentity, other: PublishIdentity): boolean {
   return (
     Buffer.compare(entry.body, other.body) === 0 &&
-    // As they are written: a date comes back without its milliseconds.
+    // Compare the wire form, since a returned date has lost its milliseconds.
     isDeepStrictEqual(writeTable(entry.headers), writeTable(other.headers))
   )
 }

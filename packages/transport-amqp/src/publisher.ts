@@ -25,7 +25,7 @@ export interface AmqpPublisher extends TransportPublisher {
   idle(): Promise<void>
 }
 
-/** Publishes with `mandatory` over one confirm channel, pipelined; `topology` is what is known about it. */
+/** Publishes with `mandatory`, pipelined over one confirm channel; `topology` reports refused declarations. */
 export function createAmqpPublisher(
   options: ResolvedAmqpOptions,
   connection: AmqpConnection,
@@ -40,7 +40,7 @@ export function createAmqpPublisher(
 
   const delayed = (message: OutboundMessage): string | undefined => waitingPlace(options.topology, message)
 
-  /** Why a message is not sent; `target` is where it would go. */
+  /** The outcome for a message that cannot be sent to `target`; undefined if it can. */
   const refusal = (message: OutboundMessage, target: string | undefined): PublishOutcome | undefined => {
     if (!hasMessageShape(message)) return rejected(publishFailures.messageInvalid)
     const bytes = carriedBytes(message)
@@ -54,7 +54,7 @@ export function createAmqpPublisher(
     return unavailable(publishFailures.topologyMismatch)
   }
 
-  /** Takes its place in the queue at once where the exchange is known. */
+  /** Enqueues a publish, synchronously if its exchange is known to exist. */
   const enqueue = (publish: OutstandingPublish): void => {
     exchanges.ask(publish.exchange, (found) => {
       if (publish.state === 'done') return
@@ -107,7 +107,7 @@ export function createAmqpPublisher(
   }
 }
 
-/** A class, since there is one for each message. */
+/** A class, because one is allocated per message. */
 class Outstanding implements OutstandingPublish {
   readonly message: OutboundMessage
   readonly exchange: string
@@ -159,7 +159,7 @@ function unavailable(failure: Failure): PublishOutcome {
   return { status: 'unavailable', failure }
 }
 
-/** What was sent may have arrived; what was not sent did not. */
+/** A publish that was sent is ambiguous; an unsent one is unavailable. */
 function unanswered({ state }: OutstandingPublish, failure: Failure): PublishOutcome {
   return { status: state === 'sent' ? 'ambiguous' : 'unavailable', failure }
 }

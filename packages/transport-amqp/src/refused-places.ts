@@ -13,10 +13,10 @@ export interface RefusedPlaces {
   covers(publish: Pick<PublishIdentity, 'exchange' | 'routingKey'>): boolean
 }
 
-/** How long nothing is sent there, in milliseconds: permissions change. */
+/** How long a refusal is cached, in milliseconds; permissions may change. */
 const rememberedMs = 60_000
 
-/** Starts without any. */
+/** Creates an empty cache. */
 export function createRefusedPlaces(clock: Pick<Clock, 'monotonic'>): RefusedPlaces {
   const until = new Map<string, number>()
   const isRefused = (exchange: string, topic?: string): boolean =>
@@ -26,7 +26,7 @@ export function createRefusedPlaces(clock: Pick<Clock, 'monotonic'>): RefusedPla
       if (code === 403 && exchange !== undefined)
         until.set(nameOf(exchange, topic), clock.monotonic() + rememberedMs)
     },
-    // Called for each publish: most often there is none.
+    // Called for every publish; the cache is usually empty.
     covers: ({ exchange, routingKey }) =>
       until.size > 0 && (isRefused(exchange) || isRefused(exchange, routingKey)),
   }

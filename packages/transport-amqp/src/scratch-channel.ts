@@ -1,6 +1,6 @@
 import type { AmqpDriverChannel, AmqpDriverConnection } from './driver.ts'
 
-/** Runs work on a channel of its own: what the broker refuses closes the channel, and nothing else with it. */
+/** Runs work on a temporary channel, so that a refusal closes only that channel. */
 export async function onScratchChannel<T>(
   driver: AmqpDriverConnection,
   work: (channel: AmqpDriverChannel) => Promise<T>,

@@ -1,4 +1,4 @@
-/** What the broker said when it closed a channel or refused an operation. */
+/** The broker's reason for closing a channel or refusing an operation. */
 export interface ServerClose {
   /** Reply code: 403 access refused, 404 not found, 405 resource locked, 406 precondition failed, others. */
   readonly code: number | undefined
@@ -6,19 +6,19 @@ export interface ServerClose {
   readonly text: string
   /** The exchange that it names, if any. */
   readonly exchange?: string
-  /** The one routing key that the user may not publish with to that exchange, if it is not all of them. */
+  /** The refused routing key, if the refusal covers only one key of that exchange. */
   readonly topic?: string
-  /** True when it says that a queue does not exist (not: that its node is down). */
+  /** True if the queue does not exist; false if its node is merely down. */
   readonly queueMissing: boolean
-  /** True when it says that a queue is there, and that only the connection which declared it may use it. */
+  /** True if the queue exists but is exclusive to the connection that declared it. */
   readonly isExclusive: boolean
-  /** True when the user lacks a permission, which another try does not bring; 403 has other reasons as well. */
+  /** True if the user lacks a permission, so a retry would not help. Code 403 has other causes too. */
   readonly isForbidden: boolean
   /** True when it closed the channel because a delivery was held longer than its consumer timeout. */
   readonly consumerTimeout: boolean
   /** Largest body that the broker takes, when it closed the channel because of a larger one. */
   readonly maxMessageBytes?: number
-  /** True when a declaration met something else under the same name. */
+  /** True if a declaration conflicts with an existing queue or exchange of the same name. */
   readonly inequivalent: boolean
 }
 
@@ -36,8 +36,8 @@ const namedTopic = /\baccess to topic '(?<topic>[^']*)' in exchange /u
 const namedExchange = /\bexchange '(?<exchange>[^']*)' in vhost/u
 
 /**
- * Reads the error that the client makes of a close frame. The texts are those of RabbitMQ 3.8 to 4.x; an unknown
- * text only means that nothing is named, never a failure.
+ * Parses the client's error for a close frame. It matches the texts of RabbitMQ 3.8 to 4.x; an unknown text yields no
+ * details and never throws.
  */
 export function readServerClose(error: unknown): ServerClose {
   // Not by instanceof: errors of the runtime itself may come from another realm.

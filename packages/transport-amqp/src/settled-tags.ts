@@ -1,8 +1,8 @@
-/** Acknowledgements as the protocol takes them: all up to one number, and others one by one. */
+/** Acknowledgements in protocol form: one cumulative ack, and individual acks for the rest. */
 interface AckPlan<T> {
   /** Settles this one and every one before it that is not settled yet. */
   readonly upTo: T | undefined
-  /** Settled alone, since an unsettled one is before them. */
+  /** Acknowledged individually, because an earlier delivery is unsettled. */
   readonly alone: readonly T[]
 }
 
@@ -11,15 +11,15 @@ interface AckPlan<T> {
  * are sent as one frame, since a frame costs both client and broker more than a delivery does.
  */
 export interface SettledTags {
-  /** It was given back or discarded. */
+  /** Records a tag that was requeued or discarded. */
   add(tag: number): void
-  /** Plans the acknowledgement of some, which are settled from now on. */
+  /** Plans the ack frames for these tags, and marks them as settled. */
   acknowledge<T>(byTag: ReadonlyMap<number, T>): AckPlan<T>
 }
 
-/** Starts with none. */
+/** Creates a tracker with no settled tags. */
 export function createSettledTags(): SettledTags {
-  /** Settled ones behind the first that is not. */
+  /** Settled tags after the first unsettled one. */
   const settled = new Set<number>()
   let firstUnsettled = 1
   return {

@@ -5,7 +5,7 @@ import { safeText } from './errors.ts'
 import type { SubscriptionSetup } from './subscription-setup.ts'
 import type { AmqpQueue } from './topology/topology.ts'
 
-/** A delivery with the channel that it came on, the only one where its number means something. */
+/** A delivery and its channel; the delivery tag is valid only on that channel. */
 export interface Held {
   /** The channel. */
   readonly channel: ConsumeChannel
@@ -13,7 +13,7 @@ export interface Held {
   readonly message: AmqpDriverMessage
 }
 
-/** What settling works with. */
+/** Dependencies of the settlement driver. */
 export interface SettlementsOptions extends SubscriptionSetup {
   /** The source, if it is declared. */
   readonly declared: AmqpQueue | undefined
@@ -46,7 +46,7 @@ export function createSettlements(options: SettlementsOptions): SettlementDriver
         // exists.
         if (connection.current !== undefined) await deadLetters.look(connection.current.driver, declared)
       } catch (error) {
-        logger.error('a delivery cannot be discarded and goes back', { source, reason: safeText(error) })
+        logger.error('a delivery cannot be discarded and is requeued', { source, reason: safeText(error) })
         await channel.close()
         return 'unknown'
       }

@@ -3,7 +3,9 @@ import type { AmqpDriverConnection } from './driver.ts'
 import { hearEarlyClose } from './early-close.ts'
 import type { AmqpConnectionRole, ResolvedAmqpOptions } from './options.ts'
 
-/** Opens a connection with the client, or with the function of the user; the signal ends the attempt, and nothing later. */
+/**
+ * Connects with amqplib or the user's `connect` function. The signal aborts only the attempt, not an open connection.
+ */
 export function dial(
   options: ResolvedAmqpOptions,
   role: AmqpConnectionRole,
@@ -33,7 +35,7 @@ export function secretsOf(options: ResolvedAmqpOptions): readonly string[] {
   return [...fromUrl, ...(typeof fromOptions === 'string' ? [fromOptions] : [])]
 }
 
-/** The virtual host; empty where only the function of the user knows it. */
+/** The virtual host; empty if the user supplies a `connect` function. */
 export function virtualHostOf({ url, connection, connect }: ResolvedAmqpOptions): string {
   if (connect !== undefined) return ''
   const named = url === undefined ? connection?.['vhost'] : safeDecode(new URL(url).pathname.slice(1))
@@ -54,13 +56,13 @@ export interface SocketLike {
   readonly writableLength?: number
   /** Ends it at once. */
   destroy?(): void
-  /** Keeps what is written together until as many calls of `uncork`. */
+  /** Buffers writes until `uncork` has been called as many times. */
   cork?(): void
-  /** Lets it go. */
+  /** Undoes one `cork`; the last one flushes the buffered writes. */
   uncork?(): void
-  /** Adds a listener before those that are there. */
+  /** Adds a listener ahead of the existing ones. */
   prependListener?(event: 'drain', listener: () => void): unknown
-  /** Removes one. */
+  /** Removes a listener. */
   removeListener?(event: 'drain', listener: () => void): unknown
 }
 
@@ -84,7 +86,7 @@ export function destroySocket(connection: AmqpDriverConnection): void {
   socketOf(connection)?.destroy?.()
 }
 
-/** True when the socket has handed everything to the operating system; true where it cannot be seen. */
+/** True if the socket has passed all data to the operating system, or if the client does not expose it. */
 export function socketIsFlushed(connection: AmqpDriverConnection): boolean {
   return (socketOf(connection)?.writableLength ?? 0) === 0
 }

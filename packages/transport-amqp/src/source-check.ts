@@ -7,8 +7,8 @@ import type { SubscriptionSetup } from './subscription-setup.ts'
 import { keepsItsOrder, type AmqpQueue, type AmqpTopology } from './topology/topology.ts'
 
 /**
- * Declares the source, or looks whether it is there, before it is consumed from: on a channel of its own, since a missing
- * queue would close the one that still holds deliveries.
+ * Declares the source, or checks that it exists, before consuming. Uses a temporary channel, since a missing queue
+ * would close the channel that still holds deliveries.
  */
 export async function checkSource(
   { driver }: OpenConnection,
@@ -27,14 +27,14 @@ export async function checkSource(
   }
 }
 
-/** Logs what a new subscription cannot rely on. */
+/** Logs guarantees that a new subscription's queue lacks or that could not be checked. */
 export function tellOfSource(
   { options: { topology, logger }, defaultLimit, deadLetters, request: { source } }: SubscriptionSetup,
   declared: AmqpQueue | undefined,
 ): void {
   const limit = defaultLimit.of(declared)
   if (limit !== undefined && !deadLetters.areKept(declared)) {
-    logger.warn('the broker drops messages of this queue that come back too often', {
+    logger.warn('the broker drops messages of this queue that exceed its default delivery limit', {
       source,
       limit,
       advice: 'declare the queue with a deadLetter, with ordered: true, or with a higher deliveryLimit',

@@ -1,14 +1,14 @@
 import type { ConsumeChannel } from './consume-channel.ts'
 
-/** What room is made with. */
+/** Options of {@link createSpareRoom}. */
 export interface SpareRoomOptions {
   /** Queue that is consumed from. */
   readonly source: string
   /** Unacknowledged deliveries that one consumer may have. */
   readonly prefetch: number
-  /** Deliveries that wait here for their return. */
+  /** Number of deliveries held for a delayed requeue. */
   readonly waiting: () => number
-  /** The channel that consumes at present. */
+  /** The current consuming channel. */
   readonly consuming: () => ConsumeChannel | undefined
 }
 

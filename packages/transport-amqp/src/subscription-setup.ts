@@ -5,7 +5,7 @@ import type { DeadLetters } from './topology/dead-letters.ts'
 import type { DefaultLimit } from './topology/default-limit.ts'
 import type { TopologyState } from './topology/topology-state.ts'
 
-/** What a subscription works with. */
+/** Dependencies and settings of a subscription. */
 export interface SubscriptionSetup {
   /** Options of the transport. */
   readonly options: ResolvedAmqpOptions
@@ -13,9 +13,9 @@ export interface SubscriptionSetup {
   readonly connection: AmqpConnection
   /** What is known about the topology. */
   readonly topology: Pick<TopologyState, 'harmOf' | 'declareWaysTo'>
-  /** What becomes of discarded deliveries. */
+  /** Whether discarded deliveries have a dead-letter target. */
   readonly deadLetters: DeadLetters
-  /** The limit of deliveries that the server sets by itself. */
+  /** The server's default delivery limit. */
   readonly defaultLimit: Pick<DefaultLimit, 'of'>
   /** Options of this subscription. */
   readonly request: SubscribeRequest

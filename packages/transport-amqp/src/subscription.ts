@@ -21,7 +21,7 @@ const maxPrefetch = 65_535
 
 const noBody = new Uint8Array()
 
-/** Subscribes, and from then on consumes again after every loss, close and cancel. */
+/** Subscribes, and resubscribes after every connection loss, channel close and consumer cancel. */
 export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<ManagedSubscription<Held>> {
   const { options, connection, deadLetters, request } = setup
   const { clock, logger } = options
@@ -51,7 +51,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     // The broker cancels every consumer of the queue: react only once per channel.
     if (on !== channel || cancelled) return
     cancelled = true
-    logger.warn('the broker cancelled a consumer; it subscribes again', { source })
+    logger.warn('the broker cancelled a consumer; resubscribing', { source })
     subscription.cancelled()
   }
   const onEnd = (on: ConsumeChannel, close: ServerClose | undefined): void => {
@@ -65,7 +65,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       recorded: request.recorded,
       onMessage(channel, message) {
         checkOrder?.(message)
-        // The client settles by the number of a delivery alone.
+        // The client needs only the delivery tag to settle.
         const kept =
           request.scans === true ? { fields: message.fields, content: noBody, properties: {} } : message
         subscription.add({ channel, message: kept }, readDelivery(message, source, declared?.kind))

@@ -24,8 +24,8 @@ import { createTopologyState } from './topology/topology-state.ts'
 import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
 
 /**
- * Connects to RabbitMQ, or a broker that speaks its AMQP 0-9-1: lazily, over one connection to publish and one to
- * consume, each opened again for ever when it is lost.
+ * Connects lazily to RabbitMQ or a compatible AMQP 0-9-1 broker, with one connection for publishing and one for
+ * consuming. Each reconnects indefinitely after a loss.
  *
  * @throws OptionsError naming every wrong option.
  */
@@ -84,7 +84,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
       const connection = onlyConsumes ? consuming : publishing
       const { driver } = await connection.ready()
       if (connection.blocked)
-        throw brokerUnavailable('the broker takes no publishes', 'the connection is blocked')
+        throw brokerUnavailable('the broker does not accept publishes', 'the connection is blocked')
       if (consuming.started) await consuming.ready()
       const names = destination === undefined ? [] : placesOf(options.topology, destination, delayMs)
       let asked = ''
@@ -113,13 +113,13 @@ function queueOf(topology: AmqpTopology, destination: string | undefined): AmqpQ
   return topology.queues?.find(({ name }) => name === destination)
 }
 
-/** Everything that a publish to a destination needs, the queue of its delay included. */
+/** The names that a publish depends on: the destination and its delay queue, if any. */
 function placesOf(topology: AmqpTopology, destination: string, delayMs = 0): readonly string[] {
   const place = waitingPlace(topology, { destination, delayMs })
   return place === undefined || place === destination ? [destination] : [destination, place]
 }
 
-/** Looks for a queue, then for an exchange of that name; without a name, a channel that opens is answer enough. */
+/** Checks for a queue, then for an exchange of that name. Without a name, only checks that a channel opens. */
 async function probeDestination(
   driver: AmqpDriverConnection,
   destination: string | undefined,

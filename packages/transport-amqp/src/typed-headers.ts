@@ -1,7 +1,9 @@
 import { types } from 'node:util'
 import type { HeaderValue } from '@litebus/core'
 
-/** A header value as the client encodes it. Types are named, since it would take the narrowest one for each integer. */
+/**
+ * Converts a header value for the client. Types are explicit, since the client would pick the narrowest integer type.
+ */
 function writeValue(value: HeaderValue): unknown {
   if (typeof value === 'bigint') return { '!': 'long', value }
   if (typeof value === 'number') {
@@ -16,12 +18,12 @@ function writeValue(value: HeaderValue): unknown {
   return { '!': 'object', value: writeTable(value as Readonly<Record<string, HeaderValue>>) }
 }
 
-/** The same for each value of a table. */
+/** Converts each value of a header table for the client. */
 export function writeTable(table: Readonly<Record<string, HeaderValue>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(table).map(([name, value]) => [name, writeValue(value)]))
 }
 
-/** Most bytes of an encoded value, with its type and length. */
+/** Upper bound on the size of an encoded value, including its type and length. */
 export function valueBytes(value: HeaderValue): number {
   if (typeof value === 'string' || types.isUint8Array(value)) return 5 + Buffer.byteLength(value)
   if (typeof value !== 'object' || value === null || types.isDate(value)) return 9

@@ -5,7 +5,7 @@ import type { AmqpDriverChannel, AmqpDriverConfirmChannel, AmqpDriverConnection 
 
 const never = (): Promise<never> => new Promise(() => undefined)
 
-/** A client that opens channels and never hears of anything else. */
+/** A client that opens channels but never responds to other calls. */
 function silentDriver(): AmqpDriverConnection {
   const channel: AmqpDriverChannel = {
     on: () => undefined,

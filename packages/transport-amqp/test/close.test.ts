@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { describe, expect, it } from '@jest/globals'
 import { amqpTransport } from '@litebus/transport-amqp'
 
-/* Longer than a test may take: whatever waits for it fails. */
+/* Longer than the test timeout, so anything that waits for it fails the test. */
 const connectTimeoutMs = 3_600_000
 const message = { destination: 'q', messageId: '1', body: Buffer.from('{}'), headers: {} }
 

@@ -38,7 +38,8 @@ await describeWithServices('a queue whose dead-letter queue is missing', ['rabbi
           /queue named \S*nowhere for the dead letters of \S*work, found none/u,
         ) as unknown,
       })
-      // A consumer that waits for the place asks by probes; publishers can do without it.
+      // A consumer waiting for its dead-letter queue rechecks by probing. The probe succeeds, since publishers do not
+      // need that queue.
       await transport.probe(queue.name)
       expect(transport.capabilitiesOf(queue.name).nativeDeadLetter).toBe(false)
 
@@ -49,7 +50,7 @@ await describeWithServices('a queue whose dead-letter queue is missing', ['rabbi
       const subscription = await eventually(subscribe, { expectation: 'the place to be seen' })
       expect(transport.capabilitiesOf(queue.name).nativeDeadLetter).toBe(true)
 
-      // It goes away while the consumer runs: what is discarded then goes back instead of being dropped.
+      // The dead-letter queue is deleted while consuming: discarded messages are then requeued instead of dropped.
       const came = (count: number): Promise<void> =>
         eventually(
           () => {
@@ -80,56 +81,52 @@ await describeWithServices('a queue whose dead-letter queue is missing', ['rabbi
   )
 })
 
-await describeWithServices(
-  'a dead-letter exchange that leads nowhere any more',
-  ['rabbitmq'],
-  ({ rabbitmq }) => {
-    /** Subscribes, and takes one delivery. */
-    const arrange = async (resources: AsyncDisposableStack, mode: 'assert' | 'verify') => {
-      const { prefix, url } = resources.use(await rabbitmq.createVhost())
-      const [source, dead, exchange] = [`${prefix}work`, `${prefix}dead`, `${prefix}failed`]
-      const topology: AmqpTopology = {
-        queues: [
-          { name: source, kind: 'classic', deadLetter: { exchange } },
-          { name: dead, kind: 'classic' },
-        ],
-        exchanges: [{ name: exchange, type: 'fanout' }],
-        bindings: [{ exchange, queue: dead }],
-      }
-      await resources.use(amqpTransport({ url, topology })).probe()
-      const transport = resources.use(amqpTransport({ url, topology: { ...topology, mode } }))
-      const admin = await connect(url)
-      resources.defer(() => admin.close())
-      const channel = await admin.createChannel()
-      const delivered = Promise.withResolvers<Delivery>()
-      await transport.consumer.subscribe({ source, maxInFlight: 1 }, delivered.resolve)
-      channel.sendToQueue(source, Buffer.from('{}'))
-      const holds = (queue: string): Promise<void> =>
-        eventually(
-          async () => {
-            expect((await channel.checkQueue(queue)).messageCount).toBe(1)
-          },
-          { expectation: `the message in ${queue}` },
-        )
-      return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
+await describeWithServices('a dead-letter exchange that has lost its route', ['rabbitmq'], ({ rabbitmq }) => {
+  /** Subscribes, and takes one delivery. */
+  const arrange = async (resources: AsyncDisposableStack, mode: 'assert' | 'verify') => {
+    const { prefix, url } = resources.use(await rabbitmq.createVhost())
+    const [source, dead, exchange] = [`${prefix}work`, `${prefix}dead`, `${prefix}failed`]
+    const topology: AmqpTopology = {
+      queues: [
+        { name: source, kind: 'classic', deadLetter: { exchange } },
+        { name: dead, kind: 'classic' },
+      ],
+      exchanges: [{ name: exchange, type: 'fanout' }],
+      bindings: [{ exchange, queue: dead }],
     }
+    await resources.use(amqpTransport({ url, topology })).probe()
+    const transport = resources.use(amqpTransport({ url, topology: { ...topology, mode } }))
+    const admin = await connect(url)
+    resources.defer(() => admin.close())
+    const channel = await admin.createChannel()
+    const delivered = Promise.withResolvers<Delivery>()
+    await transport.consumer.subscribe({ source, maxInFlight: 1 }, delivered.resolve)
+    channel.sendToQueue(source, Buffer.from('{}'))
+    const holds = (queue: string): Promise<void> =>
+      eventually(
+        async () => {
+          expect((await channel.checkQueue(queue)).messageCount).toBe(1)
+        },
+        { expectation: `the message in ${queue}` },
+      )
+    return { source, dead, exchange, transport, channel, holds, delivery: await delivered.promise }
+  }
 
-    it('is rebound before a discard if its queue was recreated', async () => {
-      await using resources = new AsyncDisposableStack()
-      const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
-      await channel.deleteQueue(dead)
-      await channel.assertQueue(dead)
-      expect(await delivery.discard({ reason: 'TEST' })).toBe('settled')
-      await holds(dead)
-    })
+  it('is rebound before a discard if its queue was recreated', async () => {
+    await using resources = new AsyncDisposableStack()
+    const { dead, channel, holds, delivery } = await arrange(resources, 'assert')
+    await channel.deleteQueue(dead)
+    await channel.assertQueue(dead)
+    expect(await delivery.discard({ reason: 'TEST' })).toBe('settled')
+    await holds(dead)
+  })
 
-    it('receives no discard if it was deleted and may not be declared', async () => {
-      await using resources = new AsyncDisposableStack()
-      const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
-      await channel.deleteExchange(exchange)
-      expect(await delivery.discard({ reason: 'TEST' })).toBe('unknown')
-      expect(transport.capabilitiesOf(source).nativeDeadLetter).toBe(false)
-      await holds(source)
-    })
-  },
-)
+  it('receives no discard if it was deleted and may not be declared', async () => {
+    await using resources = new AsyncDisposableStack()
+    const { source, exchange, transport, channel, holds, delivery } = await arrange(resources, 'verify')
+    await channel.deleteExchange(exchange)
+    expect(await delivery.discard({ reason: 'TEST' })).toBe('unknown')
+    expect(transport.capabilitiesOf(source).nativeDeadLetter).toBe(false)
+    await holds(source)
+  })
+})

@@ -111,7 +111,7 @@ await describeWithServices('a delayed publish to RabbitMQ', ['rabbitmq'], ({ rab
     await channel.assertQueue(waiting.name, { arguments: queueArguments(waiting) })
     await transport.probe(work, { delayMs: 1000 })
     expect(await publish('a')).toEqual({ status: 'confirmed' })
-    // One that is deleted later is seen as well, and so is its return by nothing but publishes.
+    // A delay queue deleted later is detected too, and publishes alone detect that it was recreated.
     await channel.deleteQueue(waiting.name)
     await expect(transport.probe(work, { delayMs: 1000 })).rejects.toMatchObject({
       code: 'TOPOLOGY_MISMATCH',

@@ -7,7 +7,7 @@ import { scriptBroker, type ScriptedBroker } from './support/scripted-broker.ts'
 describe('a consumer that the broker cancels as soon as it starts', () => {
   it.each([
     ['at its start', 1],
-    ['when it comes back', 2],
+    ['on resubscribe', 2],
   ])('consumes again: %s', async (_name, ended) => {
     let begun = 0
     const broker: ScriptedBroker = scriptBroker({
@@ -15,7 +15,7 @@ describe('a consumer that the broker cancels as soon as it starts', () => {
       refuse({ method }) {
         if (method === 'consume') {
           begun += 1
-          // The answer and the cancel come in one read: the cancel is heard first.
+          // The consume response and the cancel arrive in one read, and the cancel is processed first.
           if (begun === ended) broker.cancelConsumer()
         }
         return undefined

@@ -24,9 +24,9 @@ await describeWithServices(
 
     it.each<Case>([
       ['headers beyond the negotiated frame', () => ({}), { a: 'x'.repeat(5000), b: 'x'.repeat(5000) }],
-      ['an expiration that is over', () => ({ expirationMs: -1000 })],
+      ['a negative expiration', () => ({ expirationMs: -1000 })],
       ['an expiration with a fraction', () => ({ expirationMs: 1.5 })],
-      ['an expiration that is no number', () => ({ expirationMs: Number.NaN })],
+      ['an expiration of NaN', () => ({ expirationMs: Number.NaN })],
       ['an expiration that is too long', () => ({ expirationMs: 2 ** 32 })],
       ['the pseudo queue for replies', () => ({ replyTo: 'amq.rabbitmq.reply-to' })],
       ['properties that cannot be written', () => ({ appId: 'x'.repeat(256) })],
@@ -46,7 +46,7 @@ await describeWithServices(
         properties: ({ messageId }) => (messageId === 'odd' ? own() : { expirationMs: 60_000 }),
       })
       const body = Buffer.alloc(20_000)
-      // With the 73 bytes that may be there besides, this frame is full.
+      // With up to 73 bytes of overhead, this fills the frame.
       const largest = 8192 - 73
       const outcomes = await transport.publisher.publish([
         { destination: queue, messageId: 'before', body, headers: { a: 'x'.repeat(largest) } },

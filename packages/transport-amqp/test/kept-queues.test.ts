@@ -42,7 +42,7 @@ await describeWithServices('a queue that can be lost', ['rabbitmq'], ({ rabbitmq
     } as const
     const { transport, seen } = await start(topology, 'billing')
     const channel = await admin.createChannel()
-    // The exchange that had its only binding there goes with it.
+    // The exchange is deleted too, since this was its only binding.
     await channel.deleteQueue('billing')
     const message = {
       destination: 'orders',
@@ -81,7 +81,7 @@ await describeWithServices('a queue that can be lost', ['rabbitmq'], ({ rabbitmq
       headers: {},
     }))
     expect(await transport.publisher.publish(messages)).toEqual(messages.map(() => ({ status: 'confirmed' })))
-    // For longer than the queue lives without a consumer, and than what was delivered is held.
+    // Longer than both the queue's expiry and the hold limit for paused deliveries.
     await new Promise((resolve) => setTimeout(resolve, 700))
     await subscription.resume()
     await eventually(

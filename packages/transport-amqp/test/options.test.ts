@@ -52,7 +52,7 @@ describe('options of the AMQP transport', () => {
     expect(topologyFaults({ queues: [queue] }).join('; ')).toMatch(fault)
   })
 
-  it('refuse names twice and bindings to nothing', () => {
+  it('refuse duplicate names and bindings without a target', () => {
     const faults = topologyFaults({
       queues: [{ name: 'q' }, { name: 'q' }],
       bindings: [{ exchange: 'x' }, { exchange: 'x', queue: 'q', toExchange: 'y' }],
@@ -210,11 +210,15 @@ describe('the name of a reader', () => {
 
   it.each<[string, AmqpTransportOptions, string]>([
     ['the default virtual host', { url: 'amqp://app:secret@one' }, '/'],
-    ['that of another node of the same', { url: 'amqps://app:other@two:5671/' }, '/'],
+    ['the default virtual host on another node', { url: 'amqps://app:other@two:5671/' }, '/'],
     ['a virtual host', { url: 'amqp://one/team%2Fa?heartbeat=5' }, 'team/a'],
     ['one in connection options', { connection: { hostname: 'one', vhost: 'team/a' } }, 'team/a'],
     ['connection options without one', { connection: { hostname: 'one' } }, '/'],
-    ['a function of the user, which alone knows it', { connect: () => Promise.reject(new Error()) }, ''],
+    [
+      'a custom connect function, whose virtual host is unknown',
+      { connect: () => Promise.reject(new Error()) },
+      '',
+    ],
   ])('is virtual host and queue: %s', (_name, options, vhost) => {
     expect(readerOf(options)).toBe(JSON.stringify(['rabbitmq', vhost, 'orders']))
   })

@@ -6,7 +6,7 @@ function publish(messageId: string, parts: Partial<PublishIdentity> = {}): Publi
   return { exchange: '', routingKey: 'q', messageId, headers: {}, body: Buffer.from(messageId), ...parts }
 }
 
-/** The error that the client makes of a close frame. */
+/** The client's error for a close frame. */
 function closeError(code: number, text: string): Error {
   return Object.assign(new Error(`Channel closed by server: ${String(code)} (X) with message "${text}"`), {
     code,

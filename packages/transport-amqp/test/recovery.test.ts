@@ -51,7 +51,7 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
       failure: { category: 'DEPENDENCY', code: 'DESTINATION_MISSING' },
     })
     expect(outcomes.filter(({ status }) => status === 'rejected')).toHaveLength(1)
-    // The exchange is asked for from now on: its messages fail alone.
+    // From now on the exchange is checked first, so only its own messages fail.
     expect(
       await publisher.publish([to(exchange, 'again', { routingKey: 'k' }), to(queue, 'fine')]),
     ).toMatchObject([{ status: 'rejected' }, { status: 'confirmed' }])

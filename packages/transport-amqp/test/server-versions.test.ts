@@ -88,7 +88,7 @@ describe('RabbitMQ 4', () => {
       })
       const { deliveryLimit, undeclaredDeliveryLimit } = transport.capabilitiesOf('orders')
       expect({ deliveryLimit, undeclaredDeliveryLimit }).toEqual(limits)
-      expect(warnings.filter((text) => text.includes('come back too often'))).toHaveLength(count)
+      expect(warnings.filter((text) => text.includes('default delivery limit'))).toHaveLength(count)
       await transport.close()
     },
   )
@@ -154,7 +154,7 @@ describe('a declaration that the broker answers by closing the connection', () =
       transport.consumer.subscribe({ source: 'transient', maxInFlight: 1 }, () => undefined),
     ).rejects.toMatchObject({
       code: 'TOPOLOGY_MISMATCH',
-      message: expect.stringMatching(/transient queues are not permitted.*left out/u) as unknown,
+      message: expect.stringMatching(/transient queues are not permitted.*is skipped/u) as unknown,
     })
     expect(broker.connections).toBe(2)
     expect(broker.asked.filter(({ name }) => name === 'transient')).toHaveLength(2)

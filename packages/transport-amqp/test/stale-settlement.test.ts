@@ -84,7 +84,7 @@ await describeWithServices('a delivery from a lost connection', ['rabbitmq'], ({
       expect(await settle(3)).toEqual(['revoked', 'revoked', 'revoked'])
       expect(settled).toEqual([])
 
-      // The new deliveries have the same numbers as the old ones had: each is settled by itself alone.
+      // The new deliveries reuse the old delivery tags; each must be settled only by its own acknowledgement.
       const fresh = deliveries.slice(9)
       expect(fresh.every(({ redelivered }) => redelivered)).toBe(true)
       for (const delivery of fresh) expect(await delivery.accept()).toBe('settled')

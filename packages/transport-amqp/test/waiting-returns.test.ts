@@ -19,7 +19,7 @@ await describeWithServices('deliveries with a delayed return', ['rabbitmq'], ({ 
     await vhost[Symbol.asyncDispose]()
   })
 
-  /** Gives back what is called bad, and accepts the rest. */
+  /** Requeues messages whose id starts with `bad`, and accepts the rest. */
   const start = async (queue: AmqpQueue, delayMs: () => number) => {
     const transport = amqpTransport({ url: vhost.url, topology: { queues: [queue] } })
     const taken: string[] = []

@@ -1,8 +1,8 @@
 import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 
 /**
- * The body as bytes. Bodies of the SDK are data, of which other clients may send several sections; a text as AMQP value is
- * taken in UTF-8, and any other value or sequence as JSON.
+ * The body as bytes. The SDK sends one data section; other clients may send several, which are concatenated. An AMQP
+ * string value is encoded as UTF-8, and any other value or sequence as JSON.
  */
 export function readBody({ body }: Pick<ServiceBusReceivedMessage, 'body'>): Uint8Array {
   const given: unknown = body

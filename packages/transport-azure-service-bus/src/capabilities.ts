@@ -4,10 +4,10 @@ import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
 
 /** `maxDeliveryCount` of an entity that was made without one. */
 const defaultMaxDeliveryCount = 10
-/** The most that the SDK puts into a batch. */
+/** The SDK's maximum batch size. */
 export const maxBatchBytes = 1_048_576
 
-/** What may be published, which is the same for every entity. */
+/** Publish limits, the same for every entity. */
 export function publishLimits({
   maxMessageBytes,
 }: ResolvedServiceBusOptions): Pick<TransportCapabilities, 'maxMessageBytes' | 'maxDelayMs'> {
@@ -21,23 +21,23 @@ export function serviceBusCapabilities(
 ): TransportCapabilities {
   const entity = entityOf(options, path)
   const sessions = entity?.sessions === true
-  // A dead letter stays one: its queue neither counts nor parks.
+  // A dead-letter queue has no delivery limit and cannot dead-letter again.
   const counts = !isDeadLetterPath(path)
   const parks = counts && entity?.nativeDeadLetter !== false
   const deliveryLimit = (entity?.maxDeliveryCount ?? defaultMaxDeliveryCount) - 1
   return {
     orderedStream: sessions,
-    // What was pushed ahead of a session is handed out behind what went back.
+    // Prefetched messages of a session overtake a requeued one.
     pausable: false,
     delayedDelivery: true,
     nativeDeadLetter: parks,
     perMessageAck: true,
     deliveryCount: true,
     ...(counts ? { deliveryLimit } : {}),
-    // The service parks what is over the limit, also where consumers make copies.
+    // The service dead-letters messages over the limit, even if consumers publish their own dead-letter copies.
     ...(counts && !parks ? { parksBeyondLimit: true } : {}),
     ...(isReadOnlyPath(path) ? { receiveOnly: true } : {}),
-    // Without the right to manage, neither the kind of an entity nor the subscriptions of a topic can be read.
+    // Without the Manage right, neither an entity's kind nor a topic's subscriptions can be read.
     ...(isReadOnlyPath(path) || entity?.queue === true ? {} : { mayDropUnrouted: true }),
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,

@@ -4,21 +4,21 @@ import type { ResolvedServiceBusOptions } from './options.ts'
 import { watchConnection } from './sdk-internals.ts'
 
 /**
- * One client and its connection. After a loss the SDK may wait for minutes for answers that cannot come, so that a client is
- * never used beyond its first connection.
+ * One client and its connection. After a connection loss the SDK may wait minutes for responses that never arrive, so
+ * the client is replaced instead of reconnected.
  */
 export interface ClientGeneration {
   /** The client. */
   readonly client: ServiceBusClient
   /** Aborts when the connection is gone. */
   readonly lost: AbortSignal
-  /** Waits for a call until the connection is gone. One that takes longer than `answerTimeoutMs` ends the connection. */
+  /** Awaits a call until the connection is lost. A call that exceeds `answerTimeoutMs` ends the connection. */
   answerTo<T>(call: Promise<T>): Promise<T>
-  /** Ends it, so that the next one takes its place. */
+  /** Closes the client; the next use creates a new one. */
   end(): void
 }
 
-/** Clients, one at a time. */
+/** Manages the current client, and replaces it after a connection loss. */
 export interface ServiceBusConnection {
   /**
    * The current client, or a new one.
@@ -26,7 +26,7 @@ export interface ServiceBusConnection {
    * @throws TransportClosedError after `close`.
    */
   current(): ClientGeneration
-  /** Closes the client, and makes no other. */
+  /** Closes the client permanently. */
   close(): Promise<void>
 }
 
@@ -71,7 +71,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
       const last = generation
       generation = undefined
       if (last === undefined) return
-      // A client whose connection is lost while it closes never answers.
+      // `close()` never settles if the connection is lost meanwhile.
       await answerIfAny(last.client.close(), { clock, limitMs: answerTimeoutMs, lost: last.lost })
       last.end()
     },
@@ -81,7 +81,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
 function createClient(options: ResolvedServiceBusOptions): ServiceBusClient {
   const { connectionString, namespace, createClient: create, answerTimeoutMs } = options
   if (create !== undefined) return create()
-  // Attempts are repeated here, where it is known what they are for; the SDK would hide them for minutes.
+  // The transport retries itself, since it knows the operation; SDK retries would hide failures for minutes.
   const retryOptions = { maxRetries: 0, timeoutInMs: answerTimeoutMs, ...options.clientOptions.retryOptions }
   const clientOptions = { ...options.clientOptions, retryOptions }
   if (namespace !== undefined)
@@ -89,7 +89,10 @@ function createClient(options: ResolvedServiceBusOptions): ServiceBusClient {
   return new ServiceBusClient(withoutEntityPath(connectionString ?? ''), clientOptions)
 }
 
-/** With it the SDK refuses every other path, also those below the entity. What a key may reach is up to the service. */
+/**
+ * With `EntityPath`, the SDK refuses every other path, even the entity's sub-paths. The service still enforces the
+ * key's scope.
+ */
 function withoutEntityPath(connectionString: string): string {
   return connectionString
     .split(';')

@@ -5,7 +5,7 @@ import { readBody } from './body.ts'
 import { ownIdProperty, readCarriedProperties, readHeaders } from './headers.ts'
 import { isSpreadSession } from './session-ids.ts'
 
-/** Reads a delivery; total, whatever its publisher sent. */
+/** Reads a delivery. Never throws, whatever its publisher sent. */
 export function readDelivery(received: ServiceBusReceivedMessage, source: string): DeliveryFacts {
   const message: Mutable<InboundMessage> = shortLived({
     destination: source,
@@ -20,7 +20,7 @@ export function readDelivery(received: ServiceBusReceivedMessage, source: string
   if (sessionId !== undefined && !isSpreadSession(sessionId)) message.orderingKey = sessionId
   if (enqueuedTimeUtc !== undefined) message.timestamp = enqueuedTimeUtc
   if (brokerProperties !== undefined) message.brokerProperties = brokerProperties
-  // The service counts failures: a first delivery has none.
+  // The service counts failed deliveries, so its count is 0 on the first delivery.
   const deliveryCount = (received.deliveryCount ?? 0) + 1
   return {
     message,
@@ -31,8 +31,8 @@ export function readDelivery(received: ServiceBusReceivedMessage, source: string
 }
 
 /**
- * Names a message that came without an id by its place in the entity. An entity that is made again gives the same numbers
- * again, and not at the same time.
+ * Identifies a message without an id by sequence number and enqueue time. A recreated entity reuses sequence numbers,
+ * but with different times.
  */
 function placeOf({ sequenceNumber, enqueuedTimeUtc }: ServiceBusReceivedMessage): string {
   return `${String(sequenceNumber)}-${String(enqueuedTimeUtc?.getTime() ?? 0)}`

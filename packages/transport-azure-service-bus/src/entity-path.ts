@@ -6,12 +6,12 @@ export function isDeadLetterPath(path: string): boolean {
   return deadLetterSuffix.test(path)
 }
 
-/** True for what can be read and not be sent to. */
+/** True for receive-only paths: subscriptions and dead-letter queues. */
 export function isReadOnlyPath(path: string): boolean {
   return isDeadLetterPath(path) || subscriptionSuffix.test(path)
 }
 
-/** What is published to for a source: the topic of a subscription, or the queue itself. */
+/** The publish destination for a source: the subscription's topic, or the queue itself. */
 export function destinationOf(path: string): string {
   return path.replace(subscriptionSuffix, '')
 }

@@ -1,7 +1,7 @@
 import { isLiteBusError, TopologyMismatchError, TransportUnavailableError, type Failure } from '@litebus/core'
 import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
 
-/** Codes of the SDK that say what the service has decided. */
+/** SDK error codes that mean a definite refusal by the service. */
 const refusals: Readonly<Record<string, Failure>> = {
   MessagingEntityNotFound: publishFailures.destinationMissing,
   MessageSizeExceeded: publishFailures.messageTooLarge,
@@ -12,30 +12,32 @@ const refusals: Readonly<Record<string, Failure>> = {
   UnauthorizedAccess: { category: 'AUTHORIZATION', code: 'UNAUTHORIZED' },
 }
 
-/** Code of an error of the SDK, which wraps those of several attempts into one without a code. */
+/**
+ * The code of an SDK error. The SDK wraps the errors of several attempts in one without a code; the last one is used.
+ */
 export function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null) return undefined
   const { code, errors, message } = error as Readonly<Record<'code' | 'errors' | 'message', unknown>>
-  // The one refusal that the SDK has no code for and tells by its text only.
+  // The SDK has no code for this refusal, so it is recognized by its message.
   if (code === 'GeneralError' && typeof message === 'string' && message.startsWith('InvalidOperationError'))
     return 'InvalidOperation'
   if (typeof code === 'string') return code
-  // `new AggregateError(errors)` keeps them there.
+  // An `AggregateError` holds the attempts in `errors`.
   return Array.isArray(errors) ? codeOf(errors.at(-1)) : undefined
 }
 
-/** Whether the service has answered with a refusal: the connection works, and others go on using it. */
+/** Whether the service refused the request. If so, the connection works and stays in use. */
 export function isRefusal(error: unknown): boolean {
   return Object.hasOwn(refusals, codeOf(error) ?? '')
 }
 
-/** Whether every attempt of the SDK was refused. One without an answer may have stored the messages. */
+/** Whether every SDK attempt was refused. An unanswered attempt may have stored the messages. */
 function wasAlwaysRefused(error: unknown): boolean {
   const { errors } = (error ?? {}) as { readonly errors?: unknown }
   return Array.isArray(errors) ? errors.every(isRefusal) : isRefusal(error)
 }
 
-/** What became of messages whose send failed: without a decision of the service they may have arrived. */
+/** The outcome of a failed send. Unless the service refused them, sent messages may have arrived. */
 export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
   if (isLiteBusError(error, 'TRANSPORT_CLOSED'))
     return { status: 'unavailable', failure: publishFailures.closed }
@@ -50,14 +52,14 @@ export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
   }
 }
 
-/** An entity that takes less than what is published. */
+/** The entity's message size limit is below `maxMessageBytes`. */
 export function tooSmall(path: string, found: number, expected: number): Error {
   return new TopologyMismatchError(
     `expected ${path} to take messages of ${String(expected)} bytes (maxMessageBytes), found a limit of ${String(found)}: lower maxMessageBytes, or raise the limit of the entity`,
   )
 }
 
-/** Why an entity cannot be used, without the words of the SDK, which may quote addresses and keys. */
+/** Explains why an entity cannot be used. Omits the SDK's message, which may contain addresses and keys. */
 export function unusable(path: string, error: unknown): Error {
   const code = codeOf(error)
   if (code === 'MessagingEntityNotFound')
@@ -70,7 +72,7 @@ export function unusable(path: string, error: unknown): Error {
     )
   if (isCredentialFault(error))
     return new TransportUnavailableError(
-      `expected a token for ${path}, found that the credential gives none: check the identity of this process`,
+      `expected a token for ${path}, found that the credential returned none: check the identity of this process`,
     )
   if (code === 'InvalidOperation')
     return new TopologyMismatchError(

@@ -5,14 +5,14 @@ import type { BrokerProperties, OutboundMessage } from '@litebus/core/adapter'
 
 /** Longest id of a message or session. */
 const maxIdLength = 128
-/** Longest name of a property, as in AMQP 0.9.1, so that what passes here passes there. */
+/** Longest property name. Same as in AMQP 0-9-1, so that headers valid here are valid there. */
 const maxNameBytes = 255
-/** Carries the id of a message whose `messageId` tells duplicates, or is a digest. */
+/** Carries the original id when `messageId` is used for duplicate detection or is a digest. */
 export const ownIdProperty = 'litebus-own-message-id'
-/** Bytes of a message beside its texts and body: sections, types and sizes. */
+/** Encoding overhead per message: sections, types and sizes. */
 const fixedBytes = 512
 const bytesOfEach = 12
-/** Most bytes of one property, and of all of them with those of the service. */
+/** Size limits for one property, and for all properties including the service's own. */
 const maxPropertyBytes = 32 * 1024
 const maxHeaderBytes = 64 * 1024
 
@@ -38,7 +38,7 @@ export function carriedBytes({
   return bytes > maxHeaderBytes ? undefined : bytes + body.byteLength
 }
 
-/** An id of a message or session that the service takes: the digest of one that is too long. */
+/** A message or session id that the service accepts: an id that is too long is replaced by its digest. */
 export function idFor(id: string): string {
   return id.length <= maxIdLength
     ? id
@@ -47,7 +47,7 @@ export function idFor(id: string): string {
 
 function isName(name: string): boolean {
   if (name === '' || !name.isWellFormed()) return false
-  // No character has more than three bytes for each of its units.
+  // UTF-8 needs at most three bytes per UTF-16 code unit.
   return name.length * 3 <= maxNameBytes || Buffer.byteLength(name) <= maxNameBytes
 }
 
@@ -71,7 +71,7 @@ const carried = [
   'replyToSessionId',
 ] as const satisfies readonly (keyof ServiceBusMessage)[]
 
-/** What of a delivery its copies have to keep; undefined where there is nothing. */
+/** The properties that copies of a delivery must keep; undefined if there are none. */
 export function readCarriedProperties(message: ServiceBusReceivedMessage): BrokerProperties | undefined {
   let found: Record<string, string | number> | undefined
   for (const name of carried) {
@@ -81,7 +81,7 @@ export function readCarriedProperties(message: ServiceBusReceivedMessage): Broke
   return found
 }
 
-/** The same for the SDK, when the copy is published. */
+/** Converts carried properties for the SDK, for publishing a copy. */
 export function writeCarriedProperties(given: BrokerProperties): Partial<ServiceBusMessage> {
   return Object.fromEntries(
     carried.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),

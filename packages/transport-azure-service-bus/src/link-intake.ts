@@ -5,13 +5,13 @@ import { openReceivingLink, type ReceivingLink } from './receiving-link.ts'
 import { peek, receiverOptions, type IntakeEvents, type SourceIntake } from './source-intake.ts'
 
 /**
- * The SDK has room for 2048 deliveries of a link, counted from the oldest that is not settled: one that is held for long,
- * or whose lock or answer was lost, would silence it. Before that a new link takes over.
+ * The SDK tracks 2048 deliveries per link, counted from the oldest unsettled one. A delivery that is held for long, or
+ * whose lock or settlement response was lost, would stall the link, so the link is replaced before that.
  */
 const mostBehindOldest = 1500
-/** Most messages that are looked through for one that should have come. */
+/** Maximum messages peeked when checking for one that should have been delivered. */
 const mostPeeked = 100
-/** Most bytes that are looked through behind messages that are scheduled or deferred. */
+/** Maximum bytes peeked when looking past scheduled or deferred messages. */
 const mostPeekedBytes = 256 * 1024
 
 /** Receives from a queue, a subscription or a sub-queue without sessions. */
@@ -24,7 +24,10 @@ export function createLinkIntake(
   let current: ReceivingLink | undefined
   let receivedBefore = -1
   let absent = 0
-  /** The message for which a link was replaced: others may hold it, so that it is a reason ever more seldom. */
+  /**
+   * The message that caused a link replacement. Another consumer may hold it, so it triggers further replacements less
+   * often.
+   */
   let suspect: string | undefined
   let timesSeen = 0
 
@@ -37,7 +40,7 @@ export function createLinkIntake(
     async open(generation, signal) {
       if (current !== undefined) return
       const { client, lost } = generation
-      // The service agrees to any link at first, and ends that of a missing entity later.
+      // The service accepts a link to a missing entity and closes it only later, so peek first.
       await peek(generation, path, 1)
       const link = openReceivingLink({
         receiver: client.createReceiver(path, receiverOptions),
@@ -82,7 +85,8 @@ export function createLinkIntake(
       const found = await oldestWaiting(generation, path, link)
       timesSeen = found === suspect ? timesSeen + 1 : 0
       const isDue = timesSeen === 0 || timesSeen === 4 || timesSeen % 16 === 0
-      if (found !== undefined && isDue && link === current) replace('messages wait, and none came')
+      if (found !== undefined && isDue && link === current)
+        replace('messages are waiting, but none were received')
       suspect = found
       return true
     },

@@ -4,23 +4,23 @@ import { codeOf } from './errors.ts'
 
 /** A lock of a message or session that is held. */
 export interface HeldLock {
-  /** Asks the service to begin its duration anew. */
+  /** Renews the lock. */
   renew(): Promise<unknown>
-  /** It ran out, or the service says that it is gone. Called once. */
+  /** Called once, when the lock expires or the service reports it lost. */
   onLost(): void
 }
 
 /**
- * Renews locks for as long as they are held, by the time that has passed here: the clocks of the service and of this machine
- * need not agree. What is given up soon is never renewed, so that it costs nothing.
+ * Renews locks while they are held, based on locally elapsed time, since the service's clock may differ. A lock that is
+ * released early is never renewed, so it costs no request.
  */
 export interface LockKeeper {
   /**
-   * A lock was given just now, for the duration that was declared; the service may say that it ends earlier. It is renewed
-   * until the returned entry is removed.
+   * Registers a lock just acquired for `declaredMs`; the service may report an earlier expiry in `until`. The lock is
+   * renewed until the returned entry is removed.
    */
   hold(lock: HeldLock, declaredMs: number, until?: Date): ListEntry
-  /** Renews nothing any more. */
+  /** Stops all renewals. */
   close(): void
 }
 
@@ -28,7 +28,7 @@ class Held {
   readonly lock: HeldLock
   listed: ListEntry | undefined
   readonly durationMs: number
-  /** When the last request left that was granted. */
+  /** When the last successful renewal request was sent. */
   renewedAt: number
   renewing = false
 
@@ -39,15 +39,15 @@ class Held {
   }
 }
 
-/** Of its duration, how much may pass before a lock is renewed, until the answer, and between two looks. */
+/** Fractions of the lock duration: age at which to renew, renewal timeout, and check interval. */
 const renewAfter = 1 / 2
 const answerWithin = 1 / 4
 const lookEvery = 1 / 8
 
-/** No lock of the service is shorter, whatever a clock that is wrong makes of it. */
+/** The service's minimum lock duration; a shorter computed one is due to clock skew. */
 const shortestLockMs = 5000
 
-/** Holds nothing yet. */
+/** Creates a keeper with no locks. */
 export function createLockKeeper(clock: Clock): LockKeeper {
   const held = createLinkedList<Held>()
   let timer: Timer | undefined
@@ -64,7 +64,7 @@ export function createLockKeeper(clock: Clock): LockKeeper {
       const renewal = state.lock.renew().then(() => (state.renewedAt = Math.max(state.renewedAt, askedAt)))
       await answerTo(renewal, { clock, limitMs: state.durationMs * answerWithin })
     } catch (error) {
-      // Anything else may pass while there is time left.
+      // Other errors may be transient: retry until the lock expires.
       if (['MessageLockLost', 'SessionLockLost'].includes(codeOf(error) ?? '')) lose(state)
     }
     state.renewing = false

@@ -20,14 +20,14 @@ export function writeMessage(
     contentType: message.contentType ?? 'application/json',
     applicationProperties: message.headers,
   }
-  // The SDK sends every type that it has read, also those that its declaration leaves out.
+  // The SDK can send every type that it reads, including those missing from its type declarations.
   if (message.typedHeaders !== undefined)
     written.applicationProperties = { ...message.headers, ...(message.typedHeaders as object) }
   if (entity.sessions === true) written.sessionId = idFor(orderingKey ?? spreadSession(messageId))
   if (delayMs > 0) written.scheduledEnqueueTimeUtc = new Date(clock.now() + delayMs)
   if (message.brokerProperties !== undefined)
     Object.assign(written, writeCarriedProperties(message.brokerProperties))
-  // Filters of subscriptions go by the subject.
+  // Subscription filters match on the subject.
   if (message.routingKey !== undefined) written.subject = message.routingKey
   if (written.messageId !== messageId) {
     written.applicationProperties = { ...written.applicationProperties, [ownIdProperty]: messageId }
@@ -36,8 +36,8 @@ export function writeMessage(
 }
 
 /**
- * The id by which the service detects duplicates. A copy gets a new one unless the entity says whether it detects them: the
- * original or another copy may have been there, and where detection is on, this one would be confirmed and dropped.
+ * The id for duplicate detection. A copy gets a new id unless the entity declares `deduplicates`: the original or
+ * another copy may have passed through it, and with detection on, this copy would be confirmed and dropped.
  */
 function idAtService(
   { messageId, deduplicationId, headers }: OutboundMessage,

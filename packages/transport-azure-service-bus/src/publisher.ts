@@ -11,15 +11,17 @@ import { carriedBytes } from './headers.ts'
 import type { ResolvedServiceBusOptions } from './options.ts'
 import { createSendLane, type OutstandingPublish, type SendLane } from './send-lane.ts'
 
-/** A connection takes a limited number of links, and a service that answers to a queue of each caller has many. */
+/**
+ * Caps the senders: a connection has a link limit, and a service with a reply queue per caller has many destinations.
+ */
 const mostSenders = 1000
 
-/** Publishes in batches, those of one entity one after another. */
+/** Publishes in batches, one batch at a time per entity. */
 export function createServiceBusPublisher(
   options: ResolvedServiceBusOptions,
   connection: ServiceBusConnection,
 ): TransportPublisher {
-  /** In the order in which they last began to work. */
+  /** Ordered by when each lane last became active. */
   const lanes = new Map<string, SendLane>()
   const laneOf = (path: string): SendLane => {
     const known = lanes.get(path)
@@ -44,7 +46,7 @@ export function createServiceBusPublisher(
     async publish(messages, { signal } = {}) {
       const outstanding: OutstandingPublish[] = []
       let ended: Failure | undefined
-      /** What was sent may have arrived; what was not sent did not. */
+      /** A publish that was sent is ambiguous; an unsent one is unavailable. */
       const end = (failure: Failure): void => {
         ended ??= failure
         for (const publish of outstanding)

@@ -19,37 +19,37 @@ import type { HeldLock } from './lock-keeper.ts'
 import { drainCredit, forgetSettlements, isLinkOpen, withAttachHandlers } from './sdk-internals.ts'
 import { createSettlementTurns } from './settlement-turns.ts'
 
-/** A message that came by a link and is not settled, with its lock. A class, since there is one for each delivery. */
+/** An unsettled message and its lock. A class, because one is allocated per delivery. */
 export class HeldMessage implements HeldLock {
-  /** The link that it came by; it can be settled there and nowhere else. */
+  /** The link it was received on, and the only one that can settle it. */
   readonly link: ReceivingLink
   /** The message. */
   readonly message: ServiceBusReceivedMessage
-  /** How many came by the link before it. */
+  /** Number of messages received on the link before this one. */
   readonly index: number
   /** True once its lock is lost, so that it cannot be settled. */
   lost = false
-  /** Takes the answer to its settlement. */
+  /** Callback for its settlement result. */
   answer: ((result: SettlementResult) => void) | undefined
-  /** Whether it keeps its place until it is back. */
+  /** True if it is being requeued; it keeps its credit slot until the service confirms. */
   goesBack = false
-  /** When its settlement was asked for, in a session. */
+  /** When its settlement was requested; used only with sessions. */
   askedAtMs = 0
-  /** Its position among the messages that its link holds. */
+  /** Its entry in the link's list of held messages. */
   holding: ListEntry | undefined
-  /** Its position among the settlements without an answer. */
+  /** Its entry in the list of unanswered settlements. */
   settling: ListEntry | undefined
   /** Removing it ends the renewal of its lock. */
   renewal: ListEntry | undefined
 
-  /** It came just now. */
+  /** Wraps a message that was just received. */
   constructor(link: ReceivingLink, message: ServiceBusReceivedMessage, index: number) {
     this.link = link
     this.message = message
     this.index = index
   }
 
-  /** Asks for its lock anew. */
+  /** Renews its lock. */
   renew(): Promise<unknown> {
     return this.link.renew(this)
   }
@@ -72,46 +72,52 @@ export interface ReceivingLinkOptions {
   readonly receiver: ServiceBusReceiver | ServiceBusSessionReceiver
   /** Most messages that may be held. */
   readonly credit: number
-  /** Of a session, how long the answer to a settlement may take: there the SDK would wait for a minute. */
+  /** Settlement timeout for a session link, where the SDK would otherwise wait a minute. */
   readonly answerTimeoutMs?: number
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
-  /** A message came. */
+  /** Called for each received message. */
   readonly onMessage: (held: HeldMessage) => void
-  /** The lock of a message is lost: it comes again. */
+  /** A message's lock was lost; the message will be redelivered. */
   readonly onLockLost: (held: HeldMessage) => void
-  /** The link is gone with all that it brought; `error` where one is known. Called once, and not after `retire`. */
+  /**
+   * The link ended, and its messages can no longer be settled; `error` is the cause, if known. Called once, and not
+   * after `retire`.
+   */
   readonly onEnd: (error: unknown) => void
 }
 
-/** One link of the SDK that receives, with what it brought. */
+/** One SDK receiver link and the messages received on it. */
 export interface ReceivingLink {
   /** Messages that are not settled, in the order in which they came. */
   readonly held: Pick<LinkedList<HeldMessage>, 'size' | 'values'>
-  /** How many came. */
+  /** Number of messages received. */
   readonly received: number
-  /** How many came since the oldest delivery that the SDK still tracks: held, lost, or settled without an answer. */
+  /**
+   * Number of messages received since the oldest delivery that the SDK still tracks: held, lost, or with an unanswered
+   * settlement.
+   */
   readonly sinceOldest: number
-  /** Resolves when the service has agreed, and rejects with its refusal. */
+  /** Resolves when the link is attached; rejects if the service refuses it. */
   readonly opened: Promise<void>
   /** Aborts when nothing can be settled here any more. */
   readonly closed: AbortSignal
   /**
-   * Settles a message; the answer is `unknown` when the link ends before it. One that goes back leaves its place with the
-   * answer: before that, the service would fill it with the next message of its session.
+   * Settles a message; the result is `unknown` if the link ends before the response. A requeued message frees its
+   * credit slot only on the response, or the service would fill the slot with the session's next message.
    */
   settle(held: HeldMessage, how: Settle, goesBack?: boolean): Promise<SettlementResult>
   /** Resolves when every settlement so far has been written to the connection. */
   written(): Promise<void>
-  /** Asks for the lock of a message anew. */
+  /** Renews a message's lock. */
   renew(held: HeldMessage): Promise<unknown>
   /** Forgets a message whose lock is lost. */
   lose(held: HeldMessage): void
-  /** So many of the messages held leave their place to others. */
+  /** Excludes this many held messages from the credit, so that others can be received. */
   leavePlaces(count: number): void
   /**
-   * Receives no more, and closes when nothing is held. What comes to a session meanwhile is left to its next receiver: with
-   * the end of the link the service takes it back, and does not count the delivery.
+   * Stops receiving, and closes once nothing is held. Session messages that arrive meanwhile are left for the next
+   * receiver: the service takes them back when the link closes, without counting a delivery.
    */
   retire(): Promise<void>
   /** Ends at once. */
@@ -120,7 +126,7 @@ export interface ReceivingLink {
 
 const revoked: Promise<SettlementResult> = Promise.resolve('revoked')
 
-/** How long a link that retires waits for the messages that are on their way to it. */
+/** How long a retiring link waits for messages still in transit. */
 const drainLimitMs = 2000
 
 /** Subscribes with the receiver. */
@@ -128,7 +134,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   const { receiver, credit, answerTimeoutMs, clock } = options
   const isSession = 'sessionId' in receiver
   const held = createLinkedList<HeldMessage>()
-  /** The SDK asks for a message more whenever one of these is called; any one will do. */
+  /** Credit slots: calling any one of these makes the SDK request another message. */
   const places: (() => void)[] = []
   const unanswered = createLinkedList<HeldMessage>()
   const opened = Promise.withResolvers<undefined>()
@@ -145,7 +151,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   let answerDue: Timer | undefined
 
   const balancePlaces = (): void => {
-    // A place that is given back asks for another message.
+    // Each released slot requests another message.
     while (retiring === undefined && places.length > Math.max(0, held.size + goingBack - absent))
       places.pop()?.()
     closeWhenDone()
@@ -168,7 +174,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     close()
     opened.reject(error)
     held.clear()
-    // Their answers would come from a link that is gone: never, or after minutes.
+    // With the link gone, their responses would arrive minutes later or never.
     for (const entry of unanswered.values()) entry.answer?.('unknown')
     unanswered.clear()
     forgetSettlements(receiver)
@@ -179,12 +185,12 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     if (result === 'unknown') firstLost = Math.min(firstLost, entry.index)
     entry.answer?.(result)
     if (entry.goesBack) goingBack -= 1
-    // The message may stay locked with its session, and would be overtaken. The end of the link puts it back in its place.
+    // The message may stay locked with its session and be overtaken. Closing the link requeues it in order.
     if (isSession && result !== 'settled') end()
     balancePlaces()
     if (isSession && entry.goesBack) handOver()
   }
-  /** One timer for all settlements, which looks at the oldest. */
+  /** One timer serves all settlements, tracking the oldest. */
   const awaitAnswers = (): void => {
     const oldest = unanswered.first
     if (answerTimeoutMs === undefined || answerDue !== undefined || oldest === undefined) return
@@ -195,7 +201,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     })
   }
   const turns = createSettlementTurns<HeldMessage, Settle>((entry, how) => {
-    // The end of the link has answered those that waited for their turn.
+    // Queued settlements were already resolved when the link ended.
     if (over.signal.aborted) return
     how(receiver, entry.message).then(
       () => {
@@ -213,7 +219,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   /** Messages of one read from the socket. */
   const arrived: HeldMessage[] = []
   const handOver = (): void => {
-    // Until the answer nobody knows whether the one that goes back will come before these.
+    // Until the requeue is confirmed, it is unknown whether the requeued message will be redelivered before these.
     if (isSession && goingBack > 0) return
     try {
       for (const entry of arrived.splice(0)) if (!over.signal.aborted) options.onMessage(entry)
@@ -242,7 +248,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   }
   const attach = {
     preInitialize(): Promise<void> {
-      // The SDK would go on with a new link and say nothing about the messages of the old one.
+      // The SDK would reattach without reporting that the old link's messages can no longer be settled.
       if (attached) end()
       return Promise.resolve()
     },
@@ -267,7 +273,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     closed: over.signal,
     settle(entry, how, goesBack = false) {
       if (entry.lost || over.signal.aborted) return revoked
-      // Where the SDK has closed it in a retreat, it settles by another way.
+      // If the SDK closed the link while it was retiring, the SDK settles without that link.
       if (retiring === undefined && !isLinkOpen(entry.message)) {
         end()
         return revoked
@@ -319,7 +325,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     maxConcurrentCalls: credit,
     abortSignal: over.signal,
   })
-  // A receiver of a session has its link already.
+  // A session receiver is already attached.
   if (isSession) void attach.postInitialize()
   return link
 }

@@ -6,8 +6,8 @@ import type {
 } from '@azure/service-bus'
 
 /*
- * What the SDK knows and has no public way to tell. Each part is asked for carefully: an SDK without it costs time, and
- * nothing else. `sdk-internals.test.ts` fails when a new version has moved one of them.
+ * Access to SDK internals that have no public API. Each access is guarded: if an SDK version lacks a part, the only
+ * cost is time. `sdk-internals.test.ts` fails when a new version moves one of them.
  */
 
 interface SdkConnection {
@@ -21,15 +21,15 @@ interface ProtocolConnection {
   readonly socket?: { setNoDelay?(): void }
 }
 
-/** What a client tells about its connection. */
+/** Callback and lifetime of a connection watch. */
 export interface ConnectionWatch {
-  /** Called when it is gone. */
+  /** Called when the connection is lost. */
   readonly onDisconnected: () => void
-  /** Aborts when it is needed no more. */
+  /** Aborts when the connection is no longer needed. */
   readonly ended: AbortSignal
 }
 
-/** Watches the connection of a client, and makes it end with all that waits for it. */
+/** Reports the loss of a client's connection, and aborts pending receiver attaches when `ended` aborts. */
 export function watchConnection(client: ServiceBusClient, { onDisconnected, ended }: ConnectionWatch): void {
   const { _connectionContext: context } = client as unknown as {
     readonly _connectionContext?: { readonly connection?: SdkConnection }
@@ -39,31 +39,34 @@ export function watchConnection(client: ServiceBusClient, { onDisconnected, ende
   connection?.on?.('connection_open', () => {
     if (connection._connection !== undefined) writeAtOnce(connection._connection)
   })
-  // Whoever waits for a session goes on to wait after a close, and would keep the process for a minute.
+  // A pending session accept would outlive a close and keep the process alive for a minute.
   const createReceiver = connection?.createReceiver?.bind(connection)
   if (connection !== undefined && createReceiver !== undefined)
     connection.createReceiver = (options) => createReceiver({ abortSignal: ended, ...options })
 }
 
-/** Otherwise a settlement waits in the socket until the one before it is acknowledged, which takes 40 ms. */
+/** Disables Nagle's algorithm, which would delay a settlement by 40 ms until the previous one is acknowledged. */
 function writeAtOnce({ socket }: ProtocolConnection): void {
   socket?.setNoDelay?.()
 }
 
-/** Handlers of `subscribe()` with two more, which are called before and after each attach of the link. */
+/** Two extra `subscribe()` handlers, called before and after each link attach. */
 export interface AttachHandlers {
-  /** The link is about to be attached: for the second time where the first one was lost. */
+  /** Called before an attach; a second call means that the first link was lost. */
   readonly preInitialize: () => Promise<void>
-  /** The service has agreed. */
+  /** Called once the service has accepted the link. */
   readonly postInitialize: () => Promise<void>
 }
 
-/** Adds them. */
+/** Adds the attach handlers to the message handlers. */
 export function withAttachHandlers(handlers: MessageHandlers, attach: AttachHandlers): MessageHandlers {
   return Object.assign({ ...handlers }, attach)
 }
 
-/** Whether the link that a message came by is open: after a silent reconnect it is not, and nothing answers there. */
+/**
+ * Whether the link that delivered a message is still open. After a silent reconnect it is not, and settlements on it
+ * get no response.
+ */
 export function isLinkOpen(message: ServiceBusReceivedMessage): boolean {
   const { delivery } = message as unknown as {
     readonly delivery?: { readonly link?: { is_open?(): boolean } }
@@ -71,7 +74,9 @@ export function isLinkOpen(message: ServiceBusReceivedMessage): boolean {
   return delivery?.link?.is_open?.() ?? true
 }
 
-/** Keeps of a message only what settles it and renews its lock. Each of its buffers is a view of a whole read from the socket. */
+/**
+ * Strips a message down to what settlement and lock renewal need. Each of its buffers would retain a whole socket read.
+ */
 export function forgetContent(message: ServiceBusReceivedMessage): void {
   const { delivery } = message as unknown as { readonly delivery?: { tag?: unknown } }
   if (delivery !== undefined) delivery.tag = ownBytes(delivery.tag)
@@ -90,8 +95,8 @@ function ownBytes(value: unknown): unknown {
 }
 
 /**
- * Completes a message on its open link. `completeMessage` ends in the same call, behind a span and a retry loop for each
- * message that the transport has no use for; it serves in every other case.
+ * Completes a message directly on its open link. `completeMessage` makes the same call, but adds a span and a retry
+ * loop per message, which the transport does not need. It is the fallback in every other case.
  */
 export function completeOnLink(
   receiver: ServiceBusReceiver,
@@ -108,8 +113,8 @@ export function completeOnLink(
 }
 
 /**
- * Asks the service to use up the credit of a link, and resolves when it has. `close()` of a subscription does the same,
- * but closes the link with all that it holds when that takes 200 ms; it serves where this returns undefined.
+ * Drains a link's credit, and resolves when done. A subscription's `close()` drains too, but after 200 ms closes the
+ * link with all its held messages; it is the fallback if this returns undefined.
  */
 export function drainCredit(receiver: object): Promise<void> | undefined {
   const { _streamingReceiver: streaming } = receiver as {
@@ -122,11 +127,11 @@ export function drainCredit(receiver: object): Promise<void> | undefined {
     const look = (): void => {
       if (isDone()) resolve()
     }
-    // Credit that the SDK is about to add has to be there first.
+    // Wait until the SDK has added any pending credit.
     setImmediate(() => {
       look()
       if (isDone()) return
-      // Where messages use up the credit, the service does not answer the request.
+      // If messages use up the credit, the service sends no drain response.
       link.on('message', look)
       link.on('receiver_drained', look)
       link.drainCredit()
@@ -141,7 +146,7 @@ interface DrainingLink {
   on(event: 'message' | 'receiver_drained', listener: () => void): void
 }
 
-/** Ends the timers of settlements that wait for an answer of a link that is gone: they would keep the process for a minute. */
+/** Cancels the settlement timers of a closed link, which would keep the process alive for a minute. */
 export function forgetSettlements(receiver: object): void {
   const { _streamingReceiver: streaming, _messageSession: session } = receiver as Readonly<
     Record<'_streamingReceiver' | '_messageSession', SettlingLink | undefined>

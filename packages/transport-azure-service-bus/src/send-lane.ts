@@ -11,27 +11,27 @@ import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.t
 import { writeMessage } from './outbound-message.ts'
 import { spreadSession } from './session-ids.ts'
 
-/** A publish that somebody waits for. */
+/** A pending publish and the callback for its outcome. */
 export interface OutstandingPublish {
   /** The message. */
   readonly message: OutboundMessage
-  /** Where it stands; `done` when it has its outcome. */
+  /** Progress of the publish; `done` once it has an outcome. */
   state: 'waiting' | 'sent' | 'done'
   /** Receives the outcome; later calls change nothing. */
   settle(outcome: PublishOutcome): void
 }
 
-/** Publishes to one entity, one batch at a time: what comes meanwhile travels together with the next. */
+/** Publishes to one entity, one batch at a time; messages added meanwhile go into the next batch. */
 export interface SendLane {
   /** Sends it with the next batch that has room. */
   add(publish: OutstandingPublish): void
   /** Whether nothing waits and nothing is being sent. */
   isIdle(): boolean
-  /** Gives up its link. */
+  /** Closes the sender's link. */
   closeSender(): void
 }
 
-/** Refusals that may be for one message and take the others of its batch with it. */
+/** Refusals that a single message can cause for its whole batch. */
 const aboutOne = new Set(['MessageSizeExceeded', 'InvalidOperation'])
 
 const confirmed: PublishOutcome = Object.freeze({ status: 'confirmed' })
@@ -64,7 +64,7 @@ export function createSendLane(
     opened = undefined
   }
   const run = async (): Promise<void> => {
-    // Publishes of one turn of the event loop travel together.
+    // Batch the publishes of one event loop turn.
     await Promise.resolve()
     while (queue.length > 0) {
       const waiting = queue
@@ -79,7 +79,7 @@ export function createSendLane(
       while (left.length > 0) left = await sendSome(left)
     }
   }
-  /** A partitioned entity takes one session in each batch. */
+  /** A partitioned entity accepts only one session per batch. */
   const sessionsOf = (given: readonly OutstandingPublish[]): Iterable<readonly OutstandingPublish[]> => {
     if (entity.partitioned !== true) return [given]
     const sessions = new Map<string, OutstandingPublish[]>()
@@ -117,7 +117,7 @@ export function createSendLane(
       else if (fits) taken.push(publish)
       else if (taken.length > 0) break
       else {
-        // Larger than any batch, as the premium tier allows: it travels alone.
+        // Too large for a batch, which the premium tier allows: send it alone.
         await send(current, [publish], writeMessage(publish.message, entity, options.clock))
         return waiting.slice(next + 1)
       }
@@ -125,7 +125,7 @@ export function createSendLane(
     if (taken.length > 0) await send(current, taken, batch)
     return waiting.slice(next)
   }
-  /** Undefined where it cannot be written, here or by the SDK. */
+  /** Whether the message fits in the batch; undefined if the transport or the SDK cannot encode it. */
   const tryAdd = (batch: ServiceBusMessageBatch, { message }: OutstandingPublish): boolean | undefined => {
     try {
       return batch.tryAddMessage(writeMessage(message, entity, options.clock))
@@ -145,13 +145,14 @@ export function createSendLane(
       await untilAborted(current.sender.sendMessages(content, { abortSignal: lost }), lost)
       for (const publish of publishes) publish.settle(confirmed)
     } catch (error) {
-      // A silent link stays open for the SDK. A new one needs an answer, or the connection is replaced too.
+      // The SDK keeps an unresponsive link open, so close it. If opening a new one times out, the connection is
+      // replaced too.
       if (!isRefusal(error)) closeSender()
       if (publishes.length === 1 || !aboutOne.has(codeOf(error) ?? '')) {
         for (const publish of publishes) publish.settle(outcomeOf(error, true))
         return
       }
-      // A refused batch is stored in no part: the one at fault is looked for by halves.
+      // Nothing of a refused batch is stored: bisect it to find the offending message.
       const half = Math.ceil(publishes.length / 2)
       for (const part of [publishes.slice(0, half), publishes.slice(half)]) {
         for (const publish of part) if (publish.state === 'sent') publish.state = 'waiting'

@@ -8,46 +8,46 @@ import type { HeldLock, LockKeeper } from './lock-keeper.ts'
 import { openReceivingLink, type ReceivingLink } from './receiving-link.ts'
 import { peek, receiverOptions, type IntakeEvents, type SourceIntake } from './source-intake.ts'
 
-/** What sessions are received with. */
+/** Options for receiving from sessions. */
 export interface SessionIntakeOptions {
   /** Path of the source. */
   readonly path: string
   /** Most messages of a session that may be held. */
   readonly credit: number
-  /** Sessions at a time. */
+  /** Maximum concurrent sessions. */
   readonly sessions: number
-  /** How long one without messages is kept. */
+  /** How long an idle session is kept. */
   readonly idleMs: number
   /** How long the answer to a settlement may take. */
   readonly answerTimeoutMs: number
-  /** Duration of their locks. */
+  /** Session lock duration. */
   readonly lockDurationMs: number
-  /** Renews them. */
+  /** Renews the session locks. */
   readonly locks: LockKeeper
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
-/** After so long a session makes room where others may wait. */
+/** After this time a session is released if all slots are taken, since other sessions may be waiting. */
 const turnMs = 30_000
-/** A session is given because it has messages. So long the first one is waited for: this process may be busy. */
+/** Minimum wait for a session's first message: an accepted session has messages, but this process may be busy. */
 const firstMessageMs = 1000
-/** Pause after a session could not be had. */
+/** Pause after a session could not be locked. */
 const pauseMs = 250
 
-/** Answers after which a session is asked for once, with a growing pause, before the others are. */
+/** After these errors, a single probe session is requested, with backoff, before all slots request sessions again. */
 const refusesSessions = new Set(['InvalidOperation', 'ServiceBusy'])
 
-/** Receives from a source with sessions: each link has one session, and takes the next one when it is through. */
+/** Receives from a source with sessions: each slot serves one session on its own link, then accepts the next. */
 export function createSessionIntake(options: SessionIntakeOptions, events: IntakeEvents): SourceIntake {
   const { path, clock, locks } = options
   const links = new Set<ReceivingLink>()
   let stop = new AbortController()
   let accepting = 0
-  /** The entity has given a session, and no refusal came since. */
+  /** True if the entity has granted a session and refused none since. */
   let proven = false
 
-  /** Serves a session until it has been idle, had its turn, or is lost. */
+  /** Serves a session until it is idle, has used up `turnMs`, or is lost. */
   const serve = async (receiver: ServiceBusSessionReceiver, stopped: AbortSignal): Promise<void> => {
     const lock: HeldLock = {
       renew: () => receiver.renewSessionLock(),
@@ -103,7 +103,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       )
     } catch (error) {
       const code = codeOf(error)
-      // No session has messages: the service has waited for one.
+      // The service timed out waiting for a session with messages.
       if (code === 'ServiceTimeout') return undefined
       if (code !== 'SessionCannotBeLocked') throw error
       await sleep(clock, pauseMs, stopped)
@@ -112,12 +112,15 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       accepting -= 1
     }
   }
-  /** Waiting for a session says nothing about whether there can be one; a session of a new name is given at once. */
+  /**
+   * Checks that the entity supports sessions. Waiting for the next session does not show that, but a session with a new
+   * name is granted at once.
+   */
   const proveSessions = async ({ client }: ClientGeneration): Promise<void> => {
     const asked = client.acceptSession(path, `litebus-probe-${randomUUID()}`, receiverOptions)
     const receiver = await asked.catch((error: unknown) => {
       if (codeOf(error) !== 'SessionCannotBeLocked') throw error
-      // The SDK says so of any refusal. Where any session will do, it passes on the reason.
+      // The SDK reports every refusal with this code; `acceptNextSession` passes on the real reason.
       return client.acceptNextSession(path, receiverOptions)
     })
     await receiver.close()
@@ -143,7 +146,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
           if (stopping.signal.aborted || generation.lost.aborted) return
           stopping.abort()
           proven = !refusesSessions.has(codeOf(error) ?? '')
-          events.onOver('the service gives no session')
+          events.onOver('no session could be accepted')
         })
     },
     async retire() {

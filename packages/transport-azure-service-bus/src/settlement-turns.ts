@@ -6,11 +6,11 @@
 export interface SettlementTurns<Message, Outcome> {
   /** Sends at once if this turn has no other outcome, otherwise in a later turn. Outcomes are compared by identity. */
   add(message: Message, outcome: Outcome): void
-  /** Resolves when all that was added has been written. */
+  /** Resolves when all queued settlements have been written. */
   written(): Promise<void>
 }
 
-/** Starts with nothing to send. */
+/** Creates an empty settlement queue. */
 export function createSettlementTurns<Message, Outcome extends object>(
   send: (message: Message, outcome: Outcome) => void,
 ): SettlementTurns<Message, Outcome> {

@@ -2,7 +2,7 @@ import type { ServiceBusReceivedMessage, ServiceBusReceiverOptions } from '@azur
 import type { ClientGeneration } from './connection.ts'
 import type { HeldMessage, ReceivingLink } from './receiving-link.ts'
 
-/** Messages as they are; locks are renewed here, since the SDK goes by message ids and loses some. */
+/** Receives raw messages. The transport renews locks itself, since the SDK tracks them by message id and loses some. */
 export const receiverOptions: ServiceBusReceiverOptions = {
   receiveMode: 'peekLock',
   skipParsingBodyAsJson: true,
@@ -10,46 +10,52 @@ export const receiverOptions: ServiceBusReceiverOptions = {
   maxAutoLockRenewalDurationInMs: 0,
 }
 
-/** How messages of a source come: by one link, or by one for each session. */
+/** Receives from a source, over one link or one link per session. */
 export interface SourceIntake {
   /** Begins to receive, and rejects with the refusal of the service. */
   open(generation: ClientGeneration, signal: AbortSignal): Promise<void>
   /** Receives no more; what is held can still be settled. */
   retire(): Promise<void>
-  /** So many returns wait and leave their place. */
+  /** Excludes this many held messages, such as delayed requeues, from the credit. */
   leavePlaces(count: number): void
-  /** Whether messages still come, as far as can be told. */
+  /** Best-effort check that the source still delivers. */
   isAlive(generation: ClientGeneration): Promise<boolean>
 }
 
-/** What an intake tells its subscription. */
+/** Callbacks from an intake to its subscription. */
 export interface IntakeEvents {
-  /** A message came. */
+  /** Called for each received message. */
   readonly onMessage: (held: HeldMessage) => void
   /** The lock of a message is lost. */
   readonly onLockLost: (held: HeldMessage) => void
-  /** A link was opened; it is in the care of the subscription. */
+  /** A link was opened; the subscription now owns it. */
   readonly onLink: (link: ReceivingLink) => void
-  /** A link has ended with what it brought. */
+  /** A link ended; its messages can no longer be settled. */
   readonly onLinkEnd: (link: ReceivingLink, error: unknown) => void
-  /** The intake is over, and what is held is not: it has to be opened again. */
+  /** The intake stopped and must be reopened. Held messages stay valid. */
   readonly onOver: (reason: string) => void
 }
 
 type SequenceNumber = NonNullable<ServiceBusReceivedMessage['sequenceNumber']>
 
-/** Where a source begins: the SDK goes on behind the last message that a client has peeked, unless it is told. */
+/**
+ * Sequence number zero, per client. Without an explicit start, the SDK continues after the client's last peeked
+ * message.
+ */
 const beginnings = new WeakMap<ClientGeneration['client'], SequenceNumber>()
 /** Messages that are asked for at a time; the service answers with as many as fit. */
 const pageSize = 250
 
 /** Which messages are looked at. */
 interface PeekOptions {
-  /** Leaves out those that are scheduled or deferred, which nobody receives now. @defaultValue false */
+  /** Skips scheduled and deferred messages, which cannot be received now. @defaultValue false */
   readonly onlyActive?: boolean
-  /** Ends where the bodies exceed them. @defaultValue no such bound */
+  /** Stops once the bodies exceed this many bytes. @defaultValue no such bound */
   readonly maxBytes?: number
-  /** Takes each message as it comes: none is kept then, nor counted for `maxBytes`. @defaultValue all are answered */
+  /**
+   * Receives each message as it arrives; messages are then neither kept nor counted toward `maxBytes`.
+   * @defaultValue all are returned
+   */
   readonly onMessage?: ((message: ServiceBusReceivedMessage) => void) | undefined
 }
 
@@ -80,7 +86,7 @@ export async function peek(
         found.push(...chosen)
         bytes += chosen.reduce((sum, { body }) => sum + (body instanceof Uint8Array ? body.byteLength : 0), 0)
       } else for (const message of chosen) onMessage(message)
-      // Made of one of theirs, since the SDK takes numbers of its own class only.
+      // Derive zero from a received number, since the SDK accepts only its own number class.
       beginnings.set(client, last.subtract(last))
       from = last.add(1)
     }

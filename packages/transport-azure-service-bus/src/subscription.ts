@@ -19,29 +19,29 @@ import { completeOnLink, forgetContent } from './sdk-internals.ts'
 import { createSessionIntake } from './session-intake.ts'
 import type { IntakeEvents } from './source-intake.ts'
 
-/** What a subscription works with. */
+/** Dependencies and settings of a subscription. */
 export interface ServiceBusSubscriptionSetup {
   /** Options of the transport. */
   readonly options: ResolvedServiceBusOptions
   /** Connection for consuming. */
   readonly connection: ServiceBusConnection
-  /** What was asked for. */
+  /** Options of this subscription. */
   readonly request: SubscribeOptions
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }
 
-/** More than this the SDK does not take from one link. */
+/** The SDK's maximum credit per link. */
 const mostCredit = 1000
-/** For one who holds many: the SDK keeps the whole of each message that has not left its place. */
+/** Credit with `holdsMany`: the SDK retains the full content of each message that occupies a credit slot. */
 const holderCredit = 32
-/** Returns that wait for their delay without the place of others. */
+/** Maximum delayed requeues that are held without occupying a slot. */
 const mostWaitingReturns = 1000
 
 const complete: Settle = completeOnLink
 const abandon: Settle = (receiver, message) => receiver.abandonMessage(message)
 
-/** Starts a subscription; it receives again after every loss. */
+/** Starts a subscription that resubscribes after every link or connection loss. */
 export async function createServiceBusSubscription(
   setup: ServiceBusSubscriptionSetup,
 ): Promise<ManagedSubscription<HeldMessage>> {
@@ -61,7 +61,7 @@ export async function createServiceBusSubscription(
   const tellLostLock = ({ message }: HeldMessage): void => {
     lostLocks += 1
     if (lostLocks <= 10 || lostLocks % 1000 === 0)
-      logger.warn('the lock of a delivery is lost; it comes again', {
+      logger.warn('the lock of a delivery was lost; the message will be redelivered', {
         source,
         messageId: textOf(message.messageId),
         lostLocks,
@@ -74,13 +74,16 @@ export async function createServiceBusSubscription(
     for (const link of [...links]) link.end()
     isEndingLinks = false
   }
-  /** One loss, however many links say so. */
+  /** Reports a loss once, however many links end. */
   const lose = (): void => {
     if (isEndingLinks) return
     endLinks()
     subscription.lost()
   }
-  /** The watchdog revokes deliveries too. On a link that stayed open they would be renewed for ever, and never settled. */
+  /**
+   * The watchdog also revokes deliveries. If their link stayed open, their locks would be renewed forever and they
+   * would never be settled.
+   */
   const onRevoked = (): void => {
     if (!subscription.ending.aborted) endLinks()
     request.onRevoked?.()
@@ -89,7 +92,7 @@ export async function createServiceBusSubscription(
     if (links.size > 0 || entity?.sessions === true) lose()
   }
   let newest: ReceivingLink | undefined
-  /** What is held leaves its place to the next message, until all links together have `prefetch`. */
+  /** Frees the credit slots of held messages until all links together hold `prefetch` messages. */
   const makeRoom = (): void => {
     let room = prefetch - credit
     for (const link of links) if (link !== newest) room -= link.held.size
@@ -116,13 +119,13 @@ export async function createServiceBusSubscription(
         lose()
         return
       }
-      // Other sessions go on. What nobody started of this one comes again with its next receiver.
+      // Other sessions continue. This session's unstarted messages are redelivered to its next receiver.
       for (const held of subscription.takeUnstarted())
         if (held.link !== ended) subscription.add(held, readDelivery(held.message, source))
     },
     onOver(reason) {
-      // One who holds many needs one link after another.
-      logger[holdsMany ? 'debug' : 'warn']('a consumer receives by a new link', { source, reason })
+      // With `holdsMany`, replacing links is routine.
+      logger[holdsMany ? 'debug' : 'warn']('a consumer is switching to a new link', { source, reason })
       subscription.cancelled()
     },
   }
@@ -173,7 +176,7 @@ export async function createServiceBusSubscription(
         follow(generation)
         if (generation.lost.aborted) connectionLost()
       },
-      // The texts of `unusable` are written here, and quote nobody.
+      // Safe to log: the messages of `unusable` contain no text from the SDK.
       explain: (error) => ({
         error: error as Error,
         reason: (error as Error).message,
@@ -195,7 +198,7 @@ export async function createServiceBusSubscription(
         }
       },
       giveBack(refs) {
-        // The last one first: what is back may be delivered again before the next one is.
+        // Requeue in reverse order, since a requeued message may be redelivered before the next one is requeued.
         for (const held of refs.toReversed()) void settle(held, abandon)
       },
       isLost: (held) => held.lost || held.link.closed.aborted,
@@ -223,7 +226,7 @@ export async function createServiceBusSubscription(
 
 type DeadLetterOptions = Parameters<ServiceBusReceiver['deadLetterMessage']>[1]
 
-/** The type wants a description as well, and the service does not: a text could carry a secret. */
+/** The SDK's type requires a description, but the service does not. It is omitted, since it could contain a secret. */
 function reasonOnly(deadLetterReason: string): DeadLetterOptions {
   return { deadLetterReason } as DeadLetterOptions
 }

@@ -13,13 +13,13 @@ import { createServiceBusSubscription } from './subscription.ts'
 
 /**
  * Connects to Azure Service Bus when it is first used. Names are the paths of the service: a queue, a topic,
- * `topic/Subscriptions/name`, and `…/$DeadLetterQueue` behind what can be consumed.
+ * `topic/Subscriptions/name`, and `…/$DeadLetterQueue` appended to a queue or subscription.
  *
  * @throws OptionsError naming every wrong option.
  */
 export function azureServiceBusTransport(given: AzureServiceBusTransportOptions): Transport {
   const options = resolveServiceBusOptions(given)
-  // Apart, so that a connection that is busy with one of them does not hold up the other.
+  // Separate connections, so that publishing and consuming do not block each other.
   const publishing = createServiceBusConnection(options)
   const consuming = createServiceBusConnection(options)
   const consumer = createTransportConsumer('Service Bus', (request, onDelivery) =>
@@ -32,7 +32,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
   }
   const close = (): Promise<void> => (closing ??= shut())
 
-  /** With the rights to send or to listen, whichever there is. */
+  /** Probes with the Send right, and falls back to Listen. */
   const probeEntity = async (path: string): Promise<void> => {
     if (!isReadOnlyPath(path)) {
       const generation = publishing.current()
@@ -45,7 +45,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
           throw tooSmall(path, maxSizeInBytes, options.maxMessageBytes)
         return
       } catch (error) {
-        // Where only the namespace is asked for, a refusal is its answer.
+        // For a namespace probe, a refusal already shows that the service responds.
         if (codeOf(error) !== 'UnauthorizedAccess' || path === nobodysPath) throw error
       } finally {
         sender.close().catch(() => undefined)
@@ -93,10 +93,10 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
   }
 }
 
-/** Whether the service answers at all can only be asked by a name: it need not exist. */
+/** Entity name for probing the namespace: every request needs a name, but the entity need not exist. */
 const nobodysPath = 'litebus-probe'
 
 const revoked = (): Promise<SettlementResult> => Promise.resolve('revoked')
 
-/** What was only looked at cannot be settled. */
+/** Peeked messages cannot be settled. */
 const untaken = { accept: revoked, returnToQueue: revoked, discard: revoked }

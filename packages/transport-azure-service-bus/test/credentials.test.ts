@@ -45,7 +45,7 @@ describe('a token credential', () => {
     await expect(transport.probe('q')).rejects.toThrow('expected a token')
   })
 
-  test('that once never answers holds up no probe and no later publish', async () => {
+  test('that hangs once blocks neither probes nor later publishes', async () => {
     await using arranged = await arrange()
     let answer = new Promise<typeof token>(() => undefined)
     await using transport = withCredential(arranged, () => answer, 1000)

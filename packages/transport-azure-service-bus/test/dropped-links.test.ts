@@ -16,7 +16,7 @@ function seeded(seed: number): () => number {
   }
 }
 
-/** Publishes numbered messages until `enough`, each until it is confirmed, and answers how many there are. */
+/** Publishes numbered messages until `enough`, each until it is confirmed, and returns their count. */
 async function publishUntil({ transport }: Arrangement, enough: () => boolean): Promise<number> {
   let next = 0
   while (!enough()) {
@@ -45,7 +45,7 @@ describe('links and connections dropped 20 times under load', () => {
           entities: [{ name: 'q', sessions, maxDeliveryCount: 1000 }],
           sessionIdleMs: 50,
           maxConcurrentSessions: keys,
-          // Whoever waited for the SDK would wait beyond the end of this test.
+          // Longer than the test timeout, so that relying on the SDK's timeout fails the test.
           clientOptions: { retryOptions: { timeoutInMs: 600_000 } },
         },
       )
@@ -95,7 +95,7 @@ describe('links and connections dropped 20 times under load', () => {
         { expectation: 'everything to be handled and settled' },
       )
       expect(disorder).toEqual([])
-      // What comes twice was published twice, or its settlement was not confirmed.
+      // A duplicate was either published twice or had an unconfirmed settlement.
       expect(handedOut - published).toBeLessThanOrEqual(handedOut - answers.settled + drops * together)
       expect(arranged.server.counts('q/$DeadLetterQueue').ready).toBe(0)
     },

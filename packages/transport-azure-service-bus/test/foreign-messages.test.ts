@@ -3,7 +3,7 @@ import rhea from 'rhea'
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { arrange, outbound } from './support/arrange.ts'
 
-describe('messages of others', () => {
+describe('messages of other publishers', () => {
   test.each([
     ['JSON', { body: { order: 1 } }, '{"order":1}'],
     ['a text', { body: 'text' }, '"text"'],
@@ -108,7 +108,7 @@ describe('messages of others', () => {
     expect(await deliveries[0]?.accept()).toBe('settled')
   })
 
-  test('can be read by the plain SDK where they are ours', async () => {
+  test('can be read by the plain SDK if LiteBus published them', async () => {
     await using arranged = await arrange()
     const body = Buffer.from(JSON.stringify({ order: 1 }))
     await arranged.transport.publisher.publish([outbound('ours', { body, headers: { tenant: 'a' } })])

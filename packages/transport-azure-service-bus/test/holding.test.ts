@@ -3,7 +3,7 @@ import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
 const ids = Array.from({ length: 60 }, (_, index) => String(index))
 
-test('one who holds many gets as many as it asks for, whole, and more as it settles them', async () => {
+test('with holdsMany, delivers as many complete messages as requested, and more as they are settled', async () => {
   await using arranged = await arrange()
   await arranged.transport.publisher.publish(ids.map((id) => outbound(id, { headers: { id } })))
   const { deliveries } = await arranged.receive('q', { maxInFlight: 50, holdsMany: true })
@@ -17,7 +17,7 @@ test('one who holds many gets as many as it asks for, whole, and more as it sett
   )
 })
 
-test('a browser hands messages over as they come, whatever their bytes, and keeps none', async () => {
+test('a browser streams messages regardless of their size, and retains none', async () => {
   await using arranged = await arrange()
   await arranged.transport.publisher.publish(ids.map((id) => outbound(id)))
   const seen: unknown[] = []

@@ -65,7 +65,7 @@ describe('locks', () => {
     expect(deliveries).toHaveLength(1)
   })
 
-  test('that are lost are not settled, are told, and bring the message again', async () => {
+  test('that are lost prevent settlement, are logged, and cause a redelivery', async () => {
     await using arranged = await arrange(declared, declared)
     const { deliveries } = await arranged.receive('q')
     await arranged.transport.publisher.publish([outbound('lost')])
@@ -84,7 +84,9 @@ describe('locks', () => {
     )
     await eventually(
       () => {
-        expect(arranged.warnings).toContain('the lock of a delivery is lost; it comes again')
+        expect(arranged.warnings).toContain(
+          'the lock of a delivery was lost; the message will be redelivered',
+        )
       },
       { expectation: 'the loss to be told' },
     )
@@ -97,7 +99,7 @@ describe('locks', () => {
     expect(await deliveries[1]?.accept()).toBe('settled')
   })
 
-  test('whose loss only the settlement shows are told too', async () => {
+  test('whose loss is detected only at settlement are logged too', async () => {
     await using arranged = await arrange({ lockDurationMs: 600 })
     const { deliveries } = await arranged.receive('q', {}, (delivery) => {
       if (delivery.redelivered) void delivery.accept()
@@ -105,7 +107,7 @@ describe('locks', () => {
     await arranged.transport.publisher.publish([outbound('lost')])
     await untilDelivered(deliveries, 2)
     expect(await deliveries[0]?.accept()).toBe('revoked')
-    expect(arranged.warnings).toEqual(['the lock of a delivery is lost; it comes again'])
+    expect(arranged.warnings).toEqual(['the lock of a delivery was lost; the message will be redelivered'])
   })
 })
 
@@ -115,7 +117,7 @@ describe('a pause that the service is slow to confirm', () => {
     await arranged.transport.publisher.publish([outbound('first'), outbound('second')])
     const { deliveries, subscription } = await arranged.receive('q')
     await untilDelivered(deliveries, 2)
-    // The SDK waits for 200 ms, then closes a link with all that it holds.
+    // The SDK waits for 200 ms, then closes the link, losing its held messages.
     arranged.server.faults.drainDelayMs = 400
     await subscription.pause()
     expect(arranged.server.counts('q')).toEqual({ ready: 0, locked: 2, scheduled: 0 })

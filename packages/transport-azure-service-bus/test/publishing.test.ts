@@ -50,7 +50,7 @@ describe('publishing to Service Bus', () => {
   test.each([
     [1, 33_000],
     [3, 22_000],
-  ])('rejects alone a message with %i properties of %i bytes', async (count, bytes) => {
+  ])('rejects only the message with %i properties of %i bytes', async (count, bytes) => {
     await using arranged = await arrange()
     const headers = Object.fromEntries(
       Array.from({ length: count }, (_, index) => [`h${String(index)}`, 'x'.repeat(bytes)]),
@@ -60,7 +60,7 @@ describe('publishing to Service Bus', () => {
     ).toMatchObject([{ status: 'rejected', failure: { code: 'HEADER_INVALID' } }, { status: 'confirmed' }])
   })
 
-  test('takes a new connection where the old one has fallen silent', async () => {
+  test('replaces a connection that has become unresponsive', async () => {
     await using arranged = await arrange()
     const { server } = arranged
     await using network = await startTcpProxy({ port: server.port })
@@ -82,7 +82,7 @@ describe('publishing to Service Bus', () => {
     await untilConfirmed()
   })
 
-  test('rejects alone what a caller without types has made unwritable, and goes on', async () => {
+  test('rejects only the unencodable message of an untyped caller, and continues', async () => {
     await using arranged = await arrange({}, { entities: [{ name: 'q', deduplicates: true }] })
     const { publisher } = arranged.transport
     const wrong = [{ deduplicationId: null }, { brokerProperties: null }].map((part) =>
@@ -107,7 +107,7 @@ describe('publishing to Service Bus', () => {
     expect(await client.createReceiver('q').peekMessages(1)).toMatchObject([{ messageId: 'a' }])
   })
 
-  test('names a session where a subscription of the topic is declared with them', async () => {
+  test('sets a session id if a subscription of the topic is declared with sessions', async () => {
     const source = 'Orders/Subscriptions/billing'
     await using arranged = await arrange({}, { entities: [{ name: source, sessions: true }] })
     arranged.server.createTopic('orders', { billing: { requiresSession: true } })
@@ -118,7 +118,7 @@ describe('publishing to Service Bus', () => {
     expect(deliveries[0]?.message.orderingKey).toBe('key')
   })
 
-  test('goes on beside a probe of an entity that is disabled', async () => {
+  test('is not affected by a probe of a disabled entity', async () => {
     await using arranged = await arrange()
     const { server, transport } = arranged
     server.faults.refusedEntities.set('disabled', 'com.microsoft:entity-disabled')

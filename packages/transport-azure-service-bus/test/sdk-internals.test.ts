@@ -56,8 +56,8 @@ function first(client: ServiceBusClient, attached: string[]) {
   return { receiver, message: promise }
 }
 
-describe('parts of the SDK that are not declared, in the version that is installed', () => {
-  test('tell the loss of a connection, and of the link that a message came by', async () => {
+describe('internals of the installed SDK version', () => {
+  test('report the loss of a connection, and of the link that delivered a message', async () => {
     await using arranged = await arrange()
     const attached: string[] = []
     const message = await first(arranged.client, attached).message
@@ -68,7 +68,7 @@ describe('parts of the SDK that are not declared, in the version that is install
       () => {
         expect(arranged.losses()).toBeGreaterThan(0)
         expect(isLinkOpen(message)).toBe(false)
-        // The SDK attaches again by itself, and says so nowhere else.
+        // The SDK reattaches automatically, and reports that nowhere else.
         expect(attached).toEqual(['before', 'after', 'before', 'after'])
       },
       { expectation: 'the loss to be told' },
@@ -90,7 +90,7 @@ describe('parts of the SDK that are not declared, in the version that is install
     expect(await refused).toMatchObject({ name: 'AbortError' })
   })
 
-  test('have the timers of settlements that nobody answers', async () => {
+  test('expose the timers of unanswered settlements', async () => {
     await using arranged = await arrange()
     const { receiver, message } = first(arranged.client, [])
     arranged.server.faults.loseDispositions = 1
@@ -116,7 +116,7 @@ describe('parts of the SDK that are not declared, in the version that is install
     await expect(completeOnLink(receiver, await message)).rejects.toThrow('already settled')
   })
 
-  test('have the socket of an open connection', async () => {
+  test('expose the socket of an open connection', async () => {
     await using arranged = await arrange()
     const { _connectionContext: context } = arranged.client as unknown as {
       readonly _connectionContext: {

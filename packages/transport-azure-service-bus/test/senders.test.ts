@@ -2,7 +2,7 @@ import type { ServiceBusClient } from '@azure/service-bus'
 import { expect, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 
-/** A client that knows which of its senders are open, and answers a send to `slow` when it is told to. */
+/** A client that tracks its open senders, and completes a send to `slow` on demand. */
 function clientWithSenders(slowAnswer: Promise<unknown>) {
   const open = new Set<string>()
   const opened: string[] = []
@@ -21,7 +21,7 @@ function clientWithSenders(slowAnswer: Promise<unknown>) {
   return { open, opened, createClient: () => client as unknown as ServiceBusClient }
 }
 
-test('keeps the senders of the last thousand destinations, and those that are at work', async () => {
+test('keeps the senders of the last thousand destinations, and those in use', async () => {
   const slowAnswer = Promise.withResolvers<undefined>()
   const { open, opened, createClient } = clientWithSenders(slowAnswer.promise)
   await using transport = azureServiceBusTransport({ createClient })

@@ -5,13 +5,13 @@ import { arrange, outbound } from './support/arrange.ts'
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-describe('a session that is left because nothing came', () => {
-  test('does not bring twice what comes at that moment, however busy the service is', async () => {
+describe('a session that is released as idle', () => {
+  test('does not duplicate a message that arrives at that moment, however busy the service is', async () => {
     await using arranged = await arrange(
       { requiresSession: true },
       { sessionIdleMs: 20, entities: [{ name: 'q', sessions: true }] },
     )
-    // The SDK waits for 200 ms, then closes a link with all that it holds.
+    // The SDK waits for 200 ms, then closes the link, losing its held messages.
     arranged.server.faults.drainDelayMs = 2000
     const answers: SettlementResult[] = []
     const { deliveries } = await arranged.receive('q', {}, (delivery) => {

@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { arrange, outbound, untilDelivered } from './support/arrange.ts'
 
-describe('a consumer that would fall silent', () => {
-  test('takes a new link where messages wait and none comes, and keeps what it holds', async () => {
+describe('a consumer that would stall', () => {
+  test('opens a new link if waiting messages are not delivered, and keeps its held messages', async () => {
     await using arranged = await arrange({}, { watchMs: 200 })
     await arranged.transport.publisher.publish([outbound('held')])
     const { deliveries } = await arranged.receive('q')
@@ -22,10 +22,10 @@ describe('a consumer that would fall silent', () => {
       { expectation: 'what waited' },
     )
     for (const delivery of deliveries) expect(await delivery.accept()).toBe('settled')
-    expect(arranged.warnings).toContain('a consumer receives by a new link')
+    expect(arranged.warnings).toContain('a consumer is switching to a new link')
   })
 
-  test('notices also what it has looked at before and given back since', async () => {
+  test('also detects a waiting message that it peeked earlier and has since requeued', async () => {
     await using arranged = await arrange({}, { watchMs: 100 })
     await arranged.transport.publisher.publish([outbound('returned')])
     const { deliveries } = await arranged.receive('q')
@@ -53,8 +53,8 @@ describe('a consumer that would fall silent', () => {
     )
   })
 
-  test.each(['lock', 'answer'])('goes on behind a delivery whose %s was lost', async (lost) => {
-    // The service keeps its locks for a minute: only this side gives the first one up.
+  test.each(['lock', 'answer'])('keeps receiving after a delivery whose %s was lost', async (lost) => {
+    // The service holds locks for a minute; only the transport treats the first one as lost.
     const lockDurationMs = lost === 'lock' ? 1000 : 60_000
     await using arranged = await arrange({}, { watchMs: 600_000, lockDurationMs })
     const { server, transport } = arranged
@@ -67,9 +67,9 @@ describe('a consumer that would fall silent', () => {
     await untilDelivered(deliveries, 1)
     await eventually(
       () => {
-        expect(arranged.warnings.includes('the lock of a delivery is lost; it comes again')).toBe(
-          lost === 'lock',
-        )
+        expect(
+          arranged.warnings.includes('the lock of a delivery was lost; the message will be redelivered'),
+        ).toBe(lost === 'lock')
       },
       { expectation: 'the lock to be lost only where it is not renewed' },
     )
@@ -84,7 +84,7 @@ describe('a consumer that would fall silent', () => {
     server.cutConnections()
   })
 
-  test('goes on behind a delivery that is held while thousands are settled', async () => {
+  test('keeps receiving while one delivery is held and thousands are settled', async () => {
     await using arranged = await arrange()
     let first = true
     let settled = 0
@@ -104,7 +104,7 @@ describe('a consumer that would fall silent', () => {
     expect(arranged.server.counts('q')).toEqual({ ready: 0, locked: 0, scheduled: 0 })
   })
 
-  test('asks for an entity that is gone with growing pauses, and fails aloud', async () => {
+  test('retries a deleted entity with backoff, then reports a failure', async () => {
     await using arranged = await arrange({}, { missingSourceGraceMs: 1500 })
     const failures: unknown[] = []
     await arranged.receive('q', { onFailure: (error) => failures.push(error) })
@@ -144,7 +144,7 @@ describe('a consumer that would fall silent', () => {
     expect(deliveries[0]?.message.messageId).toBe('now')
   })
 
-  test('does not keep locked what its watchdog has revoked', async () => {
+  test('releases the locks of deliveries that its watchdog has revoked', async () => {
     await using arranged = await arrange({}, { watchMs: 50 })
     await arranged.transport.publisher.publish([outbound('held')])
     const { deliveries } = await arranged.receive('q')

@@ -28,7 +28,7 @@ describe('an entity that differs from its declaration', () => {
   })
 })
 
-describe('the least rights', () => {
+describe('the minimum rights', () => {
   test('are Send to publish and Listen to consume, and a probe needs one of them', async () => {
     await using server = await startServiceBus({ keys: { sender: ['Send'], listener: ['Listen'] } })
     server.createQueue('q')

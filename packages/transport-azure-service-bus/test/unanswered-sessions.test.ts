@@ -9,7 +9,7 @@ const open = () =>
   )
 
 describe('a settlement in a session that the service does not answer', () => {
-  test('holds up the other sessions for answerTimeoutMs, and not for the minute of the SDK', async () => {
+  test('blocks other sessions only for answerTimeoutMs, not for the SDK timeout of one minute', async () => {
     await using arranged = await open()
     const { server, transport } = arranged
     await transport.publisher.publish(['a', 'b'].map((id) => outbound(id, { orderingKey: id })))
@@ -24,7 +24,7 @@ describe('a settlement in a session that the service does not answer', () => {
     )
   })
 
-  test('lets nothing overtake the message that it was to give back', async () => {
+  test('lets nothing overtake the message that it was meant to requeue', async () => {
     await using arranged = await open()
     const { server, transport } = arranged
     await transport.publisher.publish(['a', 'b'].map((id) => outbound(id, { orderingKey: 'key' })))

@@ -1,6 +1,6 @@
 import { answerTo, type AnswerLimits } from '@litebus/core/adapter'
 
-/** An administrator of a client. */
+/** An admin client. */
 interface Administrator {
   /** Connects. */
   connect(): Promise<void>
@@ -16,17 +16,17 @@ export interface AdminCalls<Admin> {
   close(): Promise<void>
 }
 
-/** What calls are made with. */
+/** Dependencies of {@link createAdminCalls}. */
 export interface AdminCallsSetup<Admin> {
-  /** Makes an administrator. */
+  /** Creates an admin client. */
   readonly make: () => Admin
   /** True if the error is a broker response, so a retry on another connection would fail the same way. */
   readonly isAnswer: (error: unknown) => boolean
-  /** Of connecting, and of each call. */
+  /** Timeout for connecting and for each call. */
   readonly limits: AnswerLimits
 }
 
-/** Without a connection yet. */
+/** Connects on the first call. */
 export function createAdminCalls<Admin extends Administrator>({
   make,
   isAnswer,

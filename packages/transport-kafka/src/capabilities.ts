@@ -11,7 +11,7 @@ export function kafkaCapabilities(options: ResolvedKafkaOptions): TransportCapab
     nativeDeadLetter: false,
     perMessageAck: false,
     deliveryCount: false,
-    // A group keeps its partitions for as long as it heartbeats, whatever is done with their records.
+    // A member keeps its partitions while it sends heartbeats, however long it holds records.
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,
     maxBatchMessages: options.maxBatchMessages,

@@ -1,6 +1,6 @@
 /**
- * What this adapter needs of Kafka, in its own terms: a client that can do this can stand behind the transport. There
- * is one for KafkaJS in `kafkajs/`, and one for `@confluentinc/kafka-javascript` in `confluent/`.
+ * The client-independent interface that the transport uses for Kafka. It is implemented for KafkaJS in `kafkajs/`, and
+ * for `@confluentinc/kafka-javascript` in `confluent/`.
  */
 
 /** A record to be written. */
@@ -21,7 +21,7 @@ export interface BrokerRefusal {
   readonly protocolError: string
 }
 
-/** What a write rejects with where the client tells what became of each record. */
+/** The error of a write if the client reports a result per record. */
 export class WriteFailures extends Error {
   override readonly name = 'WriteFailures'
   /** In the order of the records: the error of one that was not confirmed, undefined for one that was. */
@@ -39,9 +39,9 @@ export class WriteFailures extends Error {
 /** A producer with a producer id of its own. */
 export interface KafkaDriverProducer {
   /**
-   * Writes records of one topic with acknowledgement of all replicas in sync. What it rejects with says nothing about
-   * single records, unless it is {@link WriteFailures}, or {@link KafkaDriver.refusalOf} finds a refusal in it.
-   * `onRepeat` is called when the client repeats the write while a request of an earlier attempt may still be open.
+   * Writes records of one topic with acknowledgement of all replicas in sync. Its error says nothing about individual
+   * records, unless it is {@link WriteFailures}, or {@link KafkaDriver.refusalOf} finds a refusal in it. `onRepeat` is
+   * called when the client repeats the write while a request of an earlier attempt may still be open.
    */
   write(topic: string, records: readonly ProducedRecord[], onRepeat?: () => void): Promise<void>
   /** Closes it. */
@@ -54,7 +54,7 @@ export interface DescribedPartition {
   readonly partition: number
   /** Node that leads it; -1 while there is none. */
   readonly leader: number
-  /** Replicas that are in sync; undefined where the client does not tell. */
+  /** Replicas that are in sync; undefined if the client does not report it. */
   readonly inSync?: number | undefined
 }
 
@@ -91,13 +91,13 @@ export interface FetchedRecord {
   readonly timestampMs: number | undefined
 }
 
-/** What one fetch brought of a partition. */
+/** The result of one fetch for one partition. */
 export interface FetchedBatch {
   /** The partition. */
   readonly partition: number
-  /** Offset that was asked for; undefined where the client does not tell. */
+  /** Offset that was asked for; undefined if the client does not report it. */
   readonly askedFor: bigint | undefined
-  /** First offset of what came, records that are not handed out included; undefined where nothing came. */
+  /** First fetched offset, including records that are not delivered; undefined if the fetch was empty. */
   readonly first: bigint | undefined
   /** Offset that the client fetches next. */
   readonly next: bigint
@@ -113,9 +113,9 @@ export interface OffsetToCommit extends CommittedOffset {
   readonly partition: number
 }
 
-/** What a member of a group is told. */
+/** Callbacks of a group membership. */
 export interface MembershipEvents {
-  /** It has these partitions from now on, and none of those before. */
+  /** The member's new assignment, which replaces the previous one. */
   readonly onAssigned: (partitions: readonly number[]) => void
   /**
    * A rebalance is starting. This call commits the finished offsets of the old assignment; a client that can delay the
@@ -146,7 +146,7 @@ export interface KafkaMembership {
   leave(): Promise<void>
 }
 
-/** Which group, which topic. */
+/** A consumer group and its topic. */
 export interface GroupTopic {
   /** Consumer group. */
   readonly group: string
@@ -154,9 +154,9 @@ export interface GroupTopic {
   readonly topic: string
 }
 
-/** How a member takes part. */
+/** Options for joining a group. */
 interface JoinOptions {
-  /** Instrumentations of the client do not see what it fetches. */
+  /** Whether fetched records bypass client instrumentation. */
   readonly recorded?: boolean | undefined
 }
 
@@ -164,7 +164,7 @@ interface JoinOptions {
 export interface KafkaDriver {
   /** Opens a producer with a fresh producer id. */
   openProducer(): Promise<KafkaDriverProducer>
-  /** Joins a group, starting at the first offset where it has none; resolves once the group has agreed. */
+  /** Joins a group; partitions without a committed offset start at the first record. Resolves once joined. */
   join(request: GroupTopic, events: MembershipEvents, options?: JoinOptions): Promise<KafkaMembership>
   /** Partitions of a topic; undefined where it does not exist. */
   describeTopic(topic: string): Promise<readonly DescribedPartition[] | undefined>
@@ -173,16 +173,16 @@ export interface KafkaDriver {
    * client or broker does not report ids.
    */
   topicId(topic: string): Promise<string | undefined>
-  /** Replicas that have to be in sync for a write; undefined where that may not be asked for. */
+  /** In-sync replicas required for a write; undefined if the setting cannot be read. */
   replicasNeeded(topic: string): Promise<number | undefined>
   /** What a group has committed, by partition. */
   committedOffsets(request: GroupTopic): Promise<ReadonlyMap<number, CommittedOffset>>
-  /** What the partitions of a topic hold. */
+  /** Offset range of each partition of a topic. */
   offsetBounds(topic: string): Promise<ReadonlyMap<number, OffsetBounds>>
-  /** The refusal of the broker in what a write rejected with, if it is one after which nothing is stored. */
+  /** The broker's refusal in a write error, if it guarantees that nothing was stored. */
   refusalOf(error: unknown): BrokerRefusal | undefined
   /** Resolves when a broker answers. */
   ping(): Promise<void>
-  /** Closes what is open of its own. */
+  /** Closes the driver's own connections. */
   close(): Promise<void>
 }

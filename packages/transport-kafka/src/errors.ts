@@ -2,7 +2,7 @@ import { TopologyMismatchError } from '@litebus/core'
 import { withoutSecrets } from '@litebus/core/adapter'
 import type { ResolvedKafkaOptions } from './options.ts'
 
-/** Text of an error of the client or the broker without credentials. */
+/** The text of a client or broker error, without credentials. */
 export function safeText(error: unknown, options: Pick<ResolvedKafkaOptions, 'clientOptions'>): string {
   const text = error instanceof Error ? error.message : String(error)
   const { sasl } = options.clientOptions as { readonly sasl?: Readonly<Record<string, unknown>> }
@@ -31,9 +31,10 @@ export function offsetOutOfRange(where: {
 }): TopologyMismatchError {
   const { topic, group, partition, expected, first, end } = where
   return new TopologyMismatchError(
-    `expected partition ${String(partition)} of ${topic} to hold offset ${String(expected)}, where group ${group} goes on, ` +
-      `found ${String(first)} to ${String(end)}: records were deleted before they were handled, or the topic was made anew; ` +
-      `set the offsets of the group, or onOffsetOutOfRange: 'earliest' to go on with what is left`,
+    `expected partition ${String(partition)} of ${topic} to hold offset ${String(expected)}, ` +
+      `where group ${group} resumes, found ${String(first)} to ${String(end)}: ` +
+      'records were deleted before they were handled, or the topic was recreated; ' +
+      `set the offsets of the group, or onOffsetOutOfRange: 'earliest' to continue with the remaining records`,
   )
 }
 

@@ -9,8 +9,8 @@ const carried = { messageId: 'message-id', contentType: 'content-type' } as cons
 const reserved = { messageId: 'kafka-message-id', contentType: 'kafka-content-type' } as const
 
 /**
- * Header of a record without a value, which is a tombstone in a compacted topic: its body is empty, and so is that of a
- * record with an empty value. A message that is published with it and an empty body becomes a tombstone.
+ * Marks a record with a null value (a tombstone in a compacted topic), whose body is otherwise indistinguishable from
+ * an empty value. A message published with this header and an empty body becomes a tombstone.
  */
 export const tombstoneHeader = 'kafka-tombstone'
 
@@ -33,7 +33,7 @@ type WriteRecordHeaders = (message: OutboundMessage) => WrittenHeaders | undefin
 /** Maximum number of validated header names to cache; services typically use only a few. */
 const rememberedNames = 1000
 
-/** Remembers what it has found out about names, which are the same in nearly all messages. */
+/** Creates a header writer that caches validated names, since nearly all messages use the same ones. */
 export function createHeaderWriter(): WriteRecordHeaders {
   const bytesOfNames = new Map<string, number>()
   const bytesOf = (name: string): number | undefined => {
@@ -146,7 +146,7 @@ function bytesOf(header: FetchedHeader): Uint8Array | null {
   return typeof header === 'string' ? Buffer.from(header) : header
 }
 
-/** Of several headers of one name the last one counts, as in other clients. */
+/** If a header is repeated, the last value wins, as in other clients. */
 function lastText(header: FetchedRecord['headers'][string]): string | undefined {
   if (header === undefined) return undefined
   const last = isList(header) ? header.at(-1) : header

@@ -13,7 +13,7 @@ import { createKafkaPublisher } from './publishing/publisher.ts'
 import { createTopics } from './publishing/topics.ts'
 
 /**
- * Connects to Kafka: lazily, and again for ever when a connection is lost.
+ * Connects to Kafka lazily, and reconnects indefinitely after a connection loss.
  *
  * @throws OptionsError naming every wrong option.
  */
@@ -48,11 +48,11 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     }
   }
 
-  /** A topic that is described may still take nothing. */
+  /** An existing topic may still refuse writes: checks its leaders and in-sync replicas. */
   const expectWritable = async (topic: string, partitions: readonly DescribedPartition[]): Promise<void> => {
     const needed = (await asking.replicasNeeded(topic).catch(() => undefined)) ?? 1
     for (const { partition, leader, inSync = needed } of partitions) {
-      const where = `partition ${String(partition)} of ${topic} takes nothing`
+      const where = `partition ${String(partition)} of ${topic} is not writable`
       if (leader < 0) throw brokerUnavailable(where, 'it has no leader')
       if (inSync < needed)
         throw brokerUnavailable(

@@ -4,7 +4,7 @@ import { createAdminCalls } from '../src/admin-calls.ts'
 import type { KafkaJsAdmin } from '../src/kafkajs/client-shape.ts'
 import { isAnswer } from '../src/kafkajs/kafkajs-errors.ts'
 
-/** Makes administrators whose calls fail once they are disconnected, as those of the client do. */
+/** Creates admin clients whose calls fail after a disconnect, like the real ones. */
 function administrators() {
   const made: { connected: boolean }[] = []
   const make = (): KafkaJsAdmin => {

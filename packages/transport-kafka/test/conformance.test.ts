@@ -16,7 +16,7 @@ await describeWithServices('the Kafka transport', ['kafka'], ({ kafka }) => {
 
   const long = process.env['LITEBUS_LONG'] === '1'
   for (const partitions of [1, 4]) {
-    // All four take minutes; the short mode has one partition at ease and several under stress.
+    // All four take minutes; short mode runs one partition without stress, and several partitions under stress.
     for (const stress of long ? [false, true] : [partitions > 1]) {
       registerSuite(
         transportConformance({

@@ -7,7 +7,7 @@ interface Keyed {
   readonly key: string | undefined
 }
 
-/** One record a letter, of the key that the letter names; a dot has none. */
+/** One record per letter, with that letter as its key; a dot means no key. */
 function lineOf(keys: string) {
   const line = createKeyedLine<Keyed>(({ key }) => key)
   line.add(
@@ -20,7 +20,7 @@ function lineOf(keys: string) {
   return { line, take }
 }
 
-describe('a line that preserves per-key order', () => {
+describe('a record queue that preserves per-key order', () => {
   it('blocks only records with the key of a returned record', () => {
     const { line, take } = lineOf('aab.a')
     expect(take()).toBe(0)

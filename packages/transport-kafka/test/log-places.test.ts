@@ -115,8 +115,8 @@ describe('the log position of a Kafka subscription', () => {
     if (!areLeft) kafka.committed.clear()
     await clock.advance(10_000)
     expect(lines).toEqual([
-      ...(areLeft ? ['a topic was deleted and made again: it is read from its first record on'] : []),
-      expect.stringContaining('deleted and made again while it was consumed'),
+      ...(areLeft ? ['a topic was deleted and recreated: it is read from its first record'] : []),
+      expect.stringContaining('deleted and recreated while it was consumed'),
     ])
   })
 
@@ -140,7 +140,7 @@ describe('the log position of a Kafka subscription', () => {
     kafka.bounds.set(0, { first: 0n, end: 20n })
     await clock.advance(10_000)
     expect(kafka.committed.get(0)?.offset).toBe(0n)
-    expect(warnings).toContainEqual(expect.stringContaining('the id of the topic could not be read'))
+    expect(warnings).toContainEqual(expect.stringContaining('the topic id could not be read'))
   })
 
   it('is reset to the first record for a recreated topic, while consuming or at the next assignment', async () => {

@@ -18,7 +18,7 @@ function takeAll(line: PartitionLine<Placed>, nowMs: number): readonly string[] 
   return taken
 }
 
-describe('the line of a partition', () => {
+describe('the record queue of a partition', () => {
   it('dispatches in offset order', () => {
     expect(takeAll(lineOf(1, 2, 5), 0)).toEqual(['1', '2', '5'])
   })

@@ -33,7 +33,7 @@ describe('a Kafka subscription', () => {
     const returned = nth(0).returnToQueue({ delayMs: 10 * minute, attempt: 3, firstFailureAt })
     await clock.advance(1)
     expect(await returned).toBe('settled')
-    // The client loses its place in the group in the middle of the pause, and another session goes on.
+    // The client loses its group membership during the delay, and a new session takes over.
     kafka.members[0]?.onEnded(new Error('crashed'))
     await clock.advance(minute)
     await kafka.fetch(0, [0])

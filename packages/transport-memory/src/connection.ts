@@ -8,11 +8,11 @@ export interface MemoryConnection {
   readonly closed: boolean
   /** Resolves with the next connection that opens. */
   next(): Promise<AbortSignal>
-  /** Cuts it for good. */
+  /** Closes the connection permanently. */
   close(): void
 }
 
-/** Connects at once and again after every cut, for ever. */
+/** Connects at once, and reconnects indefinitely after every loss. */
 export function createMemoryConnection(options: ResolvedMemoryOptions): MemoryConnection {
   const { internals } = options.broker
   const { clock, board } = internals

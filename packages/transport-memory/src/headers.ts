@@ -1,6 +1,6 @@
 import type { OutboundMessage } from '@litebus/core/adapter'
 
-/** Longest header name in bytes, as in AMQP, so that what passes here passes there. */
+/** Longest header name in bytes. Same as in AMQP, so that headers valid here are valid there. */
 const maxHeaderNameBytes = 255
 
 const encoder = new TextEncoder()

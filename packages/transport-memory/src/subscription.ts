@@ -18,7 +18,7 @@ interface Held {
   readonly stored: StoredMessage
 }
 
-/** What a subscription works with. */
+/** Dependencies and settings of a subscription. */
 export interface MemorySubscriptionSetup {
   /** Options of the transport. */
   readonly options: ResolvedMemoryOptions

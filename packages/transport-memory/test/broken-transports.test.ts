@@ -9,7 +9,7 @@ import { later, withPublish, wrapTransport } from './broken/wrap.ts'
 
 const broken = [...brokenPublishers, ...brokenDeliveries, ...brokenSubscriptions]
 
-/** A sound transport that cannot delay, for the cases that only such a one runs. */
+/** A correct transport without delays, for the cases that run only on such a transport. */
 function withoutDelay(base: Transport): Transport {
   const refusing = withPublish(base, async (batch, options) => {
     const outcomes = await base.publisher.publish(
@@ -39,7 +39,7 @@ function delayless({ kinds, ...profile }: TransportProfile): TransportProfile {
   return { ...profile, kinds: { plain: { ...plain, delayedDelivery: false, maxDelayMs: 0 } } }
 }
 
-/** A sound transport of a log, as far as its declaration goes, for the cases that only such a one runs. */
+/** A correct transport that declares itself a log, for the cases that run only on such a transport. */
 function asLog(base: Transport): Transport {
   return wrapTransport(base, {
     capabilitiesOf: (destination) => ({ ...base.capabilitiesOf(destination), perMessageAck: false }),
@@ -50,7 +50,7 @@ function logLike({ kinds, ...profile }: TransportProfile): TransportProfile {
   return { ...profile, kinds: { plain: { ...kinds.plain, perMessageAck: false } } }
 }
 
-/** All cases that there are, over a memory transport that went through `breakIt`. */
+/** All cases, run on a memory transport modified by `breakIt`. */
 function casesOf(breakIt: (base: Transport) => Transport): ReadonlyMap<string, BoundCase> {
   const cases = new Map<string, BoundCase>()
   for (const { profile, sound } of [

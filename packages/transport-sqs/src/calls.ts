@@ -17,18 +17,18 @@ import { requestWithin } from './request-within.ts'
 /** Most entries of one request. */
 export const maxEntries = 10
 
-/** The id of an entry is its place in the request. */
+/** An entry's id is its index in the request. */
 export const entryIds: readonly string[] = Array.from({ length: maxEntries }, (_, index) => String(index))
 
 const manySockets = { keepAlive: true, maxSockets: Infinity }
 
 /** Answer to a request with several entries; the service may leave some out. */
 export interface BatchAnswer {
-  /** Entries that were done. */
+  /** Entries that succeeded. */
   readonly Successful?: readonly { readonly Id?: string | undefined }[] | undefined
-  /** Entries that were not. */
+  /** Entries that failed. */
   readonly Failed?: readonly BatchResultErrorEntry[] | undefined
-  /** How often the client sent the request; the entries tell of the last time only. */
+  /** How often the client sent the request; the entries reflect only the last attempt. */
   readonly $metadata?: { readonly attempts?: number | undefined }
 }
 
@@ -36,19 +36,19 @@ export interface BatchAnswer {
 interface ReceiveRequest {
   /** Most messages. */
   readonly count: number
-  /** Gives up waiting. */
+  /** Aborts the long poll. */
   readonly signal: AbortSignal
 }
 
-/** A message to take off a queue, or to hide for so many seconds. */
+/** A message to delete, or to hide for a number of seconds. */
 export interface HeldEntry {
   /** Its latest receipt handle. */
   readonly receiptHandle: string
-  /** Seconds for which it is hidden from now; of a delete this is left out. */
+  /** New visibility timeout in seconds; omitted for a delete. */
   readonly hiddenS?: number
 }
 
-/** The requests that this transport makes. Each ends within its limit, also where the client does not notice. */
+/** The transport's SQS requests. Each has a timeout, enforced even if the SDK client hangs. */
 export interface SqsCalls {
   urlOf(name: string): Promise<string>
   attributesOf(url: string): Promise<Readonly<Record<string, string>>>
@@ -56,17 +56,17 @@ export interface SqsCalls {
   receive(url: string, request: ReceiveRequest): Promise<readonly Message[]>
   remove(url: string, entries: readonly HeldEntry[]): Promise<BatchAnswer>
   hide(url: string, entries: readonly HeldEntry[]): Promise<BatchAnswer>
-  /** Closes the clients of the transport's own. */
+  /** Closes the clients that the transport created. */
   close(): void
 }
 
 /**
- * What is received has a client of its own with as many sockets as it needs: receives that wait hold theirs, and neither
- * they nor publishes may hold up what keeps messages hidden or takes them off their queue.
+ * Consuming uses a separate client with unlimited sockets: long polls hold theirs, and neither they nor publishes may
+ * delay visibility extensions or deletes.
  */
 export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
   const { client, clientOptions, clock, requestTimeoutMs, receiveWaitMs } = options
-  // Repeating is up to this transport: it knows which outcomes are certain.
+  // The transport does its own retries, since it knows which outcomes are certain.
   const open = (more: SQSClientConfig = {}): SQSClient =>
     client ?? new SQSClient({ maxAttempts: 1, ...more, ...clientOptions })
   const sender = open()

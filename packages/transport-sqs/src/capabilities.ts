@@ -3,7 +3,7 @@ import { maxEntries } from './calls.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type QueueFacts } from './queues.ts'
 
-/** What a queue can do, from its name and, once it was asked for, from its attributes. */
+/** What a queue can do, from its name and, once it was looked up, from its attributes. */
 export function sqsCapabilities(
   { maxMessageBytes, maxBatchBytes }: ResolvedSqsOptions,
   destination: string,
@@ -12,14 +12,15 @@ export function sqsCapabilities(
   const ordered = isFifo(destination)
   return {
     orderedStream: ordered,
-    // A return carries no attempt: what is tried again in its place is held for that long, and extended.
+    // A requeue cannot carry the attempt count, so the consumer holds a message for an in-order retry while its
+    // visibility timeout is extended.
     pausable: false,
     delayedDelivery: !ordered,
     maxDelayMs: ordered ? 0 : 900_000,
     nativeDeadLetter: false,
     perMessageAck: true,
     deliveryCount: true,
-    // Who is over the limit is moved by the queue itself, and never dropped.
+    // The queue's redrive policy moves messages over the limit; they are never dropped.
     ...(known?.deliveryLimit === undefined
       ? {}
       : { deliveryLimit: known.deliveryLimit, parksBeyondLimit: true }),

@@ -3,9 +3,7 @@ import type { Timer } from '@litebus/core/adapter'
 import { entryIds, maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
 import { plainCode, readFault } from './errors.ts'
 
-/**
- * What became of one entry: `done`; `refused`, which trying again would not change; or `failed`, which it may.
- */
+/** The result of one entry: `done`; `refused` (a retry would not help); or `failed` (a retry may help). */
 export type EntryResult = 'done' | 'refused' | 'failed'
 
 /** Sends entries together. */
@@ -14,13 +12,13 @@ export interface EntryBatcher {
   add(entry: HeldEntry): Promise<EntryResult>
 }
 
-/** What a batcher works with. */
+/** Dependencies and settings of a batcher. */
 export interface EntryBatcherOptions {
-  /** Sends up to ten. */
+  /** Sends up to ten entries. */
   readonly send: (entries: readonly HeldEntry[]) => Promise<BatchAnswer>
   /** How long an entry waits for others. */
   readonly lingerMs: number
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
@@ -60,7 +58,7 @@ export function createEntryBatcher({ send, lingerMs, clock }: EntryBatcherOption
   }
 }
 
-/** Sends up to ten entries and answers for each of them. */
+/** Sends up to ten entries and returns a result for each. */
 export async function sendEntries(
   send: (entries: readonly HeldEntry[]) => Promise<BatchAnswer>,
   entries: readonly HeldEntry[],

@@ -2,15 +2,15 @@ import { TopologyMismatchError, TransportUnavailableError, type Failure } from '
 import { publishFailures } from '@litebus/core/adapter'
 
 /**
- * What an error of a request says about what it asked for.
+ * Classifies a failed request by whether it took effect.
  *
  * - `notSent`: it did not reach the service.
- * - `throttled`: the service did nothing, and will do it later.
+ * - `throttled`: the service did nothing, and a later retry can succeed.
  * - `refused`: the service did nothing, and would refuse it again.
  * - `unknown`: it may have been done.
  */
 export interface RequestFault {
-  /** What is known. */
+  /** The classification. */
   readonly kind: 'notSent' | 'throttled' | 'refused' | 'unknown'
   /** Name of the error, without the prefix that some servers have. */
   readonly code: string
@@ -43,7 +43,7 @@ const neverConnected: ReadonlySet<string> = new Set([
   'ENETUNREACH',
   'ENOTFOUND',
 ])
-/** What the SDK calls an answer that is no JSON, or names no error: the page of a gateway. */
+/** The SDK's error names for a response that is not JSON or names no error, such as a gateway's error page. */
 const unreadable: ReadonlySet<string> = new Set(['SyntaxError', 'Unknown'])
 const missingQueues: ReadonlySet<string> = new Set(['NonExistentQueue', 'QueueDoesNotExist'])
 
@@ -58,19 +58,19 @@ export function readFault(error: unknown): RequestFault {
   if (attempts > 1) return { kind: 'unknown', code: status === 0 ? cause : code }
   if (isThrottle(code) || status === 429) return { kind: 'throttled', code }
   if (status >= 400 && status < 500) return { kind: 'refused', code, status }
-  // A host can also become unreachable behind a request that it has received.
+  // A host can also become unreachable after it has received the request.
   const wasConnected = /\b(?:read|write) E[A-Z]+/u.test(String(message))
   const isNotSent = code === 'CredentialsProviderError' || (neverConnected.has(cause) && !wasConnected)
   return { kind: isNotSent ? 'notSent' : 'unknown', code: cause }
 }
 
-/** The SDK knows errors of its own realm only, and makes a text of others: under Jest, of every error of a socket. */
+/** The SDK wraps errors from another realm, keeping only their text. Under Jest, that affects every socket error. */
 function wrappedCode(message: unknown): string | undefined {
   if (typeof message !== 'string' || !message.startsWith('AWS SDK error wrapper for ')) return undefined
   return /\bE[A-Z_]{4,}\b/u.exec(message)?.[0]
 }
 
-/** Whether the service asks for patience. */
+/** Whether the code means throttling. */
 export function isThrottle(code: string): boolean {
   return throttles.has(code)
 }
@@ -85,7 +85,7 @@ export function isMissingQueue({ code }: RequestFault): boolean {
   return missingQueues.has(code)
 }
 
-/** Whether rights are missing, or a key that encrypts the queue: this says nothing about any message. */
+/** Whether the code is about permissions, credentials or the queue's encryption key, and so not about a message. */
 export function isAccess(code: string): boolean {
   return /^(?:Kms|KMS\.|AccessDenied|InvalidClientTokenId|UnrecognizedClient|ExpiredToken|SignatureDoesNotMatch|InvalidSecurity|InvalidAddress|MissingAuthenticationToken|OptInRequired|NotAuthorized|IncompleteSignature|InvalidSignature|RequestExpired)/u.test(
     code,
@@ -98,7 +98,10 @@ export function mayBeAboutMessage(fault: RequestFault): boolean {
   return (fault.status === 400 || fault.status === 413) && !isMissingQueue(fault) && !isAccess(fault.code)
 }
 
-/** What a refusal is called in the outcome of a publish. An outbox spends attempts only on those that are about a message. */
+/**
+ * Maps a refusal to the failure in a publish outcome. An outbox counts an attempt only for refusals caused by the
+ * message.
+ */
 export function failureOf(code: string, about: 'message' | 'queue'): Failure {
   if (missingQueues.has(code)) return publishFailures.destinationMissing
   if (isAccess(code)) return { category: 'AUTHORIZATION', code: 'SQS_ACCESS_REFUSED' }
@@ -114,7 +117,9 @@ export function missingQueue(name: string): TopologyMismatchError {
   )
 }
 
-/** SQS cannot be used now. Of an answer only the metadata is kept: its text may quote the request, session token included. */
+/**
+ * SQS is unavailable. Only a response's metadata is kept, since its text may quote the request and its session token.
+ */
 export function unavailable(what: string, { code }: RequestFault, error: unknown): TransportUnavailableError {
   const { name, $metadata } = (error ?? {}) as SdkError
   const cause = $metadata?.httpStatusCode === undefined ? error : { name, $metadata }
@@ -122,16 +127,16 @@ export function unavailable(what: string, { code }: RequestFault, error: unknown
 }
 
 const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
-  [/^RegionMissing$/u, 'name a region in clientOptions or AWS_REGION'],
-  [
-    /^CredentialsProviderError$/u,
-    'name credentials in clientOptions, or where the SDK of AWS looks for them',
-  ],
+  [/^RegionMissing$/u, 'set a region in clientOptions or AWS_REGION'],
+  [/^CredentialsProviderError$/u, 'set credentials in clientOptions, or where the AWS SDK looks for them'],
   [
     /^(?:ExpiredToken|InvalidClientTokenId|SignatureDoesNotMatch|UnrecognizedClient)/u,
-    'the credentials are not valid, or not any more',
+    'the credentials are not valid or have expired',
   ],
-  [/^AccessDenied/u, 'a right is missing; the README of @litebus/transport-sqs lists those that are needed'],
+  [
+    /^AccessDenied/u,
+    'a permission is missing; the README of @litebus/transport-sqs lists those that are needed',
+  ],
 ]
 
 /** A code of the SDK or the service, with what to do about it where that is known. */

@@ -1,18 +1,18 @@
 import type { HeldMessage } from './held-message.ts'
 
-/** Messages of a FIFO queue by group: one of each is at work, and those behind it wait for it. */
+/** Queues FIFO messages by message group: one per group is in flight, and the rest wait for it. */
 export interface GroupLines {
-  /** Takes a message; true where nothing is before it, so that it can be handed out. */
+  /** Adds a message; true if it is first in its group and can be delivered. */
   enter(held: HeldMessage): boolean
-  /** The first of its group is gone from the queue; answers who is next. */
+  /** Removes a group's first message after its deletion, and returns the next one. */
   next(held: HeldMessage): HeldMessage | undefined
-  /** Takes all that wait behind a message out of the line, in order. */
+  /** Removes and returns the messages waiting behind this one, in order. */
   takeBehind(held: HeldMessage): readonly HeldMessage[]
-  /** Takes a message out of the line; answers what waits behind it and was not taken out. */
+  /** Removes a message and those still waiting behind it, and returns the latter. */
   leave(held: HeldMessage): readonly HeldMessage[]
 }
 
-/** No lines. */
+/** Creates empty group queues. */
 export function createGroupLines(): GroupLines {
   const lines = new Map<string, HeldMessage[]>()
   const lineOf = ({ group }: HeldMessage): HeldMessage[] =>

@@ -6,23 +6,25 @@ import { bodyText, isCarriedText } from './text.ts'
 /** Most attributes of one message. */
 const maxAttributes = 10
 
-/** As long as anything that reads it can take. */
+/** Longest header name that every reader accepts. */
 const maxNameBytes = 255
 
-/** Attribute with all that has no attribute of its own, as JSON: `{ "headers": { … }, "messageId": …, "contentType": … }`. */
+/**
+ * JSON attribute for everything without its own attribute: `{ "headers": { … }, "messageId": …, "contentType": … }`.
+ */
 export const packedAttribute = 'litebus-packed'
 
 const contentTypeAttribute = 'content-type'
 
-/** Begins the broker property that has the type of an attribute, where that is not `String`. */
+/** Prefix of the broker property that records an attribute's type, unless the type is `String`. */
 const typeProperty = 'sqs-type:'
 
 const defaultContentType = 'application/json'
 
-/** SQS takes no body without a character; a reader of base64 passes over a space. */
+/** Stands in for an empty body, which SQS refuses; base64 decoders ignore a space. */
 const noBytes = ' '
 
-/** Those that other readers look for have an attribute of their own first. */
+/** Headers that other consumers look for; they have priority for an attribute of their own. */
 const first: readonly string[] = [
   wireHeaders.messageId,
   wireHeaders.contractName,
@@ -57,7 +59,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
   const named = new Map<string, string>()
   const typed = typedAttributes(message)
   const packHeader = (name: string, value: string): void => {
-    // Without a prototype there is no name that means something else.
+    // No prototype, so that names such as `__proto__` are ordinary keys.
     packed.headers ??= Object.create(null) as Record<string, string>
     packed.headers[name] = value
   }
@@ -72,7 +74,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
     carryProperty(named, packed, { name: contentTypeAttribute, property: 'contentType', value: contentType })
 
   const text = bodyText(body)
-  // What is left for headers, beside the attribute that says how the body is written.
+  // Attributes available for headers; a base64 body needs one for its content encoding.
   const room = text === undefined ? maxAttributes - 1 : maxAttributes
   if (named.size + (isEmpty(packed) ? 0 : 1) > room) {
     const names = [...first.filter((name) => named.has(name)), ...(typed?.keys() ?? []), ...named.keys()]
@@ -88,7 +90,7 @@ export function writeMessage(message: OutboundMessage): WrittenMessage | undefin
   return sized(text ?? (body.byteLength === 0 ? noBytes : base64Of(body)), named, typed)
 }
 
-/** Attributes that a copy has with the types of its original, where its values still are of those. */
+/** The attributes of a copy that keep their original types, provided that their values still fit those types. */
 function typedAttributes({
   headers,
   typedHeaders,
@@ -111,7 +113,10 @@ function typedAttributes({
   return typed
 }
 
-/** What a message has beside its headers is an attribute, unless the application has a header of that name. */
+/**
+ * Stores a message property as an attribute, or packs it if an application header has that name or SQS would refuse the
+ * value.
+ */
 function carryProperty(
   named: Map<string, string>,
   packed: Packed,
@@ -145,7 +150,7 @@ function isEmpty({ headers, messageId, contentType }: Packed): boolean {
   return headers === undefined && messageId === undefined && contentType === undefined
 }
 
-/** JSON escapes controls by itself. */
+/** Also escapes U+FFFE and U+FFFF; `JSON.stringify` already escapes control characters. */
 function jsonOf(packed: Packed): string {
   return JSON.stringify(packed).replaceAll(
     /[\uFFFE\uFFFF]/gu,
@@ -153,7 +158,7 @@ function jsonOf(packed: Packed): string {
   )
 }
 
-/** Callers without types pass anything. */
+/** JavaScript callers may pass any value. */
 function isOptionalText(value: unknown): boolean {
   return value === undefined || (typeof value === 'string' && value.isWellFormed())
 }
@@ -162,7 +167,7 @@ function isName(name: string): boolean {
   return name !== '' && name.isWellFormed() && Buffer.byteLength(name) <= maxNameBytes
 }
 
-/** Names that SQS takes, less the two that mean something here. */
+/** Attribute names that SQS accepts, except the two reserved by this transport and `__proto__`. */
 function isAttributeName(name: string): boolean {
   return (
     /^(?!\.)(?!.*\.\.)(?!aws\.)(?!amazon\.)[\w.-]+(?<!\.)$/iu.test(name) &&
@@ -176,7 +181,7 @@ function base64Of(body: Uint8Array): string {
   return Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('base64')
 }
 
-/** What a message of SQS says, without what only the service knows; total, whatever a publisher wrote. */
+/** The parts of an SQS message set by its publisher. Reading them never throws. */
 export type ReadMessage = Pick<
   InboundMessage,
   'body' | 'headers' | 'messageId' | 'contentType' | 'brokerProperties'
@@ -212,7 +217,7 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
   return read
 }
 
-/** Undefined where it is none of ours: then it is a header like any other. */
+/** Parses the packed attribute. Undefined if it is not in our format; it is then treated as an ordinary header. */
 function unpack(text: string | undefined): Packed | undefined {
   if (text === undefined) return undefined
   try {
@@ -228,7 +233,7 @@ function unpack(text: string | undefined): Packed | undefined {
   }
 }
 
-/** One name means something else to an object when it is assigned to. */
+/** Sets an own property; plain assignment to `__proto__` would change the prototype. */
 function setOwn(target: Record<string, HeaderValue>, name: string, value: HeaderValue): void {
   if (name === '__proto__')
     Object.defineProperty(target, name, { value, enumerable: true, configurable: true, writable: true })

@@ -9,19 +9,19 @@ import { singleGroupPrefix } from './text.ts'
 export interface HeldMessage {
   /** Handle of its latest receive. */
   readonly receiptHandle: string
-  /** Group that it keeps its order in; undefined on a standard queue. */
+  /** Its FIFO message group; undefined on a standard queue. */
   readonly group: string | undefined
   /** What is handed out; see {@link forgetContent}. */
   facts: DeliveryFacts
-  /** When it came. */
+  /** When it was received. */
   readonly receivedAtMs: number
-  /** Until when the queue hides it, by the clock here. */
+  /** When its visibility timeout expires, by the local clock. */
   hiddenUntilMs: number
-  /** The extension that is under way: whatever else is asked for waits for its end. */
+  /** The pending visibility extension; other requests for this message wait for it. */
   extension: Promise<void> | undefined
   /** True once the queue said that the handle is not valid any more. */
   isLost: boolean
-  /** True once it is on its way back or off the queue. */
+  /** True once its requeue or deletion has started. */
   isLeaving: boolean
 }
 
@@ -32,7 +32,7 @@ export function isHidden({ isLost, hiddenUntilMs }: HeldMessage, clock: Clock): 
 
 const noBody = new Uint8Array()
 
-/** Keeps of a message only what settles it and names it in the log. */
+/** Strips a message down to what settlement and logging need. */
 export function forgetContent(held: HeldMessage): void {
   const { destination, messageId } = held.facts.message
   const message = {
@@ -44,7 +44,7 @@ export function forgetContent(held: HeldMessage): void {
   held.facts = { ...held.facts, message }
 }
 
-/** Reads a message; total, whatever its publisher wrote. */
+/** Reads a message. Never throws, whatever its publisher wrote. */
 export function holdMessage(
   message: Message,
   { source, nowMs, hiddenMs }: { readonly source: string; readonly nowMs: number; readonly hiddenMs: number },
@@ -55,7 +55,7 @@ export function holdMessage(
   const inbound: Mutable<DeliveryFacts['message']> = Object.assign(readMessage(message), {
     destination: source,
   })
-  // On a standard queue a group says whose message it is, and nothing about order.
+  // On a standard queue, the group identifies a tenant for fair queuing and implies no order.
   const ordered = isFifo(source) ? group : undefined
   if (ordered?.startsWith(singleGroupPrefix) === false) inbound.orderingKey = ordered
   const sentAt = Number(SentTimestamp)
@@ -63,7 +63,7 @@ export function holdMessage(
   const facts: Mutable<DeliveryFacts> = { message: inbound, redelivered: count > 1, deliveryCount: count }
   if (deliveryId !== undefined) facts.deliveryId = deliveryId
   const ownId = storableId(readLenientText(inbound.headers, wireHeaders.messageId))
-  // A publish that is repeated, and one that is moved back from a dead-letter queue, has another id of SQS.
+  // SQS assigns a new id when a message is republished or redriven from a dead-letter queue.
   if (ownId !== undefined) facts.identity = ownId
   return {
     receiptHandle,

@@ -21,15 +21,15 @@ export interface QueuedPublish {
   mayBeStored: boolean
   /** True once it has its outcome: it is not sent any more. */
   readonly isDone: boolean
-  /** Answers it, once. */
+  /** Sets the outcome; later calls have no effect. */
   settle(outcome: PublishOutcome): void
 }
 
-/** What a lane works with. */
+/** Dependencies and settings of a publish lane. */
 export interface PublishLaneOptions {
   /** Sends some messages. */
   readonly send: (entries: SendMessageBatchRequestEntry[]) => Promise<BatchAnswer>
-  /** Hears of requests that failed. */
+  /** Called for each failed request. */
   readonly onFault: (fault: RequestFault) => void
   /** Ends a pause, whose timer would keep the process alive. */
   readonly closed: AbortSignal
@@ -37,7 +37,7 @@ export interface PublishLaneOptions {
   readonly maxBatchBytes: number
   /** Most requests at a time. */
   readonly maxRequests: number
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -45,15 +45,15 @@ export interface PublishLaneOptions {
 
 /** Everything that is published to one queue. */
 export interface PublishLane {
-  /** Sends a message with those that come at the same time. */
+  /** Sends a message, batched with others added at the same time. */
   add(publish: QueuedPublish): void
 }
 
-/** How often the service may fail with one message alone before its outcome is left open. */
+/** Server-side failures of a single entry after which its outcome is ambiguous. */
 const mostAttempts = 3
 const throttledPause = { initialDelayMs: 100, maxDelayMs: 5000, jitter: 'equal' } as const
 
-/** Fills each request with as many messages as it takes. */
+/** Creates a lane that fills each request with as many messages as fit. */
 export function createPublishLane(options: PublishLaneOptions): PublishLane {
   const { maxBatchBytes, maxRequests, clock, random } = options
   let waiting: QueuedPublish[] = []
@@ -126,7 +126,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     batch.forEach((publish, index) => {
       const id = String(index)
       if (answered.has(id)) return
-      // A slot without an answer may be stored like the others.
+      // An entry missing from the response may have been stored.
       publish.settle(stored.has(id) ? { status: 'confirmed' } : ambiguous)
     })
   }
@@ -139,7 +139,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     if (kind === 'throttled') throttled(batch, doubted)
     else if (kind === 'refused') {
       const about = mayBeAboutMessage(fault) ? 'message' : 'queue'
-      // One message can be the reason for the refusal of all: each is sent for itself, and answers for itself.
+      // One message may have caused the whole batch to be refused: resend each separately for its own outcome.
       if (batch.length > 1 && about === 'message') {
         forget(batch, doubted)
         for (const publish of batch) void request([publish])
@@ -174,7 +174,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     forget(batch, doubted)
     putBack(batch)
   }
-  /** Whoever waits longer than it may is answered by its caller. */
+  /** Requeues messages and backs off. The publish call enforces their timeout. */
   const putBack = (batch: readonly QueuedPublish[]): void => {
     waiting.unshift(...batch)
     if (isPausing) return

@@ -17,13 +17,13 @@ import { isFifo, type QueueFacts, type Queues } from './queues.ts'
 import { remember } from './remember.ts'
 import { groupFor, idFor } from './text.ts'
 
-/** What a publisher works with. */
+/** Dependencies of a publisher. */
 export interface SqsPublisherSetup {
   /** Options of the transport. */
   readonly options: ResolvedSqsOptions
-  /** The service. */
+  /** The SQS requests. */
   readonly calls: SqsCalls
-  /** Its queues. */
+  /** Queue lookup and cache. */
   readonly queues: Queues
   /** True once the transport was closed. */
   readonly isClosed: () => boolean
@@ -31,7 +31,7 @@ export interface SqsPublisherSetup {
   readonly over: AbortSignal
 }
 
-/** A queue to publish to, or why that cannot be. */
+/** A queue to publish to, or the outcome if its lookup failed. */
 type Place = QueueFacts | { readonly refused: PublishOutcome }
 
 /** Publishes in requests of up to ten messages, with at most one unconfirmed message of each ordering key. */
@@ -80,7 +80,7 @@ export function createSqsPublisher({
         return { refused: { status: 'rejected', failure: publishFailures.destinationMissing } }
       const { kind, code } = readFault(error)
       if (unfound.get(name) !== code)
-        logger.warn('nothing can be published: SQS does not tell where a queue is', {
+        logger.warn('nothing can be published: the queue lookup failed', {
           queue: name,
           reason: explained(code),
         })
@@ -90,12 +90,12 @@ export function createSqsPublisher({
     }
   }
   const placesOf = async (messages: readonly OutboundMessage[]): Promise<ReadonlyMap<string, Place>> => {
-    // Callers without types pass anything.
+    // JavaScript callers may pass any value.
     const names = new Set<unknown>(messages.map((message) => message.destination))
     const wanted = [...names].filter((name) => typeof name === 'string' && name !== '') as string[]
     return new Map(await Promise.all(wanted.map(async (name) => [name, await placeOf(name)] as const)))
   }
-  // Without a timer, unlike bounded lines: one would keep alive a process that only publishes.
+  // Rate-limited without `createBoundedLines`, whose timer would keep a publish-only process alive.
   let nextShareWarningMs = Number.NEGATIVE_INFINITY
   const shareOf = (message: OutboundMessage): string | undefined => {
     try {
@@ -105,7 +105,9 @@ export function createSqsPublisher({
       const nowMs = options.clock.monotonic()
       if (nowMs < nextShareWarningMs) return undefined
       nextShareWarningMs = nowMs + 60_000
-      logger.warn("fairShareOf threw; the message is published as nobody's", { queue: message.destination })
+      logger.warn('fairShareOf threw; the message is published without a message group', {
+        queue: message.destination,
+      })
       return undefined
     }
   }
@@ -130,7 +132,7 @@ export function createSqsPublisher({
 
   return {
     async publish(given, { signal } = {}) {
-      // The caller may use its array again.
+      // Copy the array, since the caller may reuse it.
       const messages = [...given]
       const unanswered = new Set<Outstanding>()
       let ended: Failure | undefined = isClosed() ? publishFailures.closed : undefined
@@ -193,7 +195,7 @@ export function createSqsPublisher({
   }
 }
 
-/** A class, since there is one for each message. */
+/** A class, because one is allocated per message. */
 class Outstanding implements QueuedPublish {
   readonly entry: QueuedPublish['entry']
   readonly bytes: number

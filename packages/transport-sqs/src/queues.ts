@@ -6,7 +6,7 @@ import { remember } from './remember.ts'
 
 /** What is known about a queue. */
 export interface QueueFacts {
-  /** Where it is. */
+  /** The queue URL. */
   readonly url: string
   /** Most bytes of one message. */
   readonly maxMessageBytes: number
@@ -16,7 +16,7 @@ export interface QueueFacts {
 
 /** Queues by name or URL. */
 export interface Queues {
-  /** What was found before. */
+  /** The cached facts, if any. */
   known(name: string): QueueFacts | undefined
   /**
    * Finds a queue, which is remembered for a while unless `fresh` is set.
@@ -24,18 +24,18 @@ export interface Queues {
    * @throws TopologyMismatchError where there is none, else what the SDK throws.
    */
   find(name: string, options?: { readonly fresh?: boolean }): Promise<QueueFacts>
-  /** Asks again the next time. */
+  /** Removes a queue from the cache. */
   forget(name: string): void
 }
 
 const queueName = /^[\w-]{1,80}$/u
 
-/** Whether a queue keeps an order: the service insists on the end of its name. */
+/** Whether a queue is FIFO; SQS requires such names to end in `.fifo`. */
 export function isFifo(name: string): boolean {
   return name.endsWith('.fifo')
 }
 
-/** Finds queues, each with one question at a time. */
+/** Looks up queues, with at most one pending lookup per queue. */
 export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queues {
   const { clock, logger, metadataMaxAgeMs } = options
   const found = new Map<string, { readonly facts: QueueFacts; readonly atMs: number }>()
@@ -52,8 +52,10 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
     } catch (error) {
       const fault = readFault(error)
       if (fault.kind !== 'refused' || !isAccess(fault.code)) throw error
-      // Who only publishes can do without the right to ask.
-      logger.debug('attributes of a queue may not be read; the limits of the options count', { queue: name })
+      // A publish-only client does not need permission to read attributes.
+      logger.debug('no permission to read queue attributes; using the limits from the options', {
+        queue: name,
+      })
       return {}
     }
   }
@@ -69,7 +71,7 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
       remember(found, name, { facts, atMs: clock.monotonic() })
       return facts
     } catch (error) {
-      // What is held through an outage still needs the limits of its queue.
+      // Keep the cached facts: messages held through an outage still need their queue's limits.
       if (isLiteBusError(error) || !isMissingQueue(readFault(error))) throw error
       found.delete(name)
       throw missingQueue(name)
@@ -93,7 +95,7 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
   }
 }
 
-/** The queue counts receives, of which the first is no redelivery. */
+/** Converts `maxReceiveCount` to a redelivery limit; the first receive is not a redelivery. */
 function limitOf(policy: string | undefined): number | undefined {
   if (policy === undefined || policy === '') return undefined
   try {

@@ -3,14 +3,14 @@ import { maxEntries } from './calls.ts'
 import type { HeldMessage } from './held-message.ts'
 
 /**
- * How many messages a receive asks for. Those behind a message of a FIFO queue are received whenever it is, and would
- * reach `maxReceiveCount` with it although nobody has seen them. So once it has spent half of its receives, messages
- * are received one by one until it is back.
+ * How many messages a receive asks for. In a FIFO queue, the messages behind a failing one are received with it each
+ * time, and would reach `maxReceiveCount` without ever being handled. So once it has used half of its receives,
+ * messages are received one at a time until it is redelivered.
  */
 export interface ReceiveSize {
   /** Most messages of the next receive. */
   readonly most: () => number
-  /** A message goes back for so long. */
+  /** Records that a message was requeued with this delay. */
   returned(held: HeldMessage, delayMs?: number): void
 }
 
@@ -18,11 +18,11 @@ export interface ReceiveSize {
 export interface ReceiveSizeOptions {
   /** Redeliveries after which the queue moves a message. */
   readonly deliveryLimit: () => number | undefined
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
-/** How long a message is expected after its delay; another consumer may have received it. */
+/** How long after its delay to wait for a redelivery, which may go to another consumer. */
 const expectedForMs = 30_000
 
 /** Starts with full receives. */

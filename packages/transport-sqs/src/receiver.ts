@@ -1,21 +1,21 @@
 import type { Message } from '@aws-sdk/client-sqs'
 import type { SqsCalls } from './calls.ts'
 
-/** Asks a queue for messages, again and again. */
+/** Polls a queue for messages. */
 export interface Receiver {
-  /** Begins to ask, or goes on. */
+  /** Starts or resumes polling. */
   start(): void
-  /** Asks no more. A receive under way may still bring messages. */
+  /** Stops polling. A pending receive may still return messages. */
   stop(): void
-  /** There may be room for more. */
+  /** Signals that there may be room for more messages. */
   wake(): void
-  /** Resolves when no receive is under way; with the signal they are given up. */
+  /** Resolves when no receive is pending; the signal aborts pending ones. */
   idle(signal: AbortSignal): Promise<void>
 }
 
-/** What a receiver works with. */
+/** Dependencies and settings of a receiver. */
 export interface ReceiverOptions {
-  /** The service. */
+  /** The SQS requests. */
   readonly calls: Pick<SqsCalls, 'receive'>
   /** URL of the queue. */
   readonly url: () => string
@@ -23,17 +23,17 @@ export interface ReceiverOptions {
   readonly room: () => number
   /** Most messages of one receive. */
   readonly size: () => number
-  /** Whether somebody waits for work. */
+  /** Whether a handler slot is free. */
   readonly isHungry: () => boolean
   /** Most receives at a time. */
   readonly maxReceives: number
-  /** Takes what came, which may be nothing; a receive is under way until it has. */
+  /** Handles the received messages, possibly none. The receive counts as pending until this resolves. */
   readonly onMessages: (messages: readonly Message[]) => Promise<void> | undefined
   /** A receive failed; the receiver has stopped. */
   readonly onFailure: (error: unknown) => void
 }
 
-/** Nothing is asked yet. One receive waits while the queue is empty; more run while they come back full. */
+/** Creates a stopped receiver. It keeps one long poll open on an empty queue, and adds more while they return full. */
 export function createReceiver(options: ReceiverOptions): Receiver {
   const { calls, url, room, isHungry, maxReceives } = options
   const givenUp = new AbortController()
@@ -48,7 +48,7 @@ export function createReceiver(options: ReceiverOptions): Receiver {
     while (isWanted && underWay.size < parallel) {
       const left = room() - reserved
       const size = options.size()
-      // Full requests are worth waiting for, unless somebody has nothing to do.
+      // Wait until there is room for a full receive, unless a handler is idle.
       if (left < size && (left < 1 || underWay.size > 0 || !isHungry())) return
       const count = Math.min(left, size)
       reserved += count
@@ -73,7 +73,7 @@ export function createReceiver(options: ReceiverOptions): Receiver {
       options.onFailure(error)
     }
   }
-  /** Once for all that is settled in one turn of the event loop. */
+  /** Schedules one poll for all settlements of an event loop turn. */
   const wake = (): void => {
     if (isScheduled || !isWanted) return
     isScheduled = true

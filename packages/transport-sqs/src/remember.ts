@@ -1,4 +1,4 @@
-/** Services that answer to a queue of each caller have many, and use most of them once. */
+/** Caps a cache: a service with a reply queue per caller has many queues, and uses most of them only once. */
 const mostEntries = 1000
 
 /** Sets an entry, and forgets the oldest one beyond a thousand. */

@@ -3,15 +3,15 @@ import { answerTo } from '@litebus/core/adapter'
 
 /** How long a request may take. */
 export interface RequestLimit {
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
   /** Its longest duration. */
   readonly limitMs: number
-  /** Gives it up earlier. */
+  /** Aborts the request early. */
   readonly signal?: AbortSignal
 }
 
-/** Sends a request that ends within its limit, also where the client of the SDK does not notice that nobody answers. */
+/** Sends a request with a timeout, enforced even if the SDK client hangs. */
 export async function requestWithin<T>(
   send: (abortSignal: AbortSignal) => Promise<T>,
   { clock, limitMs, signal }: RequestLimit,
@@ -33,7 +33,7 @@ export async function requestWithin<T>(
   }
 }
 
-/** No answer in time: what was asked for may have been done. */
+/** The request timed out and may have taken effect. */
 class RequestTimeout extends Error {
   override readonly name = 'RequestTimeout'
 }

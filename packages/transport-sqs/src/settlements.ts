@@ -5,27 +5,27 @@ import { createEntryBatcher, type EntryBatcher } from './entry-batcher.ts'
 import { isHidden, type HeldMessage } from './held-message.ts'
 import type { VisibilityKeeper } from './visibility.ts'
 
-/** How the messages of a subscription leave it. */
+/** Deletes and requeues a subscription's messages. */
 export interface Settlements {
-  /** Takes a message off its queue. */
+  /** Deletes a message. */
   remove(held: HeldMessage): Promise<SendResult>
-  /** Gives it back, to come again after a while. */
+  /** Requeues a message, optionally with a delay. */
   giveBack(held: HeldMessage, delayMs?: number): Promise<SendResult>
 }
 
-/** What settlements work with. */
+/** Dependencies and settings for settling messages. */
 export interface SettlementsOptions {
-  /** The service. */
+  /** The SQS requests. */
   readonly calls: Pick<SqsCalls, 'remove' | 'hide'>
   /** URL of the queue. */
   readonly url: () => string
   /** How long a settlement waits for others. */
   readonly lingerMs: number
-  /** Extends what is held. */
+  /** Extends the visibility timeout of held messages. */
   readonly keeper: VisibilityKeeper
   /** Aborts when the transport is closed: nothing is tried again then. */
   readonly over: AbortSignal
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -47,10 +47,10 @@ export function createSettlements(options: SettlementsOptions): Settlements {
     entry: HeldEntry,
     attempt = 1,
   ): Promise<SendResult> => {
-    // It is back already, and an old handle might uncover it while another consumer works on it.
+    // It is already visible again, and an expired handle could expose it while another consumer is processing it.
     if (batcher === returns && !isHidden(held, clock)) return Promise.resolve('unknown')
     return batcher.add(entry).then((result) => {
-      // An old handle may be answered with success and settle nothing.
+      // SQS may report success for an expired handle without settling anything.
       const isOurs = isHidden(held, clock)
       if (result === 'done') return isOurs ? 'settled' : 'unknown'
       if (result === 'refused' || !isOurs || over.aborted) return 'unknown'
@@ -60,7 +60,7 @@ export function createSettlements(options: SettlementsOptions): Settlements {
   }
   const settle = (held: HeldMessage, batcher: EntryBatcher, entry: HeldEntry): Promise<SendResult> => {
     held.isLeaving = true
-    // An extension that arrives after it would undo a delay.
+    // Wait for a pending extension: if it arrived later, it would overwrite the requeue delay.
     return keeper.release(held)?.then(() => send(held, batcher, entry)) ?? send(held, batcher, entry)
   }
   return {

@@ -21,30 +21,32 @@ import { createSettlements } from './settlements.ts'
 import { tellingRefusals } from './tell-refusals.ts'
 import { createVisibilityKeeper } from './visibility.ts'
 
-/** What a subscription works with. */
+/** Dependencies and settings of a subscription. */
 export interface SqsSubscriptionSetup {
   /** Options of the transport. */
   readonly options: ResolvedSqsOptions
-  /** The service. */
+  /** The SQS requests. */
   readonly calls: SqsCalls
-  /** Its queues. */
+  /** Queue lookup and cache. */
   readonly queues: Queues
-  /** What was asked for. */
+  /** Options of this subscription. */
   readonly request: SubscribeOptions
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
-  /** Takes what goes on after the subscription has ended. */
+  /** Registers work that continues after the subscription has ended. */
   readonly afterwards: (work: Promise<unknown>) => void
-  /** Aborts when the transport is closed, and none of that may go on. */
+  /** Aborts when the transport is closed, which ends that work too. */
   readonly over: AbortSignal
 }
 
-/** Settlements that come one by one travel together; on a FIFO queue the next message waits for them. */
+/**
+ * How long settlements wait to be batched. Not used on FIFO queues, where the next message waits for the settlement.
+ */
 const lingerMs = 5
-/** The pause after failed receives is part of an attach, which is given up after a minute and would never get past it. */
+/** Caps the backoff after failed receives: it runs inside an attach, which times out after a minute. */
 const longestPauseMs = 30_000
 
-/** Starts a subscription. What it has received is its own until it is settled, whatever becomes of a connection. */
+/** Starts a subscription. Received messages stay valid until settled, regardless of connection losses. */
 export async function createSqsSubscription(
   setup: SqsSubscriptionSetup,
 ): Promise<ManagedSubscription<HeldMessage>> {
@@ -94,7 +96,9 @@ export async function createSqsSubscription(
     letGo(one)
     return result
   }
-  /** Those behind first: a group whose first message is back while a later one is held stands still. */
+  /**
+   * Requeues the later messages first: a group is blocked if its first message is visible while a later one is held.
+   */
   const returnInOrder = async (line: readonly HeldMessage[], delayMs?: number): Promise<SendResult> => {
     const [first, ...behind] = line
     await Promise.all(behind.map((one) => returnOne(one)))
@@ -117,7 +121,7 @@ export async function createSqsSubscription(
     if (result === 'settled' && stopping?.aborted !== true) {
       const next = lines.next(one)
       if (next !== undefined) handOut(next)
-      // It may come again: nothing that was sent after it may be handled before.
+      // It may be redelivered, so requeue the later messages of its group, which must not be handled before it.
     } else void returnAll(lines.leave(one))
     return result
   }
@@ -133,7 +137,7 @@ export async function createSqsSubscription(
       const nowMs = clock.monotonic()
       const taken = messages.map((message) => hold(message, nowMs))
       if (subscription.ending.aborted) return returnAll(taken)
-      // All are in line before one is handed out: it may go back within that call, and takes those behind it along.
+      // Enqueue all before delivering any: a message may be requeued synchronously, together with those behind it.
       const firsts = taken.filter((one) => lines.enter(one))
       // What arrives during a pause is held until its end, since a return counts as a receive.
       for (const one of firsts) handOut(one)
@@ -172,7 +176,7 @@ export async function createSqsSubscription(
         }
         if (!signal.aborted) receiver.start()
       },
-      // Texts of these errors are written here, and quote no request.
+      // Safe to log: these error messages are our own and quote no request.
       explain: (error) => ({
         error: error as Error,
         missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
@@ -186,7 +190,7 @@ export async function createSqsSubscription(
       },
       close() {
         receiver.stop()
-        // What is revoked comes again at once, and not when it is hidden no more.
+        // Make revoked messages visible now, instead of waiting for their visibility timeout.
         const left = [...held].filter(({ isLeaving }) => !isLeaving)
         const returned = returnAll(left).finally(() => {
           heldCalls.close()

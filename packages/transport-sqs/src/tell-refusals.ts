@@ -5,7 +5,10 @@ import { explained, readFault } from './errors.ts'
 
 type HeldCalls = Pick<SqsCalls, 'remove' | 'hide'>
 
-/** Logs why and how often SQS refuses to delete or to hide: without that right, all messages come again and again. */
+/**
+ * Logs why and how often SQS refuses deletes or visibility changes. Without those permissions, every message is
+ * redelivered repeatedly.
+ */
 export function tellingRefusals(
   calls: HeldCalls,
   { source, logger, clock }: { readonly source: string; readonly logger: Logger; readonly clock: Clock },
@@ -17,7 +20,7 @@ export function tellingRefusals(
       const { kind, code } = readFault(error)
       if (kind !== 'refused') throw error
       lines.tell(action, (count) => {
-        logger.warn('SQS refuses a request for messages that were received; they come again', {
+        logger.warn('SQS refused a request for received messages; they will be redelivered', {
           source,
           action,
           reason: explained(code),

@@ -2,13 +2,13 @@ import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
 
 /**
- * What SQS refuses in text: control characters other than tab and line ends, and two code points that are none. Half a
- * surrogate pair is refused too, which bytes in UTF-8 and checked headers do not have.
+ * Characters that SQS refuses: control characters other than tab and line ends, and two noncharacters. It refuses lone
+ * surrogates too, but valid UTF-8 bodies and validated headers contain none.
  */
 
 const refused = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\uFFFE\uFFFF]/u
 
-/** Whether SQS takes a text that is well-formed. */
+/** Whether SQS accepts this string, which must be well-formed. */
 export function isCarriedText(text: string): boolean {
   return text !== '' && !refused.test(text)
 }
@@ -23,16 +23,16 @@ export function bodyText(body: Uint8Array): string | undefined {
 /** Ids of groups and for deduplication: printable ASCII without a space. */
 const carriedId = /^[!-~]{1,128}$/u
 
-/** Begins the ids that stand for others, which SQS does not carry. */
+/** Prefix of the digests that replace ids which SQS would refuse. */
 const digestPrefix = 'litebus-sha256-'
 
-/** An id that SQS carries: the same for the same text, and another for any other. */
+/** Maps a string to an id that SQS accepts: deterministic, and different for different strings. */
 export function idFor(text: string): string {
   if (carriedId.test(text) && !text.startsWith(digestPrefix)) return text
   return digestOf(text)
 }
 
-/** Begins the group of a message without an ordering key: nothing else is in it. */
+/** Prefix of the single-message group used for a message without an ordering key. */
 export const singleGroupPrefix = 'litebus-single-'
 
 /** The group of a message in a FIFO queue. A copy has the group of its original as its key, and stays in it. */

@@ -51,7 +51,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
     consumer,
     async probe(destination) {
       if (consumer.closed) throw new TransportClosedError('the SQS transport was closed by its owner')
-      // There is no request that needs no queue and no further right: a name that is not there is an answer as well.
+      // Every request needs a queue or an extra permission, so look up a dummy name: "not found" is a response too.
       try {
         await queues.find(destination ?? 'litebus-probe', { fresh: true })
       } catch (error) {

@@ -4,20 +4,20 @@ import { maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
 import { sendEntries } from './entry-batcher.ts'
 import type { HeldMessage } from './held-message.ts'
 
-/** A message cannot be hidden for longer, counted from its receive; less what a request may take. */
+/** The SQS limit on hiding a message, counted from its receive, minus a margin for the request. */
 const longestHoldMs = 12 * 3_600_000 - 60_000
-/** Looks so many times in one visibility timeout, so that an extension that fails is tried again. */
+/** Checks per visibility timeout, so that a failed extension can be retried in time. */
 const looksInTimeout = 6
 
 /** Keeps messages hidden for as long as they are held. */
 export interface VisibilityKeeper {
-  /** Extends a message from now on. */
+  /** Starts extending a message's visibility timeout. */
   keep(held: HeldMessage): void
-  /** Extends it no more, and returns the extension that is under way, if any. */
+  /** Stops extending it, and returns the pending extension, if any. */
   release(held: HeldMessage): Promise<void> | undefined
 }
 
-/** What a keeper works with. */
+/** Dependencies and settings of a visibility keeper. */
 export interface VisibilityKeeperOptions {
   /** Hides up to ten messages for so many seconds from now. */
   readonly hide: (entries: readonly HeldEntry[]) => Promise<BatchAnswer>
@@ -27,11 +27,11 @@ export interface VisibilityKeeperOptions {
   readonly source: string
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
-/** Extends what it keeps while between a third and two thirds of the time are left. */
+/** Extends a message when between one and two thirds of its visibility timeout remain. */
 export function createVisibilityKeeper(options: VisibilityKeeperOptions): VisibilityKeeper {
   const { hide, visibilityTimeoutMs, source, logger, clock } = options
   const kept = new Set<HeldMessage>()
@@ -44,12 +44,15 @@ export function createVisibilityKeeper(options: VisibilityKeeperOptions): Visibi
     const late: HeldMessage[] = []
     for (const held of kept) {
       if (held.extension !== undefined || held.hiddenUntilMs - now > (visibilityTimeoutMs * 2) / 3) continue
-      // Asked for late, it might hide what somebody else has received; and nothing is hidden for over twelve hours.
+      // A late extension could hide a message that another consumer has received, and SQS allows twelve hours at most.
       const isLate = held.hiddenUntilMs <= now || now - held.receivedAtMs >= longestHoldMs
       if (isLate) late.push(held)
       else due.push(held)
     }
-    lose(late, 'their visibility timeout could not be extended in time, or the twelve hours of SQS are over')
+    lose(
+      late,
+      'their visibility timeout could not be extended in time, or the twelve-hour limit of SQS was reached',
+    )
     for (let from = 0; from < due.length; from += maxEntries) extend(due.slice(from, from + maxEntries))
     schedule()
   }
@@ -73,7 +76,7 @@ export function createVisibilityKeeper(options: VisibilityKeeperOptions): Visibi
     })
     for (const held of batch) held.extension = extension
   }
-  /** One line for all that are lost at once: what becomes of each is told when it is settled. */
+  /** Logs one line for all messages lost together; each one's result is reported when it is settled. */
   const lose = (lost: readonly HeldMessage[], reason: string): void => {
     for (const held of lost) kept.delete(held)
     const [first] = lost
@@ -81,7 +84,7 @@ export function createVisibilityKeeper(options: VisibilityKeeperOptions): Visibi
     const { deliveryId, message } = first.facts
     const fields = { source, reason, count: lost.length, deliveryId, messageId: message.messageId }
     logger.warn(
-      'messages are not hidden from others any more; they come again beside the work on them',
+      'messages are visible to other consumers again, and may be redelivered while still being handled',
       fields,
     )
   }

@@ -29,7 +29,7 @@ await describeWithServices('declaring queues', ['sqs'], ({ sqs }) => {
     },
   )
 
-  it('names what is different, and changes nothing', async () => {
+  it('reports attributes that differ, and changes nothing', async () => {
     await using place = await arrangeQueue(sqs, { attributes: { VisibilityTimeout: '60' } })
     const queues = [{ name: place.name, attributes: { VisibilityTimeout: '30' } }]
     for (let time = 0; time < 2; time += 1) {
@@ -68,7 +68,7 @@ await describeWithServices('declaring queues', ['sqs'], ({ sqs }) => {
     await expect(declareSqsQueues({ client: place.client, queues, mode: 'verify' })).resolves.toBeUndefined()
   })
 
-  it('compares policies to their depth, however they are written', async () => {
+  it('compares policies deeply, regardless of their formatting', async () => {
     const policy = (Statement: object) => ({ Policy: JSON.stringify({ Statement }) })
     await using place = await arrangeQueue(sqs, {
       attributes: policy([{ Effect: 'Allow', Action: 'sqs:SendMessage' }]),

@@ -7,7 +7,7 @@ it.each([
   ['connect', 'ENETUNREACH', 'notSent'],
   ['read', 'EHOSTUNREACH', 'unknown'],
   ['write', 'ENETUNREACH', 'unknown'],
-])('takes a request that failed in %s with %s as %s', (syscall, code, kind) => {
+])('classifies a request that failed in %s with %s as %s', (syscall, code, kind) => {
   const error = Object.assign(new Error(`${syscall} ${code}`), { syscall, code })
   expect(readFault(error)).toEqual({ kind, code })
 })

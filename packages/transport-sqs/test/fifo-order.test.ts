@@ -24,7 +24,7 @@ describe('several messages of a group in one receive', () => {
     await subscription.stop({ budgetMs: 0 })
   })
 
-  it('go back together, the first one last and with its delay', async () => {
+  it('are requeued together, the first one last and with its delay', async () => {
     const queue = fakeFifoQueue()
     queue.put('a/1', 'a/2', 'a/3')
     const deliveries: Delivery[] = []
@@ -41,7 +41,7 @@ describe('several messages of a group in one receive', () => {
     await subscription.stop({ budgetMs: 0 })
   })
 
-  it('do not overtake one that goes back within the call that hands it out', async () => {
+  it('do not overtake one that is requeued synchronously on delivery', async () => {
     const queue = fakeFifoQueue()
     queue.put('a/1', 'a/2')
     const handled: string[] = []

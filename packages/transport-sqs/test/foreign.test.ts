@@ -7,7 +7,7 @@ import { urlOfSqsQueue } from '../../../integration-tests/services/index.ts'
 import { arrangeQueue, type ArrangedQueue } from './support/arrange-queue.ts'
 import { until } from './support/until.ts'
 
-/** Asks the SNS of the same server, which speaks forms and XML. */
+/** Calls SNS on the same server, with form-encoded requests and XML responses. */
 async function sns(url: string, parameters: Readonly<Record<string, string>>): Promise<string> {
   const response = await fetch(url, {
     method: 'POST',
@@ -38,7 +38,7 @@ function readAs({ message }: Delivery, contractOf: ContractOf): Record<string, u
   return { name, version, messageId, body: new TextDecoder().decode(body) }
 }
 
-await describeWithServices('messages of others', ['sqs'], ({ sqs }) => {
+await describeWithServices('messages of other publishers', ['sqs'], ({ sqs }) => {
   it.each([true, false])('come through SNS with raw delivery %s', async (raw) => {
     await using queue = await arrangeQueue(sqs)
     const TopicArn = await sns(sqs.url, { Action: 'CreateTopic', Name: queue.name })

@@ -44,10 +44,10 @@ describe('what is published', () => {
     ['values that SQS refuses', { empty: '', nul: 'a\u0000b', end: '\uffff', bell: '\u0007' }],
     ['text of any script', { emoji: '👩‍🚀', japanese: '日本語', tab: 'a\tb\nc' }],
     [
-      'names that mean something here',
+      'names reserved by the transport',
       { [packedAttribute]: 'x', 'litebus-content-encoding': 'base64', 'content-type': 'a/b' },
     ],
-    ['names that mean something to objects', { constructor: 'c', toString: 't', hasOwnProperty: 'h' }],
+    ['names of Object.prototype members', { constructor: 'c', toString: 't', hasOwnProperty: 'h' }],
   ])('keeps headers with %s', (_, headers) => {
     for (const body of [message.body, Uint8Array.of(0, 255)]) {
       expect(Object.keys(written({ headers, body }).attributes).length).toBeLessThanOrEqual(10)
@@ -62,7 +62,7 @@ describe('what is published', () => {
     ['empty', new Uint8Array()],
     ['binary', Uint8Array.from({ length: 256 }, (_, index) => index)],
     ['with a control character', Buffer.from('a\u0000b')],
-    ['with a character that is none', Buffer.from('\uffff')],
+    ['with a noncharacter', Buffer.from('\uffff')],
     ['an emoji', Buffer.from('👩‍🚀')],
     ['half of a character', Buffer.from('é').subarray(0, 1)],
     ['with a byte order mark', Buffer.from('\ufeff{}')],
@@ -84,7 +84,7 @@ describe('what is published', () => {
     expect(bytes).toBe(counted)
   })
 
-  it('keeps an id and a content type beside headers that say something else', () => {
+  it('keeps an id and a content type that differ from the headers of the same name', () => {
     const headers = { 'litebus-message-id': 'other', 'content-type': 'text/plain' }
     const read = roundTrip({ headers, contentType: 'application/xml' })
     expect(read).toMatchObject({ headers, messageId: 'id-1', contentType: 'application/xml' })
@@ -116,7 +116,7 @@ describe('what others publish', () => {
     })
   })
 
-  it('keeps the type of a number in a copy, also among more than ten, unless it is no number any more', () => {
+  it('keeps the type of a number in a copy, also among more than ten, unless it is no longer numeric', () => {
     const texts = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`h-${String(index)}`, 'v']))
     const { attributes } = written({
       headers: { changed: 'text', ...texts, count: '7' },

@@ -6,7 +6,7 @@ import type { SqsCalls } from '../src/calls.ts'
 import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
 import { subscribe } from './support/subscribe.ts'
 
-it.each(['refused', 'unanswered'])('says that a delivery is lost whose extensions are %s', async (fault) => {
+it.each(['refused', 'unanswered'])('reports a delivery as lost if its extensions are %s', async (fault) => {
   const clock = manualClock()
   const options = { clock, logger: silentLogger, visibilityTimeoutMs: 30_000 }
   const queue = fakeFifoQueue()

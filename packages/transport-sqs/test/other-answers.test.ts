@@ -22,7 +22,7 @@ async function refusing(body: string): Promise<AsyncDisposable & { readonly url:
 }
 
 it.each(['<html>Bad Request</html>', ''])(
-  'charges no message with the answer %j of a gateway',
+  'does not blame a message for the gateway response %j',
   async (body) => {
     await using gateway = await refusing(body)
     await using transport = sqsTransport({ clientOptions: sqsSettings(gateway.url) })
@@ -38,13 +38,13 @@ it.each(['<html>Bad Request</html>', ''])(
   },
 )
 
-it('takes a missing right for an answer to its probe under either of its names', async () => {
+it('passes its probe on either access-denied error code', async () => {
   await using service = await refusing('{"__type":"com.amazon.coral.service#AccessDeniedException"}')
   await using transport = sqsTransport({ clientOptions: sqsSettings(service.url) })
   await expect(transport.probe()).resolves.toBeUndefined()
 })
 
-it('knows a message by the hash of an id that is too long for an inbox', () => {
+it('identifies a message by the hash of an id that is too long for an inbox', () => {
   const MessageAttributes = { 'litebus-message-id': { DataType: 'String', StringValue: 'x'.repeat(401) } }
   const { facts } = holdMessage({ MessageAttributes }, { source: 'orders', nowMs: 0, hiddenMs: 1000 })
   expect(facts.identity).toMatch(/^sha256:/u)

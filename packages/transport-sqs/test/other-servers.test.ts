@@ -20,7 +20,7 @@ const servers: readonly OtherServer[] = [
     name: 'ElasticMQ',
     service: 'startElasticMq',
     kinds: long ? both : ['fifo'],
-    // It takes a quarter of what the service does in one request.
+    // Its request size limit is a quarter of the real service's.
     options: { maxMessageBytes: 200 * 1024, maxBatchBytes: 256 * 1024 },
   },
   ...(long ? [{ name: 'LocalStack', service: 'startLocalStack', kinds: both, options: {} } as const] : []),
@@ -43,7 +43,7 @@ for (const { name, service, kinds, options } of servers) {
         profile: sqsProfile(kind, options),
         open: (scope) => openSqsFixture(scope, { url: server.url, prefix: 'suite-' }, kind, options),
       })
-      // Without long mode, only where this server tells more than the default one.
+      // Outside long mode, run only the cases where this server reveals more than the default one.
       const cases = suite.cases.filter(({ title }) => long || title.startsWith('ordering:'))
       registerSuite({ ...suite, cases }, { describe, it })
     }

@@ -120,7 +120,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     expect(requestsOf(queue.proxy, 'SendMessageBatch')).toBe(1)
   })
 
-  it('sends again what was throttled or failed alone, and nothing else', async () => {
+  it('resends only entries that were throttled or failed individually', async () => {
     await using queue = await arrangeQueue(sqs)
     queue.proxy.meet(
       'SendMessageBatch',
@@ -138,7 +138,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     expect(sent).toEqual([['a', 'b', 'c'], ['a', 'b', 'c'], ['a', 'b', 'c'], ['b']])
   })
 
-  it('is never certain again of a message whose first answer was lost', async () => {
+  it('keeps a message ambiguous if its first attempt failed with a server error', async () => {
     await using queue = await arrangeQueue(sqs, { options: { publishTimeoutMs: 1000 } })
     queue.proxy.meet('SendMessageBatch', withEntry('0', { Code: 'InternalError', SenderFault: false }))
     queue.proxy.meet('SendMessageBatch', { kind: 'refuse', status: 400, code: 'InvalidMessageContents' })
@@ -146,7 +146,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
   })
 
   it.each(['InvalidMessageContents', 'RequestThrottled'])(
-    'is not certain of a message that met %s in a request which the client repeated',
+    'reports a message as ambiguous after %s in a request that the client retried',
     async (Code) => {
       await using queue = await arrangeQueue(sqs)
       const transport = queue.connect({ clientOptions: { ...sqsSettings(queue.proxy.url), maxAttempts: 2 } })
@@ -163,7 +163,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     },
   )
 
-  it('sends each message alone where all were refused because of one', async () => {
+  it('resends each message separately if one caused the whole batch to be refused', async () => {
     await using queue = await arrangeQueue(sqs)
     queue.proxy.meet(
       'SendMessageBatch',
@@ -178,7 +178,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     expect((await queue.count()).ready).toBe(2)
   })
 
-  it('gives up what waits for a throttled queue when the transport is closed', async () => {
+  it('abandons publishes waiting for a throttled queue when the transport is closed', async () => {
     await using queue = await arrangeQueue(sqs, { options: { publishTimeoutMs: 20_000 } })
     queue.proxy.always('SendMessageBatch', { kind: 'refuse', status: 400, code: 'RequestThrottled' })
     const publishing = outcomesOf(queue, [queue.message('a')])
@@ -191,13 +191,13 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     await using queue = await arrangeQueue(sqs)
     expect(await outcomesOf(queue, [queue.message('a')])).toEqual(['confirmed'])
     await queue.proxy[Symbol.asyncDispose]()
-    // Each socket of before may take a message along, which nobody can know the end of.
+    // Each previously opened socket may still take one message, whose outcome is then ambiguous.
     const sockets = ['first', 'second', 'third']
     for (const id of sockets) await outcomesOf(queue, [queue.message(id)])
     expect(await outcomesOf(queue, [queue.message('b')])).toEqual(['unavailable CONNECTION_LOST'])
   })
 
-  it('makes a repeated publish to a FIFO queue invisible', async () => {
+  it('deduplicates a repeated publish to a FIFO queue', async () => {
     await using queue = await arrangeQueue(sqs, { fifo: true })
     queue.proxy.meet('SendMessageBatch', { kind: 'lose' })
     const message = queue.message('once', { orderingKey: 'order 7' })
@@ -207,7 +207,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
   })
 
   it.each([{ deduplicationId: null }, { contentType: null }])(
-    'rejects alone a message with %j, also behind another of its key',
+    'rejects only the message with %j, even behind another of its key',
     async (wrong) => {
       await using queue = await arrangeQueue(sqs, { fifo: true })
       const messages = [
@@ -219,7 +219,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     },
   )
 
-  it("publishes as nobody's where fairShareOf answers no text", async () => {
+  it('publishes without a message group if fairShareOf returns no string', async () => {
     await using queue = await arrangeQueue(sqs, { options: { fairShareOf: () => null as never } })
     expect(await outcomesOf(queue, [queue.message('a')])).toEqual(['confirmed'])
   })
@@ -238,7 +238,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     expect(warnings).toEqual([expect.stringContaining('fairShareOf threw')])
   })
 
-  it('names on a standard queue whose message it is, and sends it also where that cannot be told', async () => {
+  it('sets the fair-queue group on a standard queue, and still sends a message whose group is unknown', async () => {
     await using queue = await arrangeQueue(sqs)
     const ofTenant = (id: string, tenant: string): OutboundMessage =>
       queue.message(id, { headers: { 'tenant-id': tenant } })

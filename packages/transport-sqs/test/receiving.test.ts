@@ -8,7 +8,7 @@ import { until } from './support/until.ts'
 const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 1500 }
 
 await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
-  it('keeps what is held, and what waits for a free handler, from everybody else', async () => {
+  it('keeps in-flight and prefetched messages hidden from other consumers', async () => {
     await using queue = await arrangeQueue(sqs, { options })
     const { transport, proxy, name } = queue
     await transport.publisher.publish(Array.from({ length: 5 }, (_, index) => queue.message(String(index))))
@@ -63,7 +63,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     expect(subscription.state).toBe('consuming')
   })
 
-  it('deletes again what was not deleted, and only that', async () => {
+  it('retries only the deletes that failed', async () => {
     await using queue = await arrangeQueue(sqs, { options })
     const { transport, proxy, name } = queue
     await transport.publisher.publish(['a', 'b', 'c'].map((id) => queue.message(id)))
@@ -109,7 +109,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     expect(ready + hidden).toBe(left)
   })
 
-  it('holds what a pause finds on its way, so that pauses cost no receives', async () => {
+  it('holds messages that arrive during a pause, so that pauses do not raise the receive count', async () => {
     await using queue = await arrangeQueue(sqs, { options: { ...options, receiveWaitMs: 20_000 } })
     const { transport, proxy, name } = queue
     const deliveries: Delivery[] = []
@@ -142,7 +142,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     expect(await queue.count()).toEqual({ ready: 1, hidden: 0 })
   })
 
-  it('receives for sixty subscriptions at a time, and settles while publishes stand still', async () => {
+  it('receives for sixty subscriptions at a time, and settles while publishes hang', async () => {
     await using queue = await arrangeQueue(sqs, {
       options: { receiveWaitMs: 20_000, requestTimeoutMs: 20_000, maxConcurrentPublishes: 60 },
     })

@@ -15,41 +15,44 @@ function missing(name: string, message: string): () => Promise<never> {
 
 await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sqs }) => {
   it.each<[string, SqsTransportOptions['clientOptions'], string | undefined, string]>([
-    ['a region', { region: missing('Error', 'Region is missing') }, undefined, 'name a region'],
+    ['a region', { region: missing('Error', 'Region is missing') }, undefined, 'set a region'],
     [
       'credentials',
       { credentials: missing('CredentialsProviderError', `none for ${secret}`) },
       undefined,
-      'name credentials',
+      'set credentials',
     ],
     ['valid credentials', {}, 'InvalidClientTokenId', 'credentials are not valid'],
-    ['a right', {}, 'AccessDenied', 'a right is missing'],
-  ])('says that it needs %s, once, and never in the words of others', async (_, given, code, expected) => {
-    await using queue = await arrangeQueue(sqs)
-    if (code !== undefined) queue.proxy.always('GetQueueUrl', { kind: 'refuse', status: 400, code })
-    const lines: LogFields[] = []
-    const nothing = (): void => undefined
-    const warn = (_text: string, fields: LogFields = {}): void => {
-      lines.push(fields)
-    }
-    await using transport = sqsTransport({
-      clientOptions: { ...sqsSettings(queue.proxy.url), ...given },
-      logger: { debug: nothing, info: nothing, warn, error: warn },
-    })
-    const subscribing = transport.consumer.subscribe({ source: queue.name, maxInFlight: 1 }, nothing)
-    await expect(subscribing).rejects.toThrow(expected)
-    for (const id of ['a', 'b', 'c']) {
-      const [outcome] = await transport.publisher.publish([queue.message(id)])
-      expect(['rejected', 'unavailable']).toContain(outcome?.status)
-    }
-    expect(lines).toEqual([{ queue: queue.name, reason: expect.stringContaining(expected) }])
-    expect(JSON.stringify(lines)).not.toContain(secret)
-  })
+    ['a permission', {}, 'AccessDenied', 'a permission is missing'],
+  ])(
+    'logs once that it needs %s, without quoting the SDK or the service',
+    async (_, given, code, expected) => {
+      await using queue = await arrangeQueue(sqs)
+      if (code !== undefined) queue.proxy.always('GetQueueUrl', { kind: 'refuse', status: 400, code })
+      const lines: LogFields[] = []
+      const nothing = (): void => undefined
+      const warn = (_text: string, fields: LogFields = {}): void => {
+        lines.push(fields)
+      }
+      await using transport = sqsTransport({
+        clientOptions: { ...sqsSettings(queue.proxy.url), ...given },
+        logger: { debug: nothing, info: nothing, warn, error: warn },
+      })
+      const subscribing = transport.consumer.subscribe({ source: queue.name, maxInFlight: 1 }, nothing)
+      await expect(subscribing).rejects.toThrow(expected)
+      for (const id of ['a', 'b', 'c']) {
+        const [outcome] = await transport.publisher.publish([queue.message(id)])
+        expect(['rejected', 'unavailable']).toContain(outcome?.status)
+      }
+      expect(lines).toEqual([{ queue: queue.name, reason: expect.stringContaining(expected) }])
+      expect(JSON.stringify(lines)).not.toContain(secret)
+    },
+  )
 
   it.each([
     ['accept', 'DeleteMessageBatch'],
     ['returnToQueue', 'ChangeMessageVisibilityBatch'],
-  ] as const)('says once that it has no right to %s', async (settle, action) => {
+  ] as const)('logs once that it lacks the permission for %s', async (settle, action) => {
     const lines: unknown[] = []
     const logger = { ...silentLogger, warn: (_: string, fields?: LogFields) => void lines.push(fields) }
     await using queue = await arrangeQueue(sqs, { options: { logger } })
@@ -62,13 +65,13 @@ await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sq
     await until('both answers', () => answers.length === 2)
     expect(answers).toEqual(['unknown', 'unknown'])
     expect(lines).toEqual([
-      { source: queue.name, action, reason: expect.stringContaining('a right is missing'), count: 1 },
+      { source: queue.name, action, reason: expect.stringContaining('a permission is missing'), count: 1 },
     ])
     await queue.transport.close()
     expect(lines[1]).toMatchObject({ action, count: expect.any(Number) })
   })
 
-  it('keeps what it knows of a queue while SQS fails', async () => {
+  it('keeps cached queue attributes while SQS fails', async () => {
     await using queue = await arrangeQueue(sqs, { attributes: { MaximumMessageSize: '2048' } })
     await queue.transport.probe(queue.name)
     queue.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 500, code: 'InternalError' })

@@ -81,7 +81,7 @@ function arrange(): Arranged {
 }
 
 describe('a held message', () => {
-  it('is extended long before its time is over, for at most twelve hours in all', async () => {
+  it('is extended well before its visibility timeout expires, for at most twelve hours in all', async () => {
     const { clock, hold, sent, warnings } = arrange()
     const held = hold()
     let endsAtMs = timeoutMs
@@ -98,7 +98,7 @@ describe('a held message', () => {
     expect(warnings).toHaveLength(1)
   })
 
-  it('is extended again after an extension that failed, and never once its time is over', async () => {
+  it('is extended again after a failed extension, but never after its visibility timeout has expired', async () => {
     const { clock, hold, sent, answers, warnings } = arrange()
     hold()
     answers.push(() => Promise.reject(new Error('no connection')))
@@ -149,7 +149,7 @@ describe('a settlement', () => {
     expect(await removing).toBe('unknown')
   })
 
-  it('is unknown where the handle was lost before, although the queue says yes', async () => {
+  it('is unknown where the handle was lost before, even if SQS reports success', async () => {
     const { clock, hold, settlements, answers, warnings } = arrange()
     const held = hold()
     answers.push(() => Promise.resolve(refused))
@@ -160,7 +160,7 @@ describe('a settlement', () => {
     expect(await removing).toBe('unknown')
   })
 
-  it('returns nothing that is hidden no more: an old handle could uncover it for a third consumer', async () => {
+  it('does not requeue a visible message: an old handle could expose it to a third consumer', async () => {
     const { clock, hold, settlements, answers, sent } = arrange()
     const held = hold()
     answers.push(() => Promise.resolve(refused))

@@ -6,7 +6,7 @@ import { dedupRetentionCases } from './cases/retention.ts'
 import { dedupTransactionCases } from './cases/transactions.ts'
 import type { DedupFixture } from './dedup-fixture.ts'
 
-/** How a dedup store joins its suite. */
+/** Options for running the suite against a dedup store. */
 export type DedupBinding = SuiteBinding<DedupFixture, StoreCapabilities>
 
 /** Binds the suite of dedup stores: what deduplication without an inbox relies on, case by case. */

@@ -2,7 +2,7 @@ import type { DedupStore } from '@litebus/core/adapter'
 import type { ConformanceCase } from '../frame/suite.ts'
 import type { CallersTransaction, StoreCapabilities } from '../store/store-fixture.ts'
 
-/** What a dedup store brings to its suite: a fresh, empty storage. */
+/** The fixture of the dedup suite: a fresh, empty storage. */
 export interface DedupFixture<TTransaction = unknown> {
   /** The store. */
   readonly store: DedupStore<TTransaction>
@@ -14,7 +14,7 @@ export interface DedupFixture<TTransaction = unknown> {
   readonly withoutTransaction: () => Promise<TTransaction>
   /** Lets this much time pass for the store: advances an injected clock, or waits. */
   readonly pass: (ms: number) => Promise<void>
-  /** A second store on the same data whose caller's clock is off by this much; with `separateClock`. */
+  /** A second store on the same data whose caller's clock is off by this much. Needed with `separateClock`. */
   readonly skewed?: (offsetMs: number) => Promise<DedupStore<TTransaction>>
 }
 

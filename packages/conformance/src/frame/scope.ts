@@ -1,12 +1,12 @@
 /** Owns what a case opens; everything is disposed in reverse order when the case ends, also when it fails. */
 export interface Scope {
-  /** Disposes `resource` when the case ends, and hands it through. */
+  /** Returns `resource`, and disposes it when the case ends. */
   use<T extends AsyncDisposable>(resource: T): T
   /** Runs `dispose` when the case ends. */
   defer(dispose: () => Promise<void> | void): void
 }
 
-/** Runs `work` with a scope of its own; what fails in `work` comes before what fails in disposal. */
+/** Runs `work` in a new scope. An error from `work` takes precedence over an error from disposal. */
 export async function withScope(work: (scope: Scope) => Promise<void>): Promise<void> {
   const disposers: (() => Promise<void> | void)[] = []
   const faults: unknown[] = []

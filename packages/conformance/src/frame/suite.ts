@@ -1,6 +1,6 @@
 import { withScope, type Scope } from './scope.ts'
 
-/** One promise of a port, as a test. */
+/** One guarantee of a port, as a test. */
 export interface ConformanceCase<TFixture, TCapabilities> {
   /** Which concern of the port it belongs to; one file each. */
   readonly concern: string
@@ -16,11 +16,11 @@ export interface ConformanceCase<TFixture, TCapabilities> {
 
 /** A case bound to an adapter: what a test runner registers. */
 export interface BoundCase {
-  /** Concern and sentence. */
+  /** The concern and the case title. */
   readonly title: string
   /** Longest run in milliseconds. */
   readonly timeoutMs: number
-  /** Opens a fixture, runs, disposes; rejects when the adapter breaks the promise. */
+  /** Opens a fixture, runs, disposes; rejects when the adapter violates the guarantee. */
   readonly run: () => Promise<void>
 }
 
@@ -34,7 +34,7 @@ export interface BoundSuite {
   readonly ruledOut: readonly { readonly title: string; readonly capability: string }[]
 }
 
-/** How an adapter joins a suite. */
+/** Options for running a suite against an adapter. */
 export interface SuiteBinding<TFixture, TCapabilities> {
   /** Name of the adapter in the output. */
   readonly adapter: string

@@ -19,7 +19,7 @@ import { unawaitedWriteCases } from './cases/unawaited-writes.ts'
 import { workSignalCases } from './cases/work-signal.ts'
 import type { StoreCapabilities, StoreFixture, StoreSuiteOptions } from './store-fixture.ts'
 
-/** How a store joins its suite. */
+/** Options for running the suite against a store. */
 export type StoreBinding = SuiteBinding<StoreFixture, StoreCapabilities>
 
 /** Binds the suite of message stores: what every store of LiteBus promises, case by case. */

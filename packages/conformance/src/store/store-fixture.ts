@@ -18,7 +18,7 @@ export interface CallersTransaction<TTransaction = unknown> {
   rollback(): Promise<void>
 }
 
-/** What a store brings to its suite: a fresh, empty storage. */
+/** The fixture of the store suite: a fresh, empty storage. */
 export interface StoreFixture<TTransaction = unknown> extends StorePair<TTransaction> {
   /** A second storage on the same data, as another process would have it. */
   another(): Promise<StorePair<TTransaction>>
@@ -28,9 +28,9 @@ export interface StoreFixture<TTransaction = unknown> extends StorePair<TTransac
   withoutTransaction(): Promise<TTransaction>
   /** Lets this much time pass for the store: advances an injected clock, or waits. */
   pass(ms: number): Promise<void>
-  /** Monotonic milliseconds of the time that `pass` lets pass. */
+  /** The monotonic time that `pass` advances, in milliseconds. */
   now(): number
-  /** A second storage on the same data whose caller's clock is off by this much; with `separateClock`. */
+  /** A second storage on the same data whose caller's clock is off by this much. Needed with `separateClock`. */
   skewed?(offsetMs: number): Promise<StorePair<TTransaction>>
 }
 

@@ -43,14 +43,14 @@ export function aRequest(over: Partial<LeaseRequest> = {}): LeaseRequest {
   return { owner: 'worker-1', limit: 100, leaseMs: 60_000, maxAttempts: 5, ...over }
 }
 
-/** Leases until nothing more comes; calls may answer in portions. */
+/** Leases until no messages are left; one call may return only some. */
 export async function leaseAll(
   store: MessageStore,
   over: Partial<LeaseRequest> = {},
 ): Promise<LeasedEnvelope[]> {
   const taken: LeasedEnvelope[] = []
   for (let idle = 0, calls = 0; idle < 3; calls += 1) {
-    // A store that gives the same again and again would keep the case from ever ending.
+    // A store that keeps returning the same messages would make the case loop forever.
     ok(calls < 500, 'expected leases to come to an end')
     const { envelopes } = await store.lease(aRequest(over))
     taken.push(...envelopes)
@@ -129,7 +129,7 @@ export function at<T>(list: readonly T[], index: number): T {
   return element
 }
 
-/** Expects a rejection with one of the codes and answers the error. */
+/** Expects a rejection with one of the codes and returns the error. */
 export async function rejects(
   work: Promise<unknown>,
   ...codes: readonly LiteBusErrorCode[]

@@ -36,7 +36,7 @@ export interface ForeignMessage {
   readonly messageId?: string
 }
 
-/** One isolated place at a broker. Everything that it opens is disposed by the scope that it was opened with. */
+/** An isolated namespace at a broker. Its scope disposes everything that it opens. */
 export interface TransportFixture {
   /** Creates an empty destination. Cases create what they need before they connect. */
   createDestination(kind: DestinationKind): Promise<TestDestination>

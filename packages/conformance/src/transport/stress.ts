@@ -2,7 +2,7 @@ import type { BoundCase } from '../frame/suite.ts'
 
 const copies = 3
 
-/** A case three times at once, each copy with a fixture of its own: faults of one do not reach the others. */
+/** Runs three copies of a case concurrently, each with its own fixture, so that their faults stay isolated. */
 export function stressed(entry: BoundCase): BoundCase {
   return {
     title: `${entry.title}, ${String(copies)} times at once`,

@@ -20,7 +20,7 @@ import type { TransportFixture, TransportProfile } from './fixture.ts'
 import { stressCases } from './cases/stress.ts'
 import { stressed } from './stress.ts'
 
-/** How a transport joins the suite. */
+/** Options for running the suite against a transport. */
 export interface TransportBinding extends Omit<
   SuiteBinding<TransportFixture, TransportProfile>,
   'capabilities'
@@ -31,7 +31,7 @@ export interface TransportBinding extends Omit<
   readonly stress?: boolean
 }
 
-/** Binds the transport suite: every promise of the transport port that the declaration does not rule out. */
+/** Binds the transport suite: every guarantee of the transport port that the declaration does not rule out. */
 export function transportConformance(binding: TransportBinding): BoundSuite {
   const cases = [
     ...declarationCases(binding.profile.kinds),

@@ -9,19 +9,21 @@ import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } f
 /** Declarations that the broker refused, by queue or exchange. */
 export type TopologyProblems = ReadonlyMap<string, TopologyMismatchError>
 
-/** What of a topology is asked for. */
+/** Selects the part of a topology to apply. */
 export interface TopologyPart {
-  /** Nothing but what has these names. */
+  /** Applies only the queues and exchanges with these names. */
   readonly only?: ReadonlySet<string>
-  /** Nothing that has one of these names. */
+  /** Skips the queues and exchanges with these names. */
   readonly without: TopologyProblems
-  /** Queues that belong to another connection, which alone may use them, are left out. */
+  /** Skips exclusive queues, which belong to the other connection. */
   readonly withoutExclusive: boolean
   /** The broker answered a declaration by closing the connection. */
   readonly onRefusedByLoss: (name: string, problem: TopologyMismatchError) => void
 }
 
-/** Declares or verifies the topology, each thing on its own: one mismatch does not hide or stop the others. */
+/**
+ * Declares or verifies each part of the topology separately, so that one mismatch does not hide or block the others.
+ */
 export async function applyTopology(
   driver: AmqpDriverConnection,
   topology: AmqpTopology,
@@ -75,7 +77,9 @@ export async function applyTopology(
   return problems
 }
 
-/** The exchanges and bindings by which messages come to a queue: they are gone, or lead nowhere, once it was deleted. */
+/**
+ * The exchanges and bindings that route to a queue. Deleting the queue removes them or leaves them without a target.
+ */
 export function waysTo({ exchanges = [], bindings = [] }: AmqpTopology, queue: string): AmqpTopology {
   const ways = new Set(bindings.filter((binding) => binding.queue === queue))
   const passed = new Set([...ways].map(({ exchange }) => exchange))
@@ -124,10 +128,11 @@ export function explainRefusal(name: string, close: ServerClose, cause: unknown)
     close.code === 403
       ? 'grant the user permission to configure it, or use topology.mode verify'
       : (close.code ?? 0) >= 500
-        ? 'it closes the connection over that, so that this is left out for some minutes; correct the declaration, or look into the log of the broker'
+        ? 'this makes the broker close the connection, so the declaration is skipped for a few minutes; ' +
+          'correct it, or check the broker log'
         : 'declare it in topology, or create it at the broker'
   return new TopologyMismatchError(
-    `expected the broker to agree to what is declared for ${name}, found: ${close.text}; ${advice}`,
+    `expected the broker to accept the declaration of ${name}, found: ${close.text}; ${advice}`,
     { cause },
   )
 }

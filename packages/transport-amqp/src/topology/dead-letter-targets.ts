@@ -8,9 +8,9 @@ const builtInTypes: Readonly<Record<string, string>> = {
 }
 
 /**
- * The queues that take what a queue discards, as far as the topology says it: by name through the default exchange, or
- * by the bindings that are declared. None where a routing key of the message, an undeclared binding or a kind of exchange
- * that cannot be followed decides.
+ * A queue's dead-letter target queues according to the topology: by name through the default exchange, or through
+ * declared bindings. Empty if routing depends on the message's routing key, an undeclared binding or an unsupported
+ * exchange type.
  */
 export function deadLetterTargets(topology: AmqpTopology, { deadLetter }: AmqpQueue): readonly string[] {
   if (deadLetter === undefined) return []
@@ -22,7 +22,7 @@ export function deadLetterTargets(topology: AmqpTopology, { deadLetter }: AmqpQu
 interface Step {
   readonly exchange: string
   readonly routingKey: string | undefined
-  /** Exchanges before it: bindings may go in circles. */
+  /** Exchanges already visited, since bindings may form cycles. */
   readonly passed: readonly string[]
 }
 

@@ -15,7 +15,7 @@ export interface DeadLetters {
    */
   areKept(queue: AmqpQueue | undefined): boolean
   /**
-   * Looks for the queues that take what this one discards, and declares or verifies what leads to them.
+   * Checks that this queue's dead-letter targets exist, and declares or verifies the routes to them.
    *
    * @throws TopologyMismatchError when none of them exists, or their exchange does not.
    */
@@ -24,20 +24,20 @@ export interface DeadLetters {
   lookAgain(driver: AmqpDriverConnection, queue: AmqpQueue | undefined): Promise<void>
 }
 
-/** What it works with. */
+/** Dependencies and settings. */
 export interface DeadLettersOptions {
   /** What is declared. */
   readonly topology: AmqpTopology
-  /** What the broker did not agree to for one of these names. */
+  /** The broker's refusal of a declaration with one of these names, if any. */
   readonly problemOf: (names: readonly string[]) => TopologyMismatchError | undefined
   /** Where log lines go. */
   readonly logger: Logger
 }
 
-/** `exclusive`: it is there, and only the connection that declared it may bind it. */
+/** `exclusive`: the queue exists, but only the connection that declared it may bind it. */
 type Sight = 'there' | 'exclusive' | 'missing' | 'unseen'
 
-/** Starts without having looked. */
+/** Creates the tracker; no target has been checked yet. */
 export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOptions): DeadLetters {
   const seen = new Map<string, Sight>()
   /** Checks in progress, shared because many deliveries may be discarded at once. */
@@ -52,7 +52,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       if (close.isExclusive) return 'exclusive'
       if (close.queueMissing) return 'missing'
       if (close.code === undefined) throw error
-      logger.warn('the queue for dead letters cannot be looked at, and does not count as one', {
+      logger.warn('the dead-letter queue cannot be checked, so it does not count as a dead-letter target', {
         target,
         code: close.code,
         reason: close.text,
@@ -98,7 +98,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
     areKept(queue) {
       if (queue?.deadLetter === undefined) return false
       const { exchange = '', strategy } = queue.deadLetter
-      // The source keeps it until something has taken it.
+      // The source queue keeps a dead letter until a target has accepted it.
       if (strategy === 'at-least-once') return true
       if (problemOf([exchange]) !== undefined) return false
       return deadLetterTargets(topology, queue).some(

@@ -1,22 +1,22 @@
 import type { AmqpDriverConnection } from '../driver.ts'
 import { queueArguments, type AmqpQueue } from './topology.ts'
 
-/** The limit of deliveries that the server sets by itself, which no declaration shows. */
+/** The server's default delivery limit, which appears in no declaration. */
 export interface DefaultLimit {
-  /** Reads the version of the server that a new connection leads to. */
+  /** Reads the server version from a new connection. */
   see(driver: AmqpDriverConnection): void
-  /** The limit of a queue that declares none; undefined where there is none, or as long as no server was seen. */
+  /** The default limit of a queue that declares none; undefined if there is none, or before the first connection. */
   of(queue: AmqpQueue | undefined): number | undefined
-  /** The same where a server that does not tell its version may have such a limit too. */
+  /** Like `of`, but assumes that a server of unknown version has a default limit. */
   atWorst(queue: AmqpQueue): number | undefined
 }
 
 /** Since RabbitMQ 4.0, for quorum queues. */
 const limitSince4 = 20
 
-/** Starts without having seen a server. */
+/** Creates the tracker; the server version is unknown until `see` is called. */
 export function createDefaultLimit(): DefaultLimit {
-  /** Undefined until a server was seen, and 0 where that did not tell. */
+  /** Undefined before the first connection; 0 if the server reported no version. */
   let major: number | undefined
   const limitOf = (queue: AmqpQueue, version: number): number | undefined =>
     queue.kind !== 'classic' && version >= 4 && queueArguments(queue)['x-delivery-limit'] === undefined

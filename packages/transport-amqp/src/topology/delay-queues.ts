@@ -1,7 +1,7 @@
 import type { OutboundMessage } from '@litebus/core/adapter'
 import type { AmqpQueue, AmqpTopology } from './topology.ts'
 
-/** Most delays of one queue: each of them is a replicated queue at the broker. */
+/** Maximum delays per queue: each needs a replicated queue at the broker. */
 export const maxDelays = 32
 
 /** The queue in which messages for `queue` wait for `delayMs`. */
@@ -10,9 +10,9 @@ export function delayQueueName(queue: string, delayMs: number): string {
 }
 
 /**
- * The queues behind `delays`, one for each: messages expire at the head of a queue only, so that different delays in
- * one queue would hold each other up. The way back is dead-lettering at least once, which keeps a message until its
- * target has it and needs a queue that refuses publishes when it is full.
+ * One queue per delay: messages expire only at the head of a queue, so different delays in one queue would block each
+ * other. Expired messages move to the target by at-least-once dead-lettering, which keeps a message until the target
+ * has it and requires the `reject-publish` overflow mode.
  */
 function delayQueues({ name, delays = [] }: AmqpQueue): readonly AmqpQueue[] {
   return delays.map((delayMs) => ({
@@ -24,12 +24,12 @@ function delayQueues({ name, delays = [] }: AmqpQueue): readonly AmqpQueue[] {
   }))
 }
 
-/** Every queue of a topology, those behind `delays` included. */
+/** Every queue of a topology, including delay queues. */
 export function allQueues({ queues = [] }: AmqpTopology): readonly AmqpQueue[] {
   return queues.flatMap((queue) => [queue, ...delayQueues(queue)])
 }
 
-/** The destination, or the queue in which a message waits on its way there; undefined where there is no such delay. */
+/** The destination, or the delay queue for a delayed message; undefined if no declared delay fits. */
 export function waitingPlace(
   { queues = [] }: AmqpTopology,
   { destination, routingKey, delayMs = 0 }: Pick<OutboundMessage, 'destination' | 'routingKey' | 'delayMs'>,

@@ -4,9 +4,9 @@ import type { Clock, TopologyMismatchError } from '@litebus/core'
  * Declarations that made the broker close the connection. Repeating them on each reconnect would keep it from opening.
  */
 export interface HarmfulDeclarations {
-  /** What is left out for now, by queue or exchange. */
+  /** Declarations that are currently skipped, by queue or exchange name. */
   current(): ReadonlyMap<string, TopologyMismatchError>
-  /** The connection ended when this was declared. */
+  /** Records that this declaration made the broker close the connection. */
   ended(name: string, problem: TopologyMismatchError): void
 }
 
@@ -15,7 +15,7 @@ const endsToBlame = 2
 /** How long a declaration is skipped, in milliseconds; the broker may have been fixed by then. */
 const leftOutMs = 5 * 60_000
 
-/** Starts without any. */
+/** Creates an empty cache. */
 export function createHarmfulDeclarations(clock: Pick<Clock, 'monotonic'>): HarmfulDeclarations {
   const known = new Map<
     string,

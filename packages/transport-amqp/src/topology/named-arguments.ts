@@ -21,13 +21,10 @@ const deadLetterOptions: Readonly<Record<string, string>> = {
   'x-dead-letter-strategy': 'strategy',
 }
 
-/**
- * The same queue, with options in place of those arguments: what is checked and promised for an option holds for the
- * argument too.
- */
+/** Converts those arguments to their equivalent options, so that the same checks and guarantees apply to both. */
 export function withNamedArguments(queue: AmqpQueue): AmqpQueue {
   const given = queue.arguments ?? {}
-  // Without an exchange the others mean nothing, and the broker says so.
+  // The other dead-letter arguments need an exchange; without one the broker refuses them.
   const hasDeadLetter = queue.deadLetter !== undefined || isText(given['x-dead-letter-exchange'])
   const further: Record<string, unknown> = {}
   const named: Record<string, unknown> = {}

@@ -24,7 +24,7 @@ export interface TopologyState {
   askSoon(driver: AmqpDriverConnection | undefined, names: readonly string[]): void
 }
 
-/** What it works with. */
+/** Dependencies and settings. */
 export interface TopologyStateOptions {
   /** What the broker should hold. */
   readonly topology: AmqpTopology
@@ -32,14 +32,14 @@ export interface TopologyStateOptions {
   readonly connectTimeoutMs: number
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
 /** Minimum interval between rechecks triggered by publishes, in milliseconds. */
 const askAgainMs = 1000
 
-/** Starts without having asked. */
+/** Creates the state; nothing has been declared or verified yet. */
 export function createTopologyState(options: TopologyStateOptions): TopologyState {
   const { topology, connectTimeoutMs: limitMs, clock, logger } = options
   let problems: TopologyProblems = new Map()
@@ -65,7 +65,7 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     const others = [...problems].filter(([name]) => !only.has(name))
     problems = new Map([...others, ...found])
     for (const name of only) {
-      if (!found.has(name)) logger.info('the broker agrees to what is declared now', { name })
+      if (!found.has(name)) logger.info('the broker now accepts the declaration', { name })
     }
   }
   return {

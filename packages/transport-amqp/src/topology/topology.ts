@@ -28,9 +28,9 @@ export interface AmqpQueue {
   readonly deadLetter?: AmqpDeadLetter
   /** Redeliveries after which a message is discarded; quorum only. @defaultValue none up to server 3, 20 from 4 */
   readonly deliveryLimit?: number
-  /** Most messages. It is soft under pipelining: more may be taken before the first refusal. */
+  /** Maximum number of messages. A soft limit: pipelined publishes may exceed it before the first refusal. */
   readonly maxLength?: number
-  /** Most bytes of bodies. */
+  /** Maximum total size of message bodies, in bytes. */
   readonly maxLengthBytes?: number
   /** What a full queue does. @defaultValue 'drop-head', the broker's own */
   readonly overflow?: 'drop-head' | 'reject-publish' | 'reject-publish-dlx'
@@ -41,16 +41,17 @@ export interface AmqpQueue {
   /** Highest priority; classic only, refused on quorum queues. */
   readonly maxPriority?: number
   /**
-   * Keeps the order of its messages, and of each ordering key, however many instances consume: one of them gets everything,
-   * the others stand by. Sets `singleActiveConsumer`, and for a quorum queue a `deliveryLimit` that is never reached, since
-   * without one it puts returned messages at its tail. @defaultValue false
+   * Preserves message order, and so the order of each ordering key, with any number of consumers: one receives
+   * everything and the others stand by. Sets `singleActiveConsumer`. For a quorum queue it also sets a `deliveryLimit`
+   * that is never reached, since without a limit requeued messages go to the tail. @defaultValue false
    */
   readonly ordered?: boolean
   /** One consumer at a time, the others stand by. @defaultValue as `ordered` says */
   readonly singleActiveConsumer?: boolean
   /**
-   * Delays in milliseconds that a publish to this queue may ask for, at most 32. A publish waits in the shortest one that
-   * is long enough, in a quorum queue named `{name}.delay.{milliseconds}`, and comes here afterwards. @defaultValue none
+   * Delays in milliseconds that a publish to this queue may ask for, at most 32. A publish waits in the shortest one
+   * that is long enough, in a quorum queue named `{name}.delay.{milliseconds}`, and then moves to this queue.
+   * @defaultValue none
    */
   readonly delays?: readonly number[]
   /** Further arguments, passed through; they may not repeat those above. */
@@ -67,9 +68,9 @@ export interface AmqpExchange {
   readonly durable?: boolean
   /** Deleted after its last binding. @defaultValue false */
   readonly autoDelete?: boolean
-  /** Takes no publishes, only bindings. @defaultValue false */
+  /** Accepts no direct publishes, only messages routed from other exchanges. @defaultValue false */
   readonly internal?: boolean
-  /** Exchange that takes what this one cannot route. */
+  /** Exchange that receives the messages this one cannot route. */
   readonly alternateExchange?: string
   /** Further arguments, passed through. */
   readonly arguments?: Readonly<Record<string, unknown>>
@@ -92,8 +93,8 @@ export interface AmqpBinding {
 /** What the broker should hold. */
 export interface AmqpTopology {
   /**
-   * `assert` declares everything on every new connection; `verify` only looks whether it exists, which needs no
-   * permission to configure but cannot see arguments. @defaultValue 'assert'
+   * `assert` declares everything on every new connection. `verify` only checks existence, which needs no configure
+   * permission but cannot check arguments. @defaultValue 'assert'
    */
   readonly mode?: 'assert' | 'verify'
   /** Queues. */
@@ -104,7 +105,7 @@ export interface AmqpTopology {
   readonly bindings?: readonly AmqpBinding[]
 }
 
-/** Redeliveries that no message reaches: the largest number that every version takes. */
+/** An effectively infinite delivery limit: the largest value that every server version accepts. */
 const unreachedLimit = 2_147_483_647
 
 /** Arguments of the declaration of a queue, in the names of the broker. */
@@ -131,8 +132,8 @@ export function queueArguments(queue: AmqpQueue): Record<string, unknown> {
 }
 
 /**
- * Whether a queue keeps its order. Seen on 3.10: a quorum queue without a delivery limit puts a returned message at its
- * tail, not at its place.
+ * Whether a queue preserves order. Observed on 3.10: a quorum queue without a delivery limit requeues a message at the
+ * tail, not at its original position.
  */
 export function keepsItsOrder(queue: AmqpQueue): boolean {
   const returnsInPlace = queue.kind === 'classic' || queueArguments(queue)['x-delivery-limit'] !== undefined

@@ -102,7 +102,8 @@ export async function openAmqpFixture(
       async cancelConsumers(source) {
         const before = cancelled
         await channel.deleteQueue(source)
-        // Seen on 3.10: a quorum queue declared again before its consumers were told keeps them, and serves none.
+        // Observed on 3.10: a quorum queue redeclared before its consumers were cancelled keeps them but delivers
+        // nothing.
         await untilTrue(() => cancelled > before)
         const queue = queues.find(({ name }) => name === source)
         if (queue !== undefined) await declare(queue)

@@ -17,7 +17,7 @@ function closeFrame(code: number, text: string): Buffer {
   return Buffer.concat([header, payload, Buffer.from([0xce])])
 }
 
-/** A wire to a broker that closes its first connection in the same packet in which it opens it. */
+/** A proxy that sends the close of its first connection in the same packet as the open-ok. */
 export async function startClosingProxy(
   url: string,
   code: number,

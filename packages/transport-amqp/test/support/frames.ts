@@ -1,7 +1,7 @@
 /** A method that a client sent, with the number of the delivery that a settlement names. */
 export interface ClientMethod {
   readonly name: 'basic.ack' | 'basic.nack' | 'basic.reject' | 'other'
-  /** Numbers of its class and itself, as in `60.80`. */
+  /** Class id and method id, as in `60.80`. */
   readonly id: string
   readonly channel: number
   readonly deliveryTag: bigint | undefined

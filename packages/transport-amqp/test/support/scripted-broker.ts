@@ -6,7 +6,7 @@ import type {
   AmqpDriverMessage,
 } from '@litebus/transport-amqp'
 
-/** What the broker is asked. */
+/** A request to the broker. */
 export interface Question {
   /** Method of the channel. */
   readonly method: string
@@ -23,7 +23,7 @@ export interface Refusal {
   readonly text: string
 }
 
-/** A broker of another version than the tests have, which answers as its documentation says. */
+/** Simulates a broker version that the tests do not run, following its documentation. */
 export interface ScriptedBroker {
   /** Opens a connection. */
   connect(): Promise<AmqpDriverConnection>
@@ -42,7 +42,7 @@ export interface ScriptedBroker {
   cancelConsumer(): void
 }
 
-/** Starts one; `refuse` answers what it does not agree to. */
+/** Starts a scripted broker; `refuse` decides which requests it refuses. */
 export function scriptBroker({
   version,
   refuse = () => undefined,
@@ -71,7 +71,7 @@ export function scriptBroker({
         channel.emit('close')
         return Promise.reject(error)
       }
-      // In the order of the client: its channels end first, and know nothing of the reason.
+      // Same order as amqplib: channels close first, without a reason.
       const ended = Promise.reject<T>(new Error('Channel ended, no reply will be forthcoming'))
       open.delete(connection)
       owner.emit('error', error)

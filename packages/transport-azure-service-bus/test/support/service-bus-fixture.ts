@@ -43,7 +43,7 @@ function declaration(kind: DestinationKind, name: string, source: SourceKind): S
 /** Most bytes that the server of a fixture takes, as the premium tier does. */
 export const serverOptions = { maxMessageBytes: 4 * 1024 * 1024 }
 
-/** Where a fixture is, and what its transports differ in. */
+/** A fixture's server and its transport options. */
 export interface ServiceBusFixtureSetup {
   /** @defaultValue a server of its own, so that faults reach nobody else */
   readonly server?: ServiceBusPlace
@@ -71,7 +71,7 @@ export async function openServiceBusFixture(
       const options = {
         requiresSession: hasSessions(wanted, kind),
         maxDeliveryCount: wanted === 'limited' ? limit + 1 : 1000,
-        // Not declared to the transport, which has to see it.
+        // Not declared to the transport, which must detect it.
         ...(wanted === 'limited' ? { lockDurationMs: 12_000 } : {}),
       }
       const source = sourceOf(destination, kind)
@@ -96,7 +96,7 @@ export async function openServiceBusFixture(
       return ready - held.of(source)
     },
     async deleteSource(source) {
-      // A sub-queue goes only together with what it belongs to.
+      // A sub-queue can be deleted only with its parent entity.
       await server.remove(source.replace(/\/(Subscriptions|\$DeadLetterQueue).*$/, ''))
     },
     disrupt: {

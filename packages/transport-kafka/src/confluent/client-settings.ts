@@ -5,16 +5,16 @@ import { consumerMetadataMaxAgeMs } from '../kafkajs/client-settings.ts'
 /** Options of this client, in the form in which it takes them. */
 export type ClientSettings = Record<string, unknown>
 
-/** Names of its codecs, by the number that they have in KafkaJS and in the protocol. */
+/** Codec names, indexed by their number in KafkaJS and the protocol. */
 const codecs: readonly string[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-/** Room for what the client counts beside the parts of a record. */
+/** Allowance for the overhead that the client adds to a record's size. */
 const slackBytes = 65_536
 
-/** The numbers of its log levels. */
+/** The client's log level for warnings. */
 const warnings = 2
 
-/** What a client may be given in `producerOptions` and `consumerOptions`: its own names, and a block of KafkaJS's. */
+/** Splits `producerOptions` or `consumerOptions` into the client's native options and its `kafkaJS` block. */
 function split(given: Readonly<Record<string, unknown>>): {
   readonly own: ClientSettings
   readonly block: ClientSettings
@@ -23,7 +23,7 @@ function split(given: Readonly<Record<string, unknown>>): {
   return { own, block: (block ?? {}) as ClientSettings }
 }
 
-/** What every client is made with. */
+/** Settings shared by all clients. */
 function common({ reconnect }: ResolvedKafkaOptions): ClientSettings {
   const { initialDelayMs, maxDelayMs } = reconnect
   return {
@@ -57,7 +57,7 @@ export function producerSettings(options: ResolvedKafkaOptions, logger: object):
   }
 }
 
-/** A consumer that commits nothing by itself. */
+/** Settings for a consumer without auto-commit. */
 export function consumerSettings(
   options: ResolvedKafkaOptions,
   group: string,
@@ -91,7 +91,7 @@ export function consumerSettings(
   }
 }
 
-/** An administrator. */
+/** Settings for an admin client. */
 export function adminSettings(options: ResolvedKafkaOptions, logger: object): ClientSettings {
   return { ...common(options), kafkaJS: logging(logger) }
 }

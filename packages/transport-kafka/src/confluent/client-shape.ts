@@ -1,15 +1,15 @@
 import type { KafkaJsBatchPayload, KafkaJsMessage } from '../kafkajs/client-shape.ts'
 
 /**
- * The part of `@confluentinc/kafka-javascript` that this adapter uses, by shape. It is made after KafkaJS, and differs
- * in what options are called, in how it tells of assignments, and in what its calls answer.
+ * The part of `@confluentinc/kafka-javascript` that this adapter uses, by shape. It is modelled on KafkaJS, but differs
+ * in option names, assignment notifications and return values.
  */
 export interface ConfluentKafka {
   /** Makes a producer. */
   producer(config: Record<string, unknown>): ConfluentProducer
   /** Makes a consumer. */
   consumer(config: Record<string, unknown>): ConfluentConsumer
-  /** Makes an administrator. */
+  /** Creates an admin client. */
   admin(config: Record<string, unknown>): ConfluentAdmin
 }
 
@@ -17,7 +17,7 @@ export interface ConfluentKafka {
 export interface ConfluentProducer {
   /** Connects. */
   connect(): Promise<void>
-  /** Sends what waits for a few seconds, and disconnects. */
+  /** Flushes queued messages for up to a few seconds, then disconnects. */
   disconnect(): Promise<void>
   /** Puts messages into the queue of the client; resolves when they are stored. */
   send(record: { topic: string; messages: KafkaJsMessage[] }): Promise<unknown>
@@ -37,7 +37,7 @@ export interface ConfluentConsumer {
   connect(): Promise<void>
   /** Leaves the group and disconnects. */
   disconnect(): Promise<void>
-  /** Says what to consume. */
+  /** Subscribes to topics. */
   subscribe(subscription: { topics: string[] }): Promise<void>
   /** Starts to consume; resolves before the group is joined. */
   run(config: {
@@ -64,13 +64,13 @@ export interface ConfluentConsumer {
   resume(topics: { topic: string; partitions?: number[] }[]): unknown
 }
 
-/** What a batch comes with. */
+/** Argument of `eachBatch`. */
 export interface ConfluentBatchPayload extends Pick<KafkaJsBatchPayload, 'batch' | 'isStale'> {
-  /** The batch was taken over up to this offset; the rest of it is fetched again. */
+  /** Marks the batch as consumed up to this offset; the rest is fetched again. */
   resolveOffset(offset: string): void
 }
 
-/** An administrator. */
+/** An admin client. */
 export interface ConfluentAdmin {
   /** Connects. */
   connect(): Promise<void>
@@ -86,7 +86,7 @@ export interface ConfluentAdmin {
       readonly partitions: { readonly partitionId: number; readonly leader: number }[]
     }[]
   >
-  /** What partitions hold. */
+  /** Low and high offsets of each partition. */
   fetchTopicOffsets(
     topic: string,
     options?: { timeout?: number },

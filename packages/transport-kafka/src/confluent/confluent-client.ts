@@ -3,7 +3,7 @@ import type { ConfluentKafka } from './client-shape.ts'
 
 /** A client of `@confluentinc/kafka-javascript`, for the option `client` of the transport. */
 export interface ConfluentClient {
-  /** Whose client it is. */
+  /** The package that the client comes from. */
   readonly package: '@confluentinc/kafka-javascript'
   /** The client. */
   readonly kafka: ConfluentKafka

@@ -49,7 +49,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
         throw error
       }
     },
-    // This client has no call for settings.
+    // This client has no API for reading topic configuration.
     replicasNeeded: () => Promise.resolve(undefined),
     async topicId(topic) {
       const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))

@@ -18,18 +18,18 @@ const names: ReadonlyMap<number, string> = new Map([
   [87, 'INVALID_RECORD'],
 ])
 
-/** The refusal in the error of a record. */
+/** The broker's refusal in a record's error, if any. */
 export function refusalOf(error: unknown): BrokerRefusal | undefined {
   const protocolError = names.get(codeOf(error) ?? 0)
   return protocolError !== undefined && isRefusal(protocolError) ? { protocolError } : undefined
 }
 
-/** True where a topic does not exist, or cannot. */
+/** True if the topic does not exist or its name is invalid. */
 export function isMissingTopic(error: unknown): boolean {
   return [3, 17].includes(codeOf(error) ?? 0)
 }
 
-/** A broker answered: numbers below zero are errors of the client itself. */
+/** True if the error came from a broker; negative codes are the client's own errors. */
 export function isAnswer(error: unknown): boolean {
   return (codeOf(error) ?? 0) > 0
 }

@@ -1,18 +1,18 @@
 /** Finds lost connections in the statistics of librdkafka, which has no event for them. */
 export interface ConnectionWatch {
-  /** Looks at what the client has counted since the last time. */
+  /** Compares a statistics report with the previous one. */
   see(statistics: string): void
 }
 
-/** Told what is found. */
+/** Callbacks of a connection watch. */
 export interface ConnectionWatchEvents {
   /** A connection was lost that had been in use. */
   readonly onLost: () => void
-  /** A broker has answered since. */
+  /** A broker responded after a loss. */
   readonly onAnswer: () => void
 }
 
-/** The part that is read, of one connection. */
+/** The fields used from one connection's statistics. */
 interface BrokerStatistics {
   /** Such as `UP`. */
   readonly state?: string
@@ -27,7 +27,7 @@ interface BrokerStatistics {
 /** Brokers close idle connections, which is harmless; fetches and heartbeats keep the needed ones busy. */
 const idleUs = 30_000_000
 
-/** Has seen nothing yet. */
+/** Creates a watch; the first report serves as its baseline. */
 export function createConnectionWatch({ onLost, onAnswer }: ConnectionWatchEvents): ConnectionWatch {
   let before: Readonly<Record<string, BrokerStatistics>> = {}
   let lost = false

@@ -10,7 +10,7 @@ const concurrentPartitions = 16
 /** Numbers of the two kinds of rebalance. */
 const rebalances = { assign: -175, revoke: -174 } as const
 
-/** In place of an offset: the first one that the partition holds. */
+/** Special offset: the start of the partition. */
 const beginning = '-2'
 
 /** Rebalance callback. The client continues the rebalance when the promise settles. */
@@ -19,27 +19,27 @@ export type OnRebalance = (
   partitions: readonly { readonly topic: string; readonly partition: number }[],
 ) => Promise<void>
 
-/** What a consumer tells of. */
+/** Callbacks of a consumer. */
 export interface ConsumerListeners {
   /** A rebalance. */
   readonly onRebalance: OnRebalance
   /** Statistics, as JSON. */
   readonly onStatistics: (statistics: string) => void
-  /** An error, in words. */
+  /** An error line from the client's log. */
   readonly onError: (line: string) => void
 }
 
-/** What a member is made of. */
+/** Dependencies and settings of a group member. */
 export interface MembershipSetup {
   /** Group and topic. */
   readonly request: GroupTopic
-  /** Told what happens. */
+  /** Event callbacks. */
   readonly events: MembershipEvents
   /** A new consumer. */
   readonly makeConsumer: (listeners: ConsumerListeners) => ConfluentConsumer
   /** Longest time for which a rebalance waits for commits. */
   readonly patienceMs: number
-  /** Of connecting and subscribing. */
+  /** Timeout for connecting and subscribing. */
   readonly joining: AnswerLimits
 }
 

@@ -7,25 +7,25 @@ import { readCommitMetadata } from './commit-metadata.ts'
 import { createCommitter } from './committer.ts'
 import { createPartitionProgress, type ProgressStart } from './partition-progress.ts'
 
-/** Group and topic, and what keeps its order in it. */
+/** Group, topic and the function that returns a record's ordering key. */
 interface OrderedTopic extends GroupTopic, Pick<SubscribeOptions, 'orderOf'> {}
 
-/** What an assignment is made of. */
+/** Dependencies of {@link assignPartitions}. */
 export interface AssignPartitionsSetup {
   /** Options of the transport. */
   readonly options: ResolvedKafkaOptions
-  /** Kafka. */
+  /** The Kafka driver. */
   readonly driver: KafkaDriver
   /** Group and topic. */
   readonly request: OrderedTopic
-  /** The member; known once the group has agreed. */
+  /** The membership; resolves once the group is joined. */
   readonly joined: Promise<Pick<KafkaMembership, 'commit'>>
 }
 
 /**
- * Looks up where the partitions of a new assignment go on.
+ * Looks up the start offsets of a new assignment.
  *
- * @throws TopologyMismatchError when their logs do not hold that place any more.
+ * @throws TopologyMismatchError when a committed offset is out of range.
  */
 export async function assignPartitions(
   { options, driver, request: { group, topic, orderOf }, joined }: AssignPartitionsSetup,
@@ -54,8 +54,8 @@ export async function assignPartitions(
 }
 
 /**
- * Where the partitions of an assignment go on: at what the group has committed, else at the first record. Clients skip
- * silently what is not in the log any more; here it is looked at before anything is handed out.
+ * The start offset of each partition: the committed offset, else the first record. Clients silently skip deleted
+ * records, so the offset range is checked before anything is delivered.
  *
  * @throws TopologyMismatchError when records are gone and the options say `fail`.
  */
@@ -69,10 +69,10 @@ export async function findStarts(
     driver.committedOffsets(request),
     driver.offsetBounds(topic),
     driver.topicId(topic).catch(() => {
-      logger.warn(
-        'the id of the topic could not be read: until it can, a topic that is made again is not noticed',
-        { topic, group },
-      )
+      logger.warn('the topic id could not be read: until it can be, a recreated topic is not detected', {
+        topic,
+        group,
+      })
       return undefined
     }),
   ])
@@ -98,7 +98,7 @@ export async function findStarts(
       // log.
       const { retries, formerUntil = end, log: logThen = log } = readCommitMetadata(found.metadata)
       if (log !== undefined && logThen !== log) {
-        logger.error('a topic was deleted and made again: it is read from its first record on', {
+        logger.error('a topic was deleted and recreated: it is read from its first record', {
           topic,
           group,
           partition,

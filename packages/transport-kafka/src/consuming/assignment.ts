@@ -6,7 +6,7 @@ import { createKeyedLine } from './keyed-line.ts'
 import { createPartitionLine, type PartitionLine } from './partition-line.ts'
 import type { PartitionProgress } from './partition-progress.ts'
 
-/** What settles a record: where it is, in the assignment in which it was handed out. */
+/** Identifies a record for settlement: its position, and the assignment that delivered it. */
 export interface RecordRef {
   /** The assignment. */
   readonly assignment: Assignment
@@ -18,21 +18,21 @@ export interface RecordRef {
 
 /** A record that may be handed out now. */
 interface NextRecord {
-  /** To settle it with. */
+  /** Reference for settling it. */
   readonly ref: RecordRef
-  /** What it says about itself. */
+  /** Its message and delivery metadata. */
   readonly facts: DeliveryFacts
 }
 
 /** A partition of an assignment. */
 interface AssignedPartition {
-  /** How far it is handled. */
+  /** Its processing progress. */
   readonly progress: PartitionProgress
   /** Its records that are not finished. */
   readonly line: PartitionLine<FetchedRecord>
   /** Offset of the next record to be written, as the last fetch saw it. */
   end: bigint
-  /** Fetches in a row that did not start where they should. */
+  /** Consecutive fetches that started at an unexpected offset. */
   misses: number
   /** Start or end offset of the last rejected fetch, which may turn out to be the end of a real gap in the log. */
   beyond: bigint | undefined
@@ -40,9 +40,9 @@ interface AssignedPartition {
 
 /** The partitions a member owns from one rebalance to the next. Its records cannot be settled after it ends. */
 export interface Assignment {
-  /** By number. */
+  /** By partition number. */
   readonly partitions: ReadonlyMap<number, AssignedPartition>
-  /** Commits for it. */
+  /** Commits its offsets. */
   readonly committer: Committer
   /** Buffers a fetched batch. Returns false, buffering nothing, if it does not start at the partition's position. */
   take(batch: FetchedBatch): boolean
@@ -54,9 +54,9 @@ export interface Assignment {
   waitMs(nowMs: number): number | undefined
   /** A record is done. */
   finish(ref: RecordRef): Promise<SendResult>
-  /** A record goes back to its place. */
+  /** Requeues a record at its position. */
   putBack(ref: RecordRef, how: ReturnOptions, nowMs: number): Promise<SendResult>
-  /** Everything in flight goes back to its place. */
+  /** Requeues all in-flight records at their positions. */
   rewind(): void
 }
 
@@ -93,7 +93,7 @@ function fit(
   return 'no'
 }
 
-/** An assignment with its partitions where they start. */
+/** Creates an assignment with each partition at its start offset. */
 export function createAssignment(
   { source, orderOf }: Pick<SubscribeOptions, 'source' | 'orderOf'>,
   progresses: ReadonlyMap<number, PartitionProgress>,
@@ -151,7 +151,7 @@ export function createAssignment(
         fresh.map(({ offset }) => offset),
         next,
       )
-      // Offsets without a record may be all that there is to commit.
+      // A batch without records can still advance the committable offset.
       if (fresh.length === 0 && progress.dirty) committer.touch()
       return true
     },

@@ -3,7 +3,7 @@ import type { RecordRetry } from './partition-progress.ts'
 /** Most retries that one commit carries: the broker takes 4096 bytes of metadata by default. */
 const maxRetries = 40
 
-/** What travels with a committed offset. */
+/** Metadata stored with a committed offset. */
 export interface CommitFacts {
   /** Retries of records that are not finished, by offset. */
   readonly retries: ReadonlyMap<bigint, RecordRetry>
@@ -13,7 +13,7 @@ export interface CommitFacts {
   readonly log?: string | undefined
 }
 
-/** The text that travels with a committed offset. Of the retries the lowest offsets come first. */
+/** Serializes commit metadata. Retries with the lowest offsets take priority. */
 export function writeCommitMetadata({ retries, formerUntil, log }: CommitFacts): string {
   const entries = [...retries]
     .sort(([a], [b]) => (a < b ? -1 : 1))

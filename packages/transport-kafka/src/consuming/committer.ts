@@ -4,9 +4,9 @@ import type { KafkaMembership, OffsetToCommit } from '../driver.ts'
 import { writeCommitMetadata } from './commit-metadata.ts'
 import type { CommitPoint, PartitionProgress } from './partition-progress.ts'
 
-/** Commits what the partitions of one assignment have finished, many records by one request. */
+/** Commits the finished offsets of one assignment, batching many records into one request. */
 export interface Committer {
-  /** Commits the present state of a partition soon; answers when the broker has. */
+  /** Schedules a commit of the current state; resolves when the broker confirms it. */
   request(): Promise<SendResult>
   /** Schedules a commit of changed state without waiting for the result. */
   touch(): void
@@ -16,21 +16,21 @@ export interface Committer {
   end(): void
 }
 
-/** What a committer works with. */
+/** Dependencies and settings of a committer. */
 export interface CommitterOptions {
-  /** The member; what it commits is for its present assignment. */
+  /** The membership; commits apply to its current assignment. */
   readonly membership: Pick<KafkaMembership, 'commit'>
   /** Progress by partition. */
   readonly partitions: ReadonlyMap<number, PartitionProgress>
-  /** Least time between two commits. */
+  /** Minimum interval between commits. */
   readonly intervalMs: number
   /** Number of pending requests that triggers a commit before the interval elapses. */
   readonly count: number
-  /** Told when a commit failed. */
+  /** Called when a commit fails. */
   readonly onFailure: (error: unknown) => void
   /** Pause after a commit that failed, by the number of failures in a row. */
   readonly pauseMs: (failures: number) => number
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 
@@ -47,7 +47,7 @@ interface Waiting {
   count: number
 }
 
-/** Commits nothing yet. */
+/** Creates an idle committer. */
 export function createCommitter(options: CommitterOptions): Committer {
   const { membership, partitions, clock } = options
   let waiting: Waiting | undefined

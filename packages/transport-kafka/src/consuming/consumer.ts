@@ -5,7 +5,7 @@ import { startKafkaSubscription } from './subscription.ts'
 
 /** Consumes as a member of a group. */
 export function createKafkaConsumer(options: ResolvedKafkaOptions, driver: KafkaDriver): ManagedConsumer {
-  /** The topic of each group, with its subscriptions; those that still join count as well. */
+  /** Each group's topic and subscription count, including subscriptions that are still joining. */
   const groups = new Map<string, { readonly source: string; subscriptions: number }>()
   const groupOf = (source: string): string | undefined =>
     typeof options.groupId === 'function' ? options.groupId(source) : options.groupId

@@ -7,7 +7,7 @@ import type { RecordRetry } from './partition-progress.ts'
 
 const noBody = new Uint8Array()
 
-/** Where a record stands. */
+/** A record's location and delivery state. */
 export interface RecordPlace {
   /** Topic. */
   readonly source: string
@@ -15,7 +15,7 @@ export interface RecordPlace {
   readonly partition: number
   /** How often it was handed out, this time included. */
   readonly handedOut: number
-  /** What its last return carries. */
+  /** Retry state from its last requeue. */
   readonly retry: RecordRetry | undefined
   /** Whether an earlier version, which used delivery ids as identity, may have handled the record. */
   readonly mayBeFormer: boolean
@@ -44,7 +44,7 @@ export function readDelivery(
   return facts
 }
 
-/** Messages of an outbox have an id that each publish of them repeats. */
+/** An outbox message keeps its id when it is republished. */
 function ownIdOf({ headers }: InboundMessage): string | undefined {
   return storableId(readLenientText(headers, wireHeaders.messageId))
 }

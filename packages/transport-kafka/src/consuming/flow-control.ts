@@ -9,13 +9,13 @@ export interface FlowControl {
   hold(partition: number, waiting: () => number): Promise<void>
   /** Call after records have left the buffers: ends waits and resumes paused partitions that have space again. */
   drained(): void
-  /** Forgets all partitions, after their assignment. */
+  /** Forgets all partitions when their assignment ends. */
   reset(): void
 }
 
-/** What flow control works with. */
+/** Dependencies and settings of flow control. */
 export interface FlowControlOptions {
-  /** Records of one partition that may wait here when it is fetched again. */
+  /** A partition is fetched again only while it has fewer buffered records than this. */
   readonly most: number
   /** How long a fetch may wait for room. */
   readonly waitMs: number
@@ -23,7 +23,7 @@ export interface FlowControlOptions {
   readonly pause: (partition: number) => void
   /** Starts them again. */
   readonly resume: (partition: number) => void
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
 }
 

@@ -17,7 +17,7 @@ export interface GroupMember {
   /**
    * Joins, and resolves with the first assignment.
    *
-   * @throws TopologyMismatchError when the topic is missing, or its log does not hold what comes next.
+   * @throws TopologyMismatchError when the topic is missing, or the next offset is out of range.
    * @throws TransportUnavailableError when the group could not be joined.
    */
   start(): Promise<void>
@@ -25,21 +25,21 @@ export interface GroupMember {
   pause(partition: number): void
   /** Fetches it again. */
   resume(partition: number): void
-  /** Commits what is finished and leaves the group for good. */
+  /** Commits finished offsets and leaves the group permanently. */
   leave(): Promise<void>
 }
 
-/** What a member works with. */
+/** Dependencies and settings of a group member. */
 export interface GroupMemberSetup {
   /** Options of the transport. */
   readonly options: ResolvedKafkaOptions
-  /** Kafka. */
+  /** The Kafka driver. */
   readonly driver: KafkaDriver
   /** Group and topic. */
   readonly request: GroupTopic
-  /** What keeps its order; undefined: everything. */
+  /** Returns a record's ordering key; if undefined, the whole partition is ordered. */
   readonly orderOf: SubscribeOptions['orderOf']
-  /** Told what happens; `onFailed` at most once, and then the member still has to leave. */
+  /** Event callbacks. `onFailed` is called at most once; `leave` must still be called afterwards. */
   readonly events: Omit<GroupSessionEvents, 'onEnded'>
 }
 
@@ -73,7 +73,7 @@ export function createGroupMember({
     const [known] = assignment.partitions.values()
     const log = known?.progress.log ?? lastLog
     if (lastLog !== undefined && log !== lastLog)
-      logger.error('a topic was deleted and made again while it was consumed: what was unread is gone', {
+      logger.error('a topic was deleted and recreated while it was consumed: unread records are lost', {
         ...request,
       })
     lastLog = log

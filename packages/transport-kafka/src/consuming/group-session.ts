@@ -8,13 +8,13 @@ import type { Assignment } from './assignment.ts'
 import { writeCommitMetadata } from './commit-metadata.ts'
 import type { PartitionProgress } from './partition-progress.ts'
 
-/** What happens in a session. */
+/** Callbacks of a group session. */
 export interface GroupSessionEvents {
   /** There is an assignment whose records may be handed out. */
   readonly onReady: (assignment: Assignment) => void
-  /** The assignment is over: its deliveries settle nothing any more. */
+  /** The assignment ended; its deliveries can no longer be settled. */
   readonly onLost: () => void
-  /** The connection was lost, and with it what was handed out; the assignment itself may outlive that. */
+  /** The connection was lost, which revokes in-flight deliveries; the assignment itself may survive. */
   readonly onSuspended: (assignment: Assignment) => void
   /** Records came, or the broker answers again; resolves when the partition may be fetched again. */
   readonly onRecords: (assignment: Assignment, partition: number) => Promise<void>
@@ -34,19 +34,19 @@ export interface GroupSession extends Pick<KafkaMembership, 'pause' | 'resume'> 
   leave(): Promise<void>
 }
 
-/** What a session works with. */
+/** Dependencies and settings of a group session. */
 export interface GroupSessionSetup {
   /** Options of the transport. */
   readonly options: ResolvedKafkaOptions
-  /** Kafka. */
+  /** The Kafka driver. */
   readonly driver: KafkaDriver
   /** Group and topic. */
   readonly request: GroupTopic
-  /** What keeps its order; undefined: everything. */
+  /** Returns a record's ordering key; if undefined, the whole partition is ordered. */
   readonly orderOf: SubscribeOptions['orderOf']
-  /** Told what happens. */
+  /** Event callbacks. */
   readonly events: GroupSessionEvents
-  /** Ends it, also before it has begun. */
+  /** Ends the session, even while it is opening. */
   readonly signal: AbortSignal
 }
 
@@ -56,7 +56,7 @@ const missesBeforeDoubt = 2
 /**
  * Joins the group, and resolves with the first assignment.
  *
- * @throws TopologyMismatchError when the log does not hold what comes next; whatever the client throws otherwise.
+ * @throws TopologyMismatchError when the next offset is out of range; whatever the client throws otherwise.
  */
 export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupSession> {
   const { options, driver, request, orderOf, events, signal } = setup
@@ -177,7 +177,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
       try {
         await take(batch)
       } catch (error) {
-        logger.warn('records could not be taken; they are fetched again', {
+        logger.warn('fetched records could not be buffered; they are fetched again', {
           ...request,
           reason: safeText(error, options),
         })

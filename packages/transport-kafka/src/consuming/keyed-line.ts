@@ -21,9 +21,9 @@ const mostHeld = 500
 export function createKeyedLine<R extends OffsetRecord>(
   keyOf: (record: R) => string | undefined,
 ): PartitionLine<R> {
-  /** Not handed out yet, and not known to wait behind another one. */
+  /** Records not yet delivered, and not known to be blocked by another record. */
   let fresh: Entry<R>[] = []
-  /** Where in `fresh` the first one stands. */
+  /** Index of the first record in `fresh`. */
   let head = 0
   /** By key: requeued records and those blocked behind them, in offset order. Empty until a record is requeued. */
   const held = new Map<string, Entry<R>[]>()

@@ -1,10 +1,10 @@
-/** What has a place in a log. */
+/** Anything with a log offset. */
 export interface OffsetRecord {
   /** Its offset. */
   readonly offset: bigint
 }
 
-/** A record that waits for its turn. */
+/** A queued record. */
 export interface LinedRecord<R> {
   /** The record. */
   readonly record: R
@@ -18,13 +18,13 @@ export interface LinedRecord<R> {
  * milliseconds.
  */
 export interface PartitionLine<R extends OffsetRecord> {
-  /** Records in the line. */
+  /** Number of queued records. */
   readonly waiting: number
-  /** Records handed out and not ended. */
+  /** Number of delivered, unsettled records. */
   readonly inFlight: number
-  /** Records were fetched, in ascending order, all behind those that are here. */
+  /** Appends fetched records. Their offsets must ascend and follow those already added. */
   add(records: readonly R[]): void
-  /** Takes the record whose turn it is at a time; undefined where none may be handed out. */
+  /** Takes the next record deliverable at `nowMs`; undefined if there is none. */
   take(nowMs: number): LinedRecord<R> | undefined
   /** Time until the first record becomes deliverable; undefined if waiting alone does not make it so. */
   waitMs(nowMs: number): number | undefined
@@ -35,7 +35,7 @@ export interface PartitionLine<R extends OffsetRecord> {
    * all other in-flight records are settled: they may be requeued too and must not be overtaken.
    */
   putBack(offset: bigint, notBeforeMs: number): void
-  /** Everything in flight goes back to its place at once. */
+  /** Requeues all in-flight records at their positions, without delay. */
   rewind(): void
 }
 
@@ -48,10 +48,10 @@ interface Entry<R> {
 /** Maximum consumed slots at the front of the array before it is compacted. */
 const mostEmpty = 1024
 
-/** An empty line. */
+/** Creates an empty queue. */
 export function createPartitionLine<R extends OffsetRecord>(): PartitionLine<R> {
   let line: Entry<R>[] = []
-  /** Where in `line` the first one stands. */
+  /** Index of the first record in `line`. */
   let head = 0
   const inFlight = new Map<bigint, Entry<R>>()
   let draining = false

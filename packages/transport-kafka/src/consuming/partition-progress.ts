@@ -14,7 +14,7 @@ export interface CommitPoint {
   readonly retries: ReadonlyMap<bigint, RecordRetry>
   /** Counts changes of the retries. */
   readonly version: number
-  /** Records before this offset may be known by their delivery ids. */
+  /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
   /** Topic id; undefined if unknown. */
   readonly log: string | undefined
@@ -28,7 +28,7 @@ export interface CommitPoint {
 export interface PartitionProgress {
   /** Next offset to fetch. */
   readonly position: bigint
-  /** Records before this offset may be known by their delivery ids. */
+  /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
   /** Topic id; undefined if unknown. */
   readonly log: string | undefined
@@ -36,7 +36,7 @@ export interface PartitionProgress {
   readonly committable: bigint
   /** Last offset that the broker confirmed as committed; undefined while it has none. */
   readonly committed: bigint | undefined
-  /** True when a commit would tell the broker something new. */
+  /** True if there are uncommitted changes. */
   readonly dirty: boolean
   /**
    * Records were fetched, in ascending order; `next` is where the next fetch starts. Offsets between them that hold no
@@ -47,7 +47,7 @@ export interface PartitionProgress {
   finish(offset: bigint): boolean
   /** Records a requeue; the retry state is stored in the metadata of the next commit. */
   returned(offset: bigint, retry: RecordRetry | undefined): void
-  /** What a record carries from its last return. */
+  /** A record's retry state from its last requeue. */
   retryOf(offset: bigint): RecordRetry | undefined
   /** Sets a previously unknown topic id, which is stored with the next commit. */
   nameLog(log: string): void
@@ -65,7 +65,10 @@ export interface ProgressStart {
   readonly isCommitted: boolean
   /** Retries that the metadata of the committed offset carries. */
   readonly retries?: ReadonlyMap<bigint, RecordRetry>
-  /** Records before this offset may be known by their delivery ids. @defaultValue 0, none */
+  /**
+   * Records before this offset may be stored under their delivery ids, which earlier versions used as identity.
+   * @defaultValue 0, none
+   */
   readonly formerUntil?: bigint
   /** Topic id. */
   readonly log?: string | undefined
@@ -78,7 +81,7 @@ const mostPassed = 1024
 export function createPartitionProgress(start: ProgressStart): PartitionProgress {
   /** Fetched offsets in ascending order; those before `head` are finished. */
   let open: bigint[] = []
-  /** Where in `open` the first record that is not finished stands. */
+  /** Index of the first unfinished record in `open`. */
   let head = 0
   const finished = new Set<bigint>()
   const retries = new Map<bigint, RecordRetry>(start.retries)

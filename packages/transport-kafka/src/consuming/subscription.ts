@@ -18,11 +18,11 @@ import { createGroupMember } from './group-member.ts'
 /** A warning is logged on every nth requeue of a record. */
 const returnsInLine = 5
 
-/** What a subscription works with. */
+/** Dependencies and settings of a subscription. */
 export interface SubscriptionSetup {
   /** Options of the transport. */
   readonly options: ResolvedKafkaOptions
-  /** Kafka. */
+  /** The Kafka driver. */
   readonly driver: KafkaDriver
   /** Options of this subscription. */
   readonly request: SubscribeRequest
@@ -32,7 +32,7 @@ export interface SubscriptionSetup {
   readonly onDelivery: (delivery: Delivery) => void
 }
 
-/** Joins the group, and from then on hands out the records of whatever partitions it is given. */
+/** Joins the group and delivers the records of its assigned partitions. */
 export async function startKafkaSubscription(
   setup: SubscriptionSetup,
 ): Promise<ManagedSubscription<RecordRef>> {

@@ -23,7 +23,7 @@ function fetchLimits({ maxMessageBytes }: ResolvedKafkaOptions): ClientSettings 
 /** New partitions of a topic are read after this time; clients look every five minutes by default. */
 export const consumerMetadataMaxAgeMs = 10_000
 
-/** A client that opens its connections by this factory and waits so long for an answer. */
+/** Settings for a client with this socket factory and request timeout. */
 export function clientSettings(
   { brokers, connectTimeoutMs, clientOptions }: ResolvedKafkaOptions,
   { socketFactory, requestTimeoutMs }: { readonly socketFactory: unknown; readonly requestTimeoutMs: number },
@@ -72,7 +72,7 @@ export function consumerSettings(options: ResolvedKafkaOptions, group: string): 
   }
 }
 
-/** An administrator. */
+/** Settings for an admin client. */
 export function adminSettings(): ClientSettings {
   return { retry: { ...retry, retries: 1 } }
 }

@@ -9,7 +9,7 @@ export interface KafkaJsClient {
   producer(config: Record<string, unknown>): KafkaJsProducer
   /** Makes a consumer. */
   consumer(config: Record<string, unknown>): KafkaJsConsumer
-  /** Makes an administrator. */
+  /** Creates an admin client. */
   admin(config: Record<string, unknown>): KafkaJsAdmin
 }
 
@@ -66,15 +66,15 @@ export interface KafkaJsFetchedMessage {
 export interface KafkaJsRecordBatch {
   /** Its first offset, in digits. */
   readonly firstOffset?: string
-  /** From its first offset to its last. */
+  /** Last offset minus first offset. */
   readonly lastOffsetDelta?: number
-  /** Who wrote it. */
+  /** Id of the producer that wrote it. */
   readonly producerId?: string
   /** True when it is part of a transaction. */
   readonly inTransaction?: boolean
 }
 
-/** What one fetch brought of a partition. */
+/** The result of one fetch for one partition. */
 export interface KafkaJsBatch {
   /** Topic. */
   readonly topic: string
@@ -84,7 +84,7 @@ export interface KafkaJsBatch {
   readonly highWatermark: string
   /** Messages. */
   readonly messages: readonly KafkaJsFetchedMessage[]
-  /** Everything that came, control records and what lies before the offset that was asked for included. */
+  /** All fetched records, including control records and those before the requested offset. */
   readonly rawMessages?: readonly KafkaJsFetchedMessage[]
   /** Offset that was asked for, in digits. */
   readonly fetchedOffset?: string
@@ -98,13 +98,13 @@ export interface KafkaJsOffsets {
   topics: { topic: string; partitions: { partition: number; offset: string; metadata?: string }[] }[]
 }
 
-/** What a batch comes with. */
+/** Argument of `eachBatch`. */
 export interface KafkaJsBatchPayload {
   /** The batch. */
   readonly batch: KafkaJsBatch
   /** True when a seek is pending for its partition. */
   isStale(): boolean
-  /** The next fetch starts behind this offset. */
+  /** The next fetch starts after this offset. */
   resolveOffset(offset: string): void
   /** Commits these offsets, once. */
   commitOffsetsIfNecessary(offsets?: KafkaJsOffsets): Promise<void>
@@ -120,7 +120,7 @@ export interface KafkaJsConsumer {
   connect(): Promise<void>
   /** Leaves the group and disconnects. */
   disconnect(): Promise<void>
-  /** Says what to consume. */
+  /** Subscribes to topics. */
   subscribe(subscription: { topics: string[]; fromBeginning?: boolean }): Promise<void>
   /** Joins, and consumes from then on. */
   run(config: {
@@ -141,7 +141,7 @@ export interface KafkaJsConsumer {
   resume(topics: { topic: string; partitions?: number[] }[]): void
 }
 
-/** An administrator. */
+/** An admin client. */
 export interface KafkaJsAdmin {
   /** Connects. */
   connect(): Promise<void>
@@ -160,18 +160,18 @@ export interface KafkaJsAdmin {
       }[]
     }[]
   }>
-  /** Members of groups, with what they have said about themselves. @defaultValue nobody is known to be there */
+  /** Group members with their subscription metadata. @defaultValue no members are known */
   describeGroups?(groups: string[]): Promise<{
     readonly groups: readonly { readonly members: readonly { readonly memberMetadata: Buffer }[] }[]
   }>
-  /** Settings. @defaultValue those of the broker */
+  /** Reads resource configuration. @defaultValue those of the broker */
   describeConfigs?(request: {
     resources: { type: number; name: string; configNames?: string[] }[]
     includeSynonyms: boolean
   }): Promise<{
     readonly resources: readonly { readonly configEntries: readonly { readonly configValue: string }[] }[]
   }>
-  /** What partitions hold. */
+  /** Low and high offsets of each partition. */
   fetchTopicOffsets(topic: string): Promise<{ partition: number; high: string; low: string }[]>
   /** What a group has committed. */
   fetchOffsets(request: { groupId: string; topics: string[] }): Promise<

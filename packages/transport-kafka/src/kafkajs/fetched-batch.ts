@@ -13,7 +13,7 @@ export function nextOf(batch: KafkaJsBatch): bigint {
   return (end > last ? end : last) + 1n
 }
 
-/** What a fetch brought. */
+/** Converts a KafkaJS batch. */
 export function fetchedBatch(
   batch: KafkaJsBatch,
   { askedFor, next }: Pick<FetchedBatch, 'askedFor' | 'next'>,
@@ -29,13 +29,13 @@ export function fetchedBatch(
   }
 }
 
-/** An event of KafkaJS for what it does not hand out. */
+/** The KafkaJS event for a batch that it does not deliver. */
 export interface BatchEvent {
   /** Messages handed out. */
   readonly batchSize: number
   /** Partition. */
   readonly partition: number
-  /** Null where everything that came lies before the offset that was asked for, which is then `lastOffset`. */
+  /** Null if all fetched records precede the requested offset; `lastOffset` is then the requested offset. */
   readonly firstOffset: string | null
   /** Last offset. */
   readonly lastOffset: string
@@ -55,7 +55,7 @@ export function emptyBatch({ partition, firstOffset, lastOffset, highWatermark }
   }
 }
 
-/** An offset in digits. */
+/** Parses a decimal offset. */
 export function offsetOf(digits: string | undefined): bigint | undefined {
   return digits === undefined ? undefined : BigInt(digits)
 }
@@ -68,7 +68,7 @@ export function offsetOf(digits: string | undefined): bigint | undefined {
 function withoutAborted({ messages, rawMessages = [] }: KafkaJsBatch): readonly KafkaJsFetchedMessage[] {
   if (!rawMessages.some(isAbortMarker)) return messages
   const aborted = new Set<KafkaJsFetchedMessage>()
-  /** Whether the transaction that a producer has open at a record was aborted: found from its end. */
+  /** By producer id: whether its transaction at the current record was aborted. Filled by scanning backwards. */
   const aborting = new Map<string, boolean>()
   for (const message of rawMessages.toReversed()) {
     const { producerId = '', inTransaction = false } = message.batchContext ?? {}

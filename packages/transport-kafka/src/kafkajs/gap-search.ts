@@ -1,4 +1,4 @@
-/** What a search works with. */
+/** Dependencies of a gap search. */
 export interface GapSearchOptions {
   /** Fetches a partition from an offset. */
   readonly seek: (partition: number, offset: bigint) => void
@@ -26,7 +26,7 @@ export interface GapSearch {
 }
 
 interface Search {
-  /** Where the partition goes on. */
+  /** The offset at which the partition resumes. */
   readonly wanted: bigint
   /** Everything from `wanted` to here has been looked at. */
   seen: bigint
@@ -36,10 +36,10 @@ interface Search {
   lowest: bigint
 }
 
-/** Each step back is so many times longer than the one before. */
+/** Factor by which each backward step grows. */
 const growth = 8n
 
-/** Searches nothing yet. */
+/** Creates a gap search with no search in progress. */
 export function createGapSearch({ seek, firstOffset }: GapSearchOptions): GapSearch {
   const searches = new Map<number, Search>()
 
@@ -59,7 +59,7 @@ export function createGapSearch({ seek, firstOffset }: GapSearchOptions): GapSea
       search.lowest = await firstOffset(partition)
       if (searches.get(partition) === search && search.lowest < wanted) stepBack(partition, search)
     } catch {
-      // The client goes on by single offsets.
+      // Fall back to the client advancing one offset at a time.
     }
   }
 

@@ -18,10 +18,10 @@ import { createClients } from './own-clients.ts'
 import { topicIdAdmin } from './topic-id.ts'
 import { watchAttempts } from './write-attempts.ts'
 
-/** What an answer may take beyond the time for which the broker itself waits, in milliseconds. */
+/** Time allowed for a response beyond the broker's own timeout, in milliseconds. */
 const answerMs = 5000
 
-/** KafkaJS: a client of its own, or the one that is given. */
+/** The driver for KafkaJS. It uses the given client, or creates its own. */
 export function createKafkaJsDriver(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,

@@ -2,19 +2,19 @@ import { TopologyMismatchError } from '@litebus/core'
 import type { BrokerRefusal } from '../driver.ts'
 import { isRefusal } from '../publishing/refusals.ts'
 
-/** Name of the protocol error in what the client threw; undefined where it is no answer of a broker. */
+/** The protocol error name in a client error; undefined if the error is not a broker response. */
 export function protocolErrorOf(error: unknown): string | undefined {
   return causesOf(error)
     .map(({ type }) => type)
     .find((type): type is string => typeof type === 'string' && /^[A-Z_]+$/u.test(type))
 }
 
-/** A refusal that followed an attempt which may be stored: it says nothing about the write. */
+/** A refusal after an earlier attempt that may have been stored, so the write's outcome is unknown. */
 export class RefusedInDoubt extends Error {
   override readonly name = 'RefusedInDoubt'
 }
 
-/** The refusal in what a write rejected with. */
+/** The broker's refusal in a write error, if any. */
 export function refusalOf(error: unknown): BrokerRefusal | undefined {
   if (error instanceof RefusedInDoubt) return undefined
   // Thrown before anything is sent.
@@ -24,7 +24,7 @@ export function refusalOf(error: unknown): BrokerRefusal | undefined {
   return protocolError !== undefined && isRefusal(protocolError) ? { protocolError } : undefined
 }
 
-/** The broker answered, so that asking again over another connection brings the same. */
+/** True if the error is a broker response, so a retry on another connection would fail the same way. */
 export function isAnswer(error: unknown): boolean {
   return protocolErrorOf(error) !== undefined
 }

@@ -11,13 +11,13 @@ import type { ClientInUse } from './own-clients.ts'
 /** Number of partitions whose batches may wait for buffer space concurrently. */
 const concurrentPartitions = 16
 
-/** What a member works with. */
+/** Dependencies and settings of a group member. */
 export interface MembershipSetup {
-  /** Told what happens. */
+  /** Event callbacks. */
   readonly events: MembershipEvents
-  /** Whether instrumentations of the client are to see nothing of it. */
+  /** Whether fetched records bypass client instrumentation. */
   readonly recorded: boolean
-  /** Its connections. */
+  /** Control over the member's connections. */
   readonly connections: Pick<ClientInUse, 'release' | 'destroy'>
   /** First offset that a partition holds. */
   readonly firstOffset: (partition: number) => Promise<bigint>
@@ -25,7 +25,7 @@ export interface MembershipSetup {
   readonly otherTopics: () => Promise<readonly string[]>
 }
 
-/** What a member is told when the group has agreed. */
+/** Payload of the `GROUP_JOIN` event. */
 interface GroupJoin {
   /** Its partitions by topic. */
   readonly memberAssignment: Readonly<Record<string, readonly number[]>>
@@ -33,7 +33,7 @@ interface GroupJoin {
   readonly isLeader?: boolean
 }
 
-/** Joins with a consumer that is new, and never restarts by itself. */
+/** Joins the group with a new consumer, which never restarts itself. */
 export async function joinGroup(
   consumer: KafkaJsConsumer,
   request: GroupTopic,

@@ -9,7 +9,7 @@ const optionsOfTransport: Readonly<Record<string, string>> = {
   maxWaitTimeInMs: 'fetchMaxWaitMs',
 }
 
-/** Options of the transport that KafkaJS has a say in. */
+/** Transport options that are subject to KafkaJS limits. */
 interface JudgedOptions {
   readonly client?: KafkaJsClient | object | undefined
   readonly compression?: number | undefined
@@ -20,7 +20,7 @@ interface JudgedOptions {
   readonly producerOptions: Readonly<Record<string, unknown>>
 }
 
-/** What KafkaJS cannot do with these options. */
+/** Lists the option values that KafkaJS cannot support. */
 export function kafkaJsFaults(options: JudgedOptions): readonly string[] {
   const { consumerOptions, producerOptions } = options
   const faults = Object.entries(optionsOfTransport)

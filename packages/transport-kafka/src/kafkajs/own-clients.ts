@@ -15,11 +15,11 @@ import {
 export interface ClientInUse {
   /** The client. */
   readonly client: KafkaJsClient
-  /** The same as it was made. */
+  /** The unwrapped client. */
   readonly raw: KafkaJsClient
   /** Treats connection closes from now on as intentional, not as losses. */
   release(): void
-  /** Ends what is left of its connections, and opens no others. */
+  /** Destroys its remaining connections and prevents new ones. */
   destroy(): void
 }
 
@@ -27,19 +27,19 @@ export interface ClientInUse {
 interface ClientUse {
   /** How long a request may be unanswered. */
   readonly requestTimeoutMs: number
-  /** Told when a connection was lost. */
+  /** Called when a connection is lost. */
   readonly onLost?: () => void
 }
 
 /** The clients of one transport. */
 export interface KafkaJsClients {
-  /** One for this use: a client of its own, or the one that was given. */
+  /** Returns a client for this use: the user-supplied one, or else a new one. */
   open(use: ClientUse): ClientInUse
   /** Ends the connections of all of them. */
   destroy(): void
 }
 
-/** Without a client yet. */
+/** Creates an empty set of clients. */
 export function createClients(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,
@@ -114,6 +114,6 @@ interface RequestWatch {
 
 function silenceLogger(logger: Logger): (broker: string, silentMs: number) => void {
   return (broker, silentMs) => {
-    logger.warn('a connection that answers nothing is given up', { broker, silentMs })
+    logger.warn('closing an unresponsive connection', { broker, silentMs })
   }
 }

@@ -6,7 +6,7 @@ export interface TopicIdAdmin {
   connect(): Promise<void>
   /** Disconnects. */
   disconnect(): Promise<void>
-  /** Id of a topic; undefined where there is none, or where client or broker do not tell. */
+  /** The topic id; undefined if the topic does not exist, or the client or broker does not report ids. */
   topicId(topic: string): Promise<string | undefined>
 }
 

@@ -24,23 +24,23 @@ export interface UnansweredRequest {
   readonly sentAt: number
 }
 
-/** Sockets that tell when one of them is lost, and that can be ended. */
+/** A set of sockets that reports connection losses and can be destroyed. */
 export interface WatchedSockets {
-  /** Makes them. */
+  /** Creates the sockets. */
   readonly factory: SocketFactory
   /** Destroys sockets that have received nothing since this request; KafkaJS would keep retrying on them. */
   dropSilent(request: UnansweredRequest): void
   /** Treats socket closes from now on as intentional, not as losses. */
   release(): void
-  /** Ends all of them at once, and makes no others. */
+  /** Destroys all sockets and prevents new ones. */
   destroy(): void
 }
 
-/** Told what becomes of sockets. */
+/** Socket event callbacks. */
 export interface SocketEvents {
   /** A connection in use was lost. */
   readonly onLost: () => void
-  /** A connection is ended, since nothing was answered for so long. */
+  /** A connection is being closed because it was unresponsive for `silentMs`. */
   readonly onSilent: (broker: string, silentMs: number) => void
 }
 

@@ -31,7 +31,7 @@ type Send = KafkaJsProducer['send']
 export function watchAttempts(
   producer: KafkaJsProducer,
 ): (request: Parameters<Send>[0], onRepeat: (() => void) | undefined) => ReturnType<Send> {
-  /** A failure does not name its write, so it counts against all that are open. */
+  /** A failure does not identify its write, so it is recorded for all open writes. */
   const open = new Set<string[]>()
   hearFailures(producer, (text) => {
     for (const failures of open) failures.push(text)
@@ -52,9 +52,12 @@ export function watchAttempts(
       return await producer.send(request)
     } catch (error) {
       if (refusalOf(error) === undefined || endedAlike(error as Error, attempts, failures)) throw error
-      throw new RefusedInDoubt(`an attempt may be stored, before: ${(error as Error).message}`, {
-        cause: error,
-      })
+      throw new RefusedInDoubt(
+        `an earlier attempt may have been stored; the last one failed with: ${(error as Error).message}`,
+        {
+          cause: error,
+        },
+      )
     } finally {
       open.delete(failures)
     }
@@ -67,7 +70,9 @@ function spansNodes(messages: readonly KafkaJsMessage[], leaders: Leaders): bool
   return used.some(({ leader }) => leader !== used[0]?.leader)
 }
 
-/** Whether each attempt ended with this error. After a single one it may also be that of a request for metadata. */
+/**
+ * Whether every attempt failed with this error. With a single attempt, the error may also come from a metadata request.
+ */
 function endedAlike({ message }: Error, attempts: number, failures: readonly string[]): boolean {
   const alike = failures.filter((text) => text.endsWith(message)).length
   if (attempts <= 1) return alike >= attempts || failures.length === 0

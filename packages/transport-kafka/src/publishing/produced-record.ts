@@ -10,7 +10,7 @@ import type { DescribedPartition, ProducedRecord } from '../driver.ts'
 import { createHeaderWriter, tombstoneHeader, writeKey } from '../headers.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 
-/** What a record is made of, wherever it goes, with its bytes. */
+/** A record without its partition, plus its size. */
 interface RecordParts extends Omit<ProducedRecord, 'partition'> {
   /** Bytes of all of it, before compression. */
   readonly bytes: number
@@ -19,16 +19,16 @@ interface RecordParts extends Omit<ProducedRecord, 'partition'> {
 /** A message as the parts of a record, or why it cannot be sent at all. */
 export type PreparedRecord = { readonly parts: RecordParts } | { readonly refused: PublishOutcome }
 
-/** Room for what a record has around its parts. */
+/** Allowance for a record's encoding overhead. */
 const recordOverheadBytes = 64
 
 /**
- * A copy has more headers than its original, which may have been as large as allowed. By default topics take 48 588 bytes
- * more than a publisher sends.
+ * Extra size allowed for a copy, which has more headers than an original that may already be at the limit. By default,
+ * topics accept 48 588 bytes more than a publisher sends.
  */
 const roomForHopBytes = 40_000
 
-/** Builds what looks at a message before anything is sent. */
+/** Creates the function that validates a message and converts it to a record before sending. */
 export function createRecordPreparation({
   maxMessageBytes,
 }: Pick<ResolvedKafkaOptions, 'maxMessageBytes'>): (message: OutboundMessage) => PreparedRecord {

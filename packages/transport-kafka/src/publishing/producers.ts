@@ -21,19 +21,20 @@ export interface Producers {
    * of them. A write that times out rejects but keeps running; the next write uses a new producer and connection. The
    * same holds after `giveUp`, however this write ends.
    *
-   * @throws ProducerUnavailable when none can be opened, TransportClosedError never: see {@link Producers.close}.
+   * @throws ProducerUnavailable when no producer can be opened. Never TransportClosedError: see
+   * {@link Producers.close}.
    */
   write(
     places: ReadonlySet<string>,
     write: (producer: KafkaDriverProducer, giveUp: () => void) => Promise<void>,
   ): Promise<void>
-  /** Gives up the producer in use and waits for those that still write. */
+  /** Retires the current producer, and waits for the producers that are closing. */
   close(): Promise<void>
 }
 
 interface Used {
   readonly producer: Promise<KafkaDriverProducer>
-  /** Where it writes now, one entry for each write. */
+  /** The partitions of each open write. */
   readonly writing: Set<ReadonlySet<string>>
   givenUp: boolean
 }
@@ -44,7 +45,7 @@ interface WriteLimit {
   readonly writeTimeoutMs: number
 }
 
-/** Without a producer yet. */
+/** Opens the first producer on the first write. */
 export function createProducers(
   driver: Pick<KafkaDriver, 'openProducer'>,
   { clock, writeTimeoutMs }: WriteLimit,

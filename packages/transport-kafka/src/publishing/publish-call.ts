@@ -5,7 +5,7 @@ import type { KeyChain, OutstandingPublish } from './publish-lane.ts'
 
 /** One publish call. Each of its messages gets an outcome within the timeout, whatever happens. */
 export interface PublishCall extends Disposable {
-  /** Does some work before anything is sent; undefined when the call ended meanwhile. */
+  /** Runs work that precedes sending; resolves with undefined if the call ends first. */
   unlessEnded<T>(work: () => Promise<T>): Promise<T | undefined>
   /** Sets the outcome of a message that is not sent. Later messages with its key are not sent either. */
   refuse(message: OutboundMessage, slot: number, outcome: PublishOutcome): void
@@ -30,7 +30,7 @@ interface SizedRecord {
 export interface PublishCallOptions {
   /** Messages of the call. */
   readonly messageCount: number
-  /** Time. */
+  /** Clock for timers and timestamps. */
   readonly clock: Clock
   /** Milliseconds. */
   readonly timeoutMs: number
@@ -38,7 +38,7 @@ export interface PublishCallOptions {
   readonly signal: AbortSignal | undefined
 }
 
-/** Starts the clock of a call. */
+/** Creates a call and starts its timeout. */
 export function createPublishCall({
   messageCount,
   clock,
@@ -59,7 +59,7 @@ export function createPublishCall({
   const end = (failure: Failure): void => {
     ended ??= failure
     over.resolve(undefined)
-    // What was sent may have arrived; what was not sent did not.
+    // A publish that was sent is ambiguous; an unsent one is unavailable.
     for (const publish of handedOn)
       publish.settle({ status: publish.state === 'sent' ? 'ambiguous' : 'unavailable', failure })
   }
@@ -124,7 +124,7 @@ export function createPublishCall({
 /** Placeholder for a pending outcome; the call resolves once all are replaced. */
 const unanswered: PublishOutcome = { status: 'ambiguous', failure: publishFailures.connectionLost }
 
-/** A class, since there is one for each message. */
+/** A class, because one is allocated per message. */
 class Outstanding implements OutstandingPublish {
   readonly record: ProducedRecord
   readonly bytes: number

@@ -20,7 +20,7 @@ export interface OutstandingPublish {
   readonly bytes: number
   /** Its ordering key in this call; undefined without one. */
   readonly chain: KeyChain | undefined
-  /** Where it stands; `done` when it has its outcome. */
+  /** Progress of the publish; `done` once it has an outcome. */
   state: 'waiting' | 'sent' | 'done'
   /** Receives the outcome; later calls change nothing. */
   settle(outcome: PublishOutcome): void
@@ -34,13 +34,13 @@ export interface PublishLane {
   idle(): Promise<void>
 }
 
-/** What a lane works with. */
+/** Dependencies and settings of a publish lane. */
 export interface PublishLaneOptions {
   /** Writes one request, and rejects when that takes too long. */
   readonly write: (records: readonly ProducedRecord[]) => Promise<void>
-  /** The refusal in what a write rejected with. */
+  /** The broker's refusal in a write error, if any. */
   readonly refusalOf: (error: unknown) => BrokerRefusal | undefined
-  /** A write failed: what is known about the topic may be wrong. */
+  /** A write failed, so the cached topic metadata may be stale. */
   readonly onFailure: (error: unknown) => void
   /** Most bytes for one partition in one request; one message always fits. */
   readonly maxPartitionBytes: number

@@ -17,7 +17,7 @@ import type { Topics } from './topics.ts'
 
 /** A publisher that its transport can close. */
 export interface KafkaPublisher extends TransportPublisher {
-  /** Takes nothing more, waits until what is under way is answered, and closes its producers. */
+  /** Refuses new publishes, waits for pending ones, and closes its producers. */
   close(): Promise<void>
 }
 
@@ -76,7 +76,7 @@ export function createKafkaPublisher(
       onFailure: (error) => {
         topics.forget(topic)
         const reason = safeText(error, options)
-        trouble('writes failed; each next one takes a fresh producer', { topic, reason })
+        trouble('writes failed; the producer is replaced after each failure', { topic, reason })
       },
       maxPartitionBytes: options.maxMessageBytes,
       maxRequestBytes,
@@ -93,7 +93,7 @@ export function createKafkaPublisher(
       return { partitions, lanes: lanesOf(topic) }
     } catch (error) {
       if (!unknown.has(topic)) {
-        logger.warn('nothing can be published: Kafka does not tell the partitions of a topic', {
+        logger.warn('nothing can be published: the partition lookup for a topic failed', {
           topic,
           reason: safeText(error, options),
         })
@@ -138,7 +138,7 @@ export function createKafkaPublisher(
 
   return {
     async publish(given, { signal } = {}) {
-      // The caller may use its array again.
+      // Copy the array, since the caller may reuse it.
       const messages = [...given]
       using call = createPublishCall({
         messageCount: messages.length,
@@ -177,7 +177,7 @@ type RepeatedTrouble = (text: string, fields: { readonly topic: string; readonly
 
 const repeatMs = 60_000
 
-/** Without trouble yet. */
+/** Creates the rate-limited logger. */
 function createRepeatedTrouble(logger: Logger, clock: Clock): RepeatedTrouble {
   const known = new Map<string, { loggedAt: number; times: number }>()
   return (text, fields) => {

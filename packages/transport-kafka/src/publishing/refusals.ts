@@ -35,7 +35,7 @@ export function isAboutMessages({ protocolError }: BrokerRefusal): boolean {
   return !states.has(protocolError) && !isAccess(protocolError)
 }
 
-/** What a refusal is called in the outcome of a publish. */
+/** Maps a refusal to the failure in a publish outcome. */
 export function failureOf({ protocolError }: BrokerRefusal): Failure {
   if (protocolError.endsWith('TOO_LARGE')) return publishFailures.messageTooLarge
   if (isAccess(protocolError)) return { category: 'AUTHORIZATION', code: 'KAFKA_ACCESS_REFUSED' }

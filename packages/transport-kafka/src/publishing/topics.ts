@@ -20,7 +20,7 @@ interface Question {
   readonly until: number
 }
 
-/** Knows nothing yet. */
+/** Creates an empty cache. */
 export function createTopics(
   driver: Pick<KafkaDriver, 'describeTopic'>,
   {

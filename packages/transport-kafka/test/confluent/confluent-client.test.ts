@@ -35,7 +35,7 @@ describe("Confluent's client", () => {
       'enable.gapless.guarantee': true,
       'linger.ms': 1,
     })
-    // This client cuts text off at a NUL, and makes nothing of bytes of which there are none.
+    // This client truncates strings at a NUL, and treats empty buffers as null.
     expect(made.sent).toMatchObject([{ headers: { empty: '', nul: Buffer.from('a\0b') } }])
     const subscription = await transport.consumer.subscribe({ source: 't', maxInFlight: 1 }, () => undefined)
     expect(made.consumer).toMatchObject({

@@ -14,7 +14,7 @@ interface Arranged {
   readonly batches: FetchedBatch[]
   readonly membership: KafkaMembership
   readonly listeners: ConsumerListeners
-  /** The member has something to commit when the group is assigned anew, which takes until this is settled. */
+  /** The commit during a rebalance stays pending until this settles. */
   committing: Promise<void>
   /** The client hands over records. */
   readonly bring: (offsets: readonly string[], isStale?: boolean) => Promise<void>

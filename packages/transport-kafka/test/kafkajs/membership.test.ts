@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { isLiteBusError } from '@litebus/core'
 import { joinFake, logged, type LoggedBatch } from '../support/fake-kafkajs-consumer.ts'
 
-/** A batch of records that end long before it does, and one behind it. */
+/** A record batch with a long compacted tail, followed by another batch. */
 const gapOf = (length: number): readonly LoggedBatch[] => [
   { first: 0, last: 9, left: [logged(3)] },
   { first: 10, last: 19 + length, left: [logged(10), logged(12)] },

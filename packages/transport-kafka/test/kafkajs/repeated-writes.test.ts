@@ -26,14 +26,14 @@ interface Produce {
 }
 
 interface Script {
-  /** Of each partition, as the producer knows them; the transport is told that node 1 leads all. */
+  /** Each partition's leader as the producer sees it; the transport is told that node 1 leads all. */
   readonly leaders: readonly number[]
   /** A node stores a request when this resolves. */
   readonly onProduce: (nodeId: number) => Promise<void>
   readonly onRefresh?: () => Promise<void>
 }
 
-/** The producer of KafkaJS over nodes that confirm a sequence number which they know, and store nothing then. */
+/** The KafkaJS producer with fake nodes, which acknowledge a repeated sequence number without storing the write. */
 function arrange({ leaders, onProduce, onRefresh = nothing }: Script) {
   const stored = new Map<string, readonly string[]>()
   const counts = { producers: 0, lookups: 0 }

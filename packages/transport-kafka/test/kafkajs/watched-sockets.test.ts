@@ -36,7 +36,7 @@ async function arrange(resources: AsyncDisposableStack) {
   return { sockets, told, open, broker: `127.0.0.1:${String(port)}` }
 }
 
-/** Also where it is closed with an error. */
+/** Resolves when the socket closes, even with an error. */
 function closed(socket: Socket): Promise<unknown> {
   return new Promise((resolve) => socket.once('close', resolve))
 }

@@ -4,7 +4,7 @@ import { resolveKafkaOptions, type KafkaTransportOptions } from '../../src/optio
 import { startKafkaSubscription } from '../../src/consuming/subscription.ts'
 import { fakeKafka, type FakeKafka } from './fake-kafka.ts'
 
-/** A subscription to a Kafka that does what a test says, with all that it was handed. */
+/** A subscription to a scripted Kafka, with its deliveries. */
 export interface ArrangedSubscription {
   readonly kafka: FakeKafka
   readonly clock: ManualClock

@@ -7,10 +7,10 @@ import type {
   ProducedRecord,
 } from '../../src/driver.ts'
 
-/** What is committed with an offset where nothing goes back. */
+/** Commit metadata without retries. */
 export const plainMetadata = writeCommitMetadata({ retries: new Map(), formerUntil: 0n })
 
-/** A Kafka of one topic that does what a test says, for what a real one cannot be made to do on demand. */
+/** A scripted single-topic Kafka, for behaviour that a real one cannot produce on demand. */
 export interface FakeKafka extends KafkaDriver {
   /** Commits in their order. */
   readonly commits: (readonly OffsetToCommit[])[]
@@ -30,9 +30,9 @@ export interface FakeKafka extends KafkaDriver {
   failingJoins: number
   /** Writes are not answered. */
   holdWrites: boolean
-  /** Commits, and questions about the topic and its group, are never answered. */
+  /** Commits and topic or group lookups never get a response. */
   isSilent: boolean
-  /** Names the log of the topic; an error fails each lookup. */
+  /** The topic id; an error makes each lookup fail. */
   log: string | Error | undefined
   /** False: the topic does not exist. */
   exists: boolean

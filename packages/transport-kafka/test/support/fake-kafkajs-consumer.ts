@@ -4,7 +4,7 @@ import { joinGroup } from '../../src/kafkajs/membership.ts'
 
 type Listener = (event: { readonly payload: never }) => void
 
-/** A record batch of a log: where it lies, and which of its records compaction has left. */
+/** A record batch: its offset range, and the records that compaction has left. */
 export interface LoggedBatch {
   readonly first: number
   readonly last: number
@@ -17,8 +17,8 @@ export function logged(offset: number, more: Partial<KafkaJsFetchedMessage> = {}
 }
 
 /**
- * A member whose client reads one partition as KafkaJS does: one record batch a fetch, without what lies before the
- * offset that was asked for, and on by one offset where nothing is left.
+ * A member whose client reads one partition like KafkaJS: one record batch per fetch, dropping records before the
+ * requested offset, and advancing by one offset if none are left.
  */
 export async function joinFake(log: readonly LoggedBatch[] = [], start = 0) {
   const listeners = new Map<string, Listener[]>()
@@ -132,7 +132,7 @@ export async function joinFake(log: readonly LoggedBatch[] = [], start = 0) {
       while (fetches < 1000 && (await fetch())) fetches += 1
       return fetches
     },
-    /** The client stops, and says why only later. */
+    /** Stops the client; the crash is reported only later. */
     crash: (error: unknown): (() => void) => {
       running = false
       emit('STOP', null)

@@ -84,7 +84,7 @@ export async function openKafkaFixture(
       (await groupLag(admin, { group: groupOf(source), topic: source })) - held.of(source),
     async deleteSource(source) {
       await withKafkaAdmin(space.url, (other) => other.deleteTopics({ topics: [source] }))
-      // A client that has looked at a topic goes on asking for it, and fails when it is gone.
+      // A client keeps requesting metadata for a topic it has seen, and fails once the topic is deleted.
       await admin.disconnect()
       admin = await openAdmin(space.url)
     },
@@ -114,7 +114,7 @@ export async function openKafkaFixture(
   }
 }
 
-/** Kafka tells its clients where it is: they are led through the proxy wherever they want to go. */
+/** Brokers advertise their own addresses, so every connection is redirected through the proxy. */
 async function accessByKafkaJs(scope: Scope, { url }: TestTopics, port: number): Promise<KafkaAccess> {
   const proxy = scope.use(await startTcpProxy({ port }))
   const socketFactory = ({ onConnect }: { readonly onConnect: () => void }): Socket =>
@@ -140,7 +140,7 @@ async function openProducer(scope: Scope, url: string): Promise<Producer> {
   return producer
 }
 
-/** Kafka has bytes and nothing else: what a producer makes of other values is up to it. */
+/** Kafka headers are only bytes; each producer chooses how to encode other values. */
 function foreignHeader(value: HeaderValue): Buffer {
   if (value instanceof Uint8Array) return Buffer.from(value)
   return Buffer.from(typeof value === 'object' ? JSON.stringify(value) : String(value))

@@ -4,7 +4,7 @@ export interface PublishFault {
   readonly status: 'rejected' | 'ambiguous' | 'unavailable'
   /** For `ambiguous`: the message arrived all the same. @defaultValue false */
   readonly stored?: boolean
-  /** How many publishes it hits. @defaultValue 1 */
+  /** Number of publishes affected. @defaultValue 1 */
   readonly times?: number
 }
 
@@ -14,23 +14,23 @@ export interface SettlementFault {
   readonly result: 'notSent' | 'unknown'
   /** For `unknown`: the broker got it all the same. @defaultValue false, the message is delivered again */
   readonly arrived?: boolean
-  /** How many settlements it hits. @defaultValue 1 */
+  /** Number of settlements affected. @defaultValue 1 */
   readonly times?: number
 }
 
-/** Everything that can go wrong with a broker, on demand. */
+/** Injects broker faults on demand. */
 export interface MemoryFaults {
   /** Cuts every connection: deliveries held are revoked and come back, publishes without an answer are ambiguous. */
   dropConnections(): void
-  /** Lets no connection be opened until called with true. */
+  /** With false, refuses new connections until called with true. */
   setReachable(reachable: boolean): void
-  /** Takes no publishes until called with false; publishers wait. */
+  /** With true, blocks publishes until called with false; publishers wait. */
   setBlocked(blocked: boolean): void
-  /** Answers coming publishes with a fault. */
+  /** Fails the next publishes with this fault. */
   failNextPublish(fault: PublishFault): void
-  /** Keeps confirms back; messages arrive at once. The result lets them go. */
+  /** Withholds confirms; messages are still stored at once. Returns a function that releases the confirms. */
   holdConfirms(): () => void
-  /** Answers coming settlements with a fault. */
+  /** Fails the next settlements with this fault. */
   failNextSettlement(fault: SettlementFault): void
   /** Closes the channels that consume a queue: what they hold is delivered again. */
   redeliver(queue: string): void
@@ -46,7 +46,7 @@ export interface Countdown<T> {
   add(fault: T, times: number): void
 }
 
-/** No faults yet. */
+/** Creates an empty countdown. */
 export function createCountdown<T>(): Countdown<T> {
   const pending: T[] = []
   return {

@@ -37,7 +37,7 @@ export interface MemoryBroker extends Disposable {
   peek(queue: string): readonly Uint8Array[]
   /** Puts a message into a queue as a publisher without LiteBus would: any headers, an id or none. */
   put(queue: string, message: StoredMessage['message']): void
-  /** Everything that can go wrong, on demand. */
+  /** Injects broker faults on demand. */
   readonly faults: MemoryFaults
   /** The side that transports use; not for applications. */
   readonly internals: MemoryBrokerInternals
@@ -49,11 +49,11 @@ export interface MemoryBrokerInternals {
   readonly clock: Clock
   /** Signals of the broker to its clients. */
   readonly board: SignalBoard
-  /** Faults of coming publishes. */
+  /** Faults for upcoming publishes. */
   readonly publishFaults: { next(): PublishFault | undefined }
-  /** Faults of coming settlements. */
+  /** Faults for upcoming settlements. */
   readonly settlementFaults: { next(): SettlementFault | undefined }
-  /** While confirms are held: resolves when they are let go. */
+  /** While confirms are withheld, a promise that resolves on their release. */
   heldConfirms(): Promise<void> | undefined
   /** True while connections can be opened. */
   reachable(): boolean
@@ -67,9 +67,9 @@ export interface MemoryBrokerInternals {
   route(message: Pick<OutboundMessage, 'destination' | 'routingKey'>): readonly MemoryQueue[] | undefined
   /** Stores a message in queues. */
   store(message: OutboundMessage, queues: readonly MemoryQueue[]): void
-  /** A delivered message comes back, or ends in the dead-letter queue when its limit is used up. */
+  /** Requeues a delivered message, or dead-letters it if it has exceeded its delivery limit. */
   giveBack(queue: MemoryQueue, stored: StoredMessage, options?: ReturnOptions): void
-  /** A delivered message ends in the dead-letter queue, or nowhere. */
+  /** Moves a delivered message to the dead-letter queue, or drops it if there is none. */
   discard(queue: MemoryQueue, stored: StoredMessage): void
 }
 

@@ -5,13 +5,13 @@ import type { MemoryQueueCount, MemoryQueueOptions } from './topology.ts'
 
 /** One consumer of a queue. */
 export interface QueueReader {
-  /** The subscription that it belongs to, also after a pause. */
+  /** Identifies its subscription, across pauses. */
   readonly owner: object
   /** True when it can take one more. */
   wants(): boolean
   /** Takes a delivery. */
   take(stored: StoredMessage): void
-  /** The broker ended it. */
+  /** Called when the broker cancels the consumer. */
   cancelled(): void
 }
 
@@ -23,17 +23,17 @@ export interface MemoryQueue {
   hasRoom(): boolean
   /** Takes a message, after a delay if one is given. */
   put(stored: StoredMessage, delayMs?: number): void
-  /** Registers a reader; the result takes it away again. */
+  /** Registers a reader. Returns a function that removes it. */
   attach(reader: QueueReader): () => void
   /** Ends all readers. */
   cancelReaders(): void
   /** Offers ready messages to readers that want one. */
   offer(): void
-  /** A delivered message is done with. */
+  /** Removes a settled message. */
   remove(stored: StoredMessage): void
-  /** A delivered message comes back to its place; false when its delivery limit is used up. */
+  /** Requeues a delivered message at its position; false if it has exceeded its delivery limit. */
   giveBack(stored: StoredMessage, options?: ReturnOptions): boolean
-  /** Counts. */
+  /** Counts its messages by state. */
   count(): MemoryQueueCount
   /** Ready messages, in order. */
   peek(): readonly StoredMessage[]

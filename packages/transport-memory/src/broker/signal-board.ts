@@ -8,9 +8,9 @@ export interface SignalBoard {
   closeChannels(queue: string): void
   /** Resolves at the next change, or when the signal aborts. */
   nextChange(signal: AbortSignal): Promise<void>
-  /** Listens for cuts; the result stops listening. */
+  /** Listens for cuts. Returns a function that removes the listener. */
   onDrop(listener: () => void): () => void
-  /** Listens for closed channels; the result stops listening. */
+  /** Listens for closed channels. Returns a function that removes the listener. */
   onCloseChannels(listener: (queue: string) => void): () => void
 }
 

@@ -6,7 +6,7 @@ const afterAnySettlement = kinds.flatMap((first) =>
   kinds.map((second) => `settle once: after ${first}, ${second} is answered revoked and changes nothing`),
 )
 
-/** Deliveries that break one promise each. */
+/** Deliveries that violate one guarantee each. */
 export const brokenDeliveries: readonly BrokenTransport[] = [
   {
     fault: 'never says that a delivery came before',
@@ -46,7 +46,7 @@ export const brokenDeliveries: readonly BrokenTransport[] = [
     ],
   },
   {
-    fault: 'holds a return without taking the authority, and beyond the connection',
+    fault: 'holds a return without marking the delivery settled, even after a connection loss',
     breakIt: (base) =>
       withDelivery(base, (delivery) => ({
         returnToQueue: async ({ delayMs = 0, ...options } = {}) => {

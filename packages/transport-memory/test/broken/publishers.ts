@@ -28,7 +28,7 @@ function definedOnly(values: {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined))
 }
 
-/** Publishers that break one promise each. */
+/** Publishers that violate one guarantee each. */
 export const brokenPublishers: readonly BrokenTransport[] = [
   changing('sends text for bytes', (message) => ({ ...message, body: Uint8Array.from(message.body) }), [
     'batch outcomes: a message that is none is refused alone, and everything beside it arrives',
@@ -120,7 +120,7 @@ export const brokenPublishers: readonly BrokenTransport[] = [
     noticedBy: ['batch outcomes: concurrent batches are all answered, and everything confirmed arrives'],
   },
   {
-    fault: 'calls what its caller gave up rejected',
+    fault: 'reports aborted publishes as rejected',
     breakIt: (base) =>
       withPublish(base, async (batch, options) => {
         const outcomes = await base.publisher.publish(batch)
@@ -147,7 +147,7 @@ export const brokenPublishers: readonly BrokenTransport[] = [
     noticedBy: ['batch outcomes: a closed transport answers unavailable and does not reject'],
   },
   {
-    fault: 'believes the confirm of a returned message',
+    fault: 'reports a returned message as confirmed',
     breakIt: (base) =>
       withPublish(base, async (batch, options) =>
         (await base.publisher.publish(batch, options)).map((outcome) =>
@@ -219,7 +219,7 @@ export const brokenPublishers: readonly BrokenTransport[] = [
     noticedBy: ['declaration: declared limits agree with the declared abilities'],
   },
   {
-    fault: 'counts on a place for dead letters that nobody has seen',
+    fault: 'relies on an unchecked dead-letter target',
     breakIt: (base) =>
       wrapTransport(base, {
         capabilitiesOf: (destination) => ({ ...base.capabilitiesOf(destination), nativeDeadLetter: true }),

@@ -2,7 +2,7 @@ import type { Transport } from '@litebus/core'
 import type { Delivery, Subscription, SubscriptionState } from '@litebus/core/adapter'
 import { later, withSubscribe, withSubscription, wrapTransport, type BrokenTransport } from './wrap.ts'
 
-/** Ends the subscription without a word as soon as it has to recover. */
+/** Silently ends the subscription as soon as it has to recover. */
 function goneAfterTrouble(base: Transport): Transport {
   return withSubscribe(base, async (options, onDelivery) => {
     const subscription = await base.consumer.subscribe(
@@ -41,7 +41,7 @@ function goneAfterThrow(base: Transport): Transport {
   })
 }
 
-/** Settles what its receiver still works on as soon as it stands still, so that the broker goes on without it. */
+/** Accepts in-flight deliveries on pause or stop, so that the broker moves on while they are still being handled. */
 function letsGoEarly(base: Transport): Transport {
   return withSubscribe(base, async (options, onDelivery) => {
     const held: Delivery[] = []
@@ -68,10 +68,10 @@ const idle = (state: SubscriptionState): Subscription => ({
   stop: () => Promise.resolve({ unsettled: 0 }),
 })
 
-/** Subscriptions and transports that break one promise each. */
+/** Subscriptions and transports that violate one guarantee each. */
 export const brokenSubscriptions: readonly BrokenTransport[] = [
   {
-    fault: 'lets go of what it hands out when it stands still',
+    fault: 'accepts in-flight deliveries on pause or stop',
     breakIt: letsGoEarly,
     noticedBy: [
       'ordering: a consumer that pauses is not overtaken by the next one while it holds deliveries',
@@ -142,11 +142,11 @@ export const brokenSubscriptions: readonly BrokenTransport[] = [
     ],
   },
   {
-    fault: 'keeps the time that it was given first',
+    fault: 'keeps the budget of the first stop call',
     breakIt: (base) =>
       withSubscription(base, (subscription) => {
         let first: ReturnType<Subscription['stop']> | undefined
-        // In the end it stops all the same, so that the run of the tests does.
+        // It still stops eventually, so that the test run ends.
         return {
           stop: ({ budgetMs }) => (first ??= subscription.stop({ budgetMs: Math.min(budgetMs, 25_000) })),
         }
@@ -170,7 +170,7 @@ export const brokenSubscriptions: readonly BrokenTransport[] = [
     noticedBy: ['shutdown with work in flight: stopping twice gives the same report'],
   },
   {
-    fault: 'forgets what a lost connection took during the stop',
+    fault: 'does not report deliveries revoked by a connection loss during the stop',
     breakIt: (base) =>
       withSubscription(base, (subscription) => ({
         stop: async ({ budgetMs }) => {
@@ -184,7 +184,7 @@ export const brokenSubscriptions: readonly BrokenTransport[] = [
     ],
   },
   {
-    fault: 'is silently gone after trouble',
+    fault: 'ends silently instead of recovering',
     breakIt: goneAfterTrouble,
     noticedBy: [
       'reconnect: an idle subscription consumes again after each of three cuts, and says so',
@@ -211,14 +211,14 @@ export const brokenSubscriptions: readonly BrokenTransport[] = [
     ],
   },
   {
-    fault: 'is always well',
+    fault: 'passes every probe',
     breakIt: (base) => wrapTransport(base, { probe: () => Promise.resolve() }),
     noticedBy: [
       'missing and closed: probing a destination that does not exist rejects, and the transport goes on',
     ],
   },
   {
-    fault: 'is never well',
+    fault: 'fails every probe',
     breakIt: (base) => wrapTransport(base, { probe: () => Promise.reject(new Error('not well')) }),
     noticedBy: ['reconnect: a probe fails or succeeds with the broker, and succeeds again after a cut'],
   },

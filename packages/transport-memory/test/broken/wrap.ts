@@ -65,7 +65,7 @@ export function withSubscription(
 export interface BrokenTransport {
   /** What is wrong with it. */
   readonly fault: string
-  /** Puts the fault in; called for each transport that a case opens. */
+  /** Injects the fault; called for each transport that a case opens. */
   readonly breakIt: (base: Transport) => Transport
   /** Titles of the cases that fail, with their concern. */
   readonly noticedBy: readonly string[]

@@ -73,7 +73,7 @@ export async function arrangeQueue(
   }
 }
 
-/** Requests of an action that came so far. */
+/** Requests received so far for an action. */
 export function requestsOf({ requests }: SqsProxy, action: string): number {
   return requests.filter((request) => request.action === action).length
 }

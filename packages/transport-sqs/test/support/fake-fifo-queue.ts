@@ -8,7 +8,7 @@ interface Stored {
   handle: string | undefined
 }
 
-/** A FIFO queue as the documentation describes it, which no emulator is in full. */
+/** A FIFO queue as documented; no emulator implements all of it. */
 export interface FakeFifoQueue extends SqsCalls {
   /** Puts messages in, as `group/id`. */
   put(...names: readonly string[]): void
@@ -21,8 +21,8 @@ export interface FakeFifoQueue extends SqsCalls {
 }
 
 /**
- * One receive brings as many messages of a group as fit, in order. While one of them is held, nothing of its group comes,
- * also not what went back. What was received `maxReceiveCount` times is moved away by the next receive.
+ * A receive returns as many messages of a group as fit, in order. While one is held, no message of its group is
+ * delivered, not even a requeued one. The next receive moves away a message that was received `maxReceiveCount` times.
  */
 export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
   let messages: Stored[] = []
@@ -60,7 +60,7 @@ export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
       const message = messages.find(({ handle }) => handle === entry.receiptHandle)
       const failed = message === undefined || queue.fails(action, message.id)
       if (!failed) act(message, entry)
-      // What refuses a handle has forgotten it: the message is there for others.
+      // A refused handle is invalid, so the message is visible to other consumers.
       else if (message !== undefined) message.handle = undefined
       return { Id: String(index), failed }
     })

@@ -22,9 +22,9 @@ export type SqsQueueKind = 'standard' | 'fifo'
 const fixtureOptions: SqsTransportOptions = {
   // Outlasts a stall of some seconds on a busy machine.
   visibilityTimeoutMs: 6000,
-  // Whoever stops leaves a receive behind, which takes messages until it ends.
+  // A stopped consumer leaves a long poll open, which takes messages until it ends.
   receiveWaitMs: 1000,
-  // Less than the queue holds, so that others can publish what this one cannot.
+  // Below the queue's limit, so that other publishers can send messages too large for this transport.
   maxMessageBytes: 512 * 1024,
   missingSourceGraceMs: 300,
   reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
@@ -44,7 +44,7 @@ export async function openSqsFixture(
   })
   const prefix = `${space.prefix}${randomUUID().slice(0, 8)}`
   let created = 0
-  /* SQS hides what is held and what was returned with a delay alike. */
+  /* SQS counts both held messages and delayed requeues as not visible. */
   const held = countHeldDeliveries((state) => state === 'stopped' || state === 'failed')
   return {
     async createDestination(wanted): Promise<TestDestination> {
@@ -62,7 +62,7 @@ export async function openSqsFixture(
     },
     deleteSource: (source) => deleteSqsQueue(client, source),
     async publishForeign({ destination }, { body, headers, messageId }) {
-      // SQS has no bytes, and no body without any: whoever publishes some says how they are written.
+      // SQS accepts neither binary nor empty bodies, so the publisher encodes them and declares the encoding.
       const text = isUtf8(body) && body.byteLength > 0
       const all = {
         ...headers,
@@ -95,7 +95,7 @@ export async function openSqsFixture(
   }
 }
 
-/** SQS has texts, numbers and bytes: what a publisher makes of other values is up to it. */
+/** SQS attributes are strings, numbers or bytes; each publisher chooses how to encode other values. */
 function attributeOf(value: HeaderValue): MessageAttributeValue {
   if (value instanceof Uint8Array) return { DataType: 'Binary', BinaryValue: value }
   if (typeof value === 'number') return { DataType: 'Number', StringValue: String(value) }

@@ -16,12 +16,12 @@ export async function claimed(store: DedupStore, key: string, leaseMs: number = 
   return claim
 }
 
-/** What a claim of a key finds now. */
+/** The result of claiming a key now. */
 export async function stateOf(store: DedupStore, key: string): Promise<DedupClaim['state']> {
   return (await store.claim(key, long)).state
 }
 
-/** One at a time holds a key. */
+/** A key has one holder at a time. */
 export const claimCases: readonly DedupCase[] = [
   {
     concern,

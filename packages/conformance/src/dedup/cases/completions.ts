@@ -5,7 +5,7 @@ import { claimed, stateOf } from './claims.ts'
 const concern = 'completions'
 const short = 100
 
-/** Only the holder of the latest claim is heard, and what is completed stays so. */
+/** Only the holder of the latest claim can settle a key, and a completion is final. */
 export const dedupCompletionCases: readonly DedupCase[] = [
   {
     concern,

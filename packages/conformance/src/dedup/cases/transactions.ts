@@ -6,7 +6,7 @@ import { claimed, stateOf } from './claims.ts'
 const concern = 'transactions'
 const short = 100
 
-/** A completion commits with what was done, or not at all. */
+/** A completion commits atomically with the handler's writes. */
 export const dedupTransactionCases: readonly DedupCase[] = [
   {
     concern,

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert/strict'
 import type { MessageFilter } from '@litebus/core'
 import { aMessage, aRequest, at, deadLettered, messages, rejects, type StoreCase } from '../support.ts'
 
-/** What an operator types, or code without types passes, and no store can mean. */
+/** Invalid input from an operator or an untyped caller. */
 const wrongFilters: readonly object[] = [
   { state: ['parked'] },
   { states: ['dead'] },
@@ -18,7 +18,7 @@ const wrongFilters: readonly object[] = [
   { createdBefore: new Date(Number.NaN) },
 ]
 
-/** What stores make of what operators got wrong: a filter that is read over would requeue or delete too much. */
+/** Cases for invalid operator input: an ignored filter would requeue or delete too much. */
 export const administrationInputCases: readonly StoreCase[] = [
   {
     concern: 'administration',

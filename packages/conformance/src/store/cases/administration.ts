@@ -16,7 +16,7 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-/** What operators see and do. */
+/** Cases for administrative queries and actions. */
 export const administrationCases: readonly StoreCase[] = [
   {
     concern: 'requeue',

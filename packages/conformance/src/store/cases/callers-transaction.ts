@@ -21,7 +21,7 @@ const needs = {
   met: (capabilities: { readonly callersTransactions: boolean }): boolean => capabilities.callersTransactions,
 }
 
-/** A write is part of what the caller does, and never spoils it. */
+/** A write joins the caller's transaction and never leaves it unusable. */
 export const callersTransactionCases: readonly StoreCase[] = [
   {
     concern,
@@ -168,7 +168,7 @@ export const callersTransactionCases: readonly StoreCase[] = [
       const { outbox } = fixture
       const keyed = (count: number): NewMessage[] => messages(count, () => ({ orderingKey: 'k' }))
       const run = (): ReturnType<typeof leaseAll> => leaseAll(outbox, { maxPerKey: 2 })
-      // Its second run makes a key one that a store may keep a position of.
+      // From a key's second run on, a store may keep a position for that key.
       for (let runs = 0; runs < 3; runs += 1) {
         await outbox.append(keyed(2))
         await outbox.settle(succeeded(await run()))
@@ -232,7 +232,7 @@ export const callersTransactionCases: readonly StoreCase[] = [
   },
 ]
 
-/** Runs what must not spoil a transaction, then writes with it, commits, and looks for what was written. */
+/** Runs an action that must leave the transaction usable, then writes in it, commits, and checks the write. */
 async function usableAfter(
   fixture: StoreFixture,
   work: (transaction: CallersTransaction) => Promise<void>,

@@ -4,7 +4,7 @@ import { aMessage, aRequest, at, leaseAll, leaseSoon, only, retried, type StoreC
 
 const tenYears = 10 * 365 * 86_400_000
 
-/** The clock of the store decides; the caller's may be anything. */
+/** Only the store's clock matters; the caller's may be skewed. */
 export const clockSkewCases: readonly StoreCase[] = [-tenYears, tenYears].map((offset) => ({
   concern: 'clock skew',
   title: `changes nothing when the caller's clock is ten years ${offset < 0 ? 'behind' : 'ahead'}`,

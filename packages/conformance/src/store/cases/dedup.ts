@@ -175,7 +175,7 @@ export const dedupCases: readonly StoreCase[] = [
     async run({ inbox }) {
       const known = aMessage({ idempotency: { key: 'known' } })
       await inbox.append([known])
-      // The second slot meets a stored message by its key, so its id stays free for the third.
+      // The second slot matches a stored message by key, so its id stays free for the third.
       const second = aMessage({ idempotency: { key: 'known' } })
       const results = await inbox.append([known, second, { ...aMessage(), id: second.id }, aMessage()])
       deepStrictEqual(

@@ -14,7 +14,7 @@ import {
 
 const concern = 'fencing'
 
-/** Only the holder of the latest lease is heard. */
+/** Only the holder of the latest lease can change a message. */
 export const fencingCases: readonly StoreCase[] = [
   {
     concern,

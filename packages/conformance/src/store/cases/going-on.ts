@@ -16,7 +16,7 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-/** What goes on although somebody gave up, asked for nonsense, or has to wait. */
+/** The store keeps working after aborted calls, invalid requests and waits. */
 export const goingOnCases: readonly StoreCase[] = [
   {
     concern: 'ordering',

@@ -13,7 +13,7 @@ import {
 
 const concern = 'turns of keys'
 
-/** Keys that cannot go on hold up nobody else. */
+/** A blocked key does not block other keys. */
 export const keyTurnCases: readonly StoreCase[] = [
   {
     concern,

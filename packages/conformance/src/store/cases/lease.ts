@@ -18,7 +18,7 @@ import {
 
 const concern = 'lease'
 
-/** Who may work on what. */
+/** Cases for leasing messages. */
 export function leaseCases({ raceRows = 2000 }: StoreSuiteOptions): readonly StoreCase[] {
   return [
     {

@@ -66,7 +66,7 @@ export const orderingCases: readonly StoreCase[] = [
       await inbox.append([other])
       deepStrictEqual(idsOf(await leaseAll(inbox)), [other.id])
       await fixture.pass(1550)
-      // A store may give what has failed alone.
+      // A store may lease the failed message separately.
       const later: string[] = []
       await eventually(fixture, 'both are handled', async () => {
         const { envelopes } = await inbox.lease(aRequest())

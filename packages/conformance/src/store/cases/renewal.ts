@@ -13,7 +13,7 @@ import {
 
 const concern = 'renewal'
 
-/** A worker that lives keeps its leases. */
+/** A live worker keeps its leases by renewing them. */
 export const renewalCases: readonly StoreCase[] = [
   {
     concern,

@@ -16,7 +16,7 @@ import {
 
 const concern = 'settle'
 
-/** What became of a message is recorded, all at once. */
+/** Message outcomes are recorded atomically. */
 export const settleCases: readonly StoreCase[] = [
   {
     concern,

@@ -20,7 +20,7 @@ const concern = 'suspects'
 /** With two attempts a message is a suspect as soon as it has lost one lease. */
 const two = { maxAttempts: 2 } as const
 
-/** A message that ends its process ends nobody else's attempts. */
+/** A message that crashes its process does not use up the attempts of other messages. */
 export const suspectCases: readonly StoreCase[] = [
   {
     concern,
@@ -54,7 +54,7 @@ export const suspectCases: readonly StoreCase[] = [
       await fixture.pass(1020)
       const again: LeasedEnvelope[] = []
       await eventually(fixture, 'all four come again', async () => {
-        // Long enough for all to come before the first of them is lost again.
+        // Long enough to lease all four before the first lease expires again.
         again.push(...(await inbox.lease(aRequest({ leaseMs: 1000 }))).envelopes)
         return again.length === 4
       })
@@ -82,7 +82,7 @@ export const suspectCases: readonly StoreCase[] = [
       await outbox.append(messages(5))
       const shared: string[] = []
       let alone = 0
-      // Held leases end at once here, so a suspect has its turn soon; whenever one runs, nothing else may come.
+      // Leases are settled at once here, so a suspect is leased soon. While one runs, nothing else may be leased.
       await eventually(fixture, 'both suspects have run', async () => {
         const { envelopes } = await inbox.lease(aRequest(two))
         if (envelopes.some((envelope) => envelope.suspect)) {
@@ -207,7 +207,7 @@ export const suspectCases: readonly StoreCase[] = [
         const { envelopes } = await store.lease(aRequest({ leaseMs: 150, maxAttempts: 4 }))
         for (const { message, attempt } of envelopes) attempts.set(message.id, attempt)
         if (envelopes.some(({ message }) => message.contractName === 'killer')) {
-          // The process is gone, and with it whatever else it held: another one takes over.
+          // Simulate a crash: the process loses all its leases, and another one takes over.
           store = (await fixture.another()).inbox
         } else await store.settle(succeeded(envelopes))
         const counts = await store.statusCounts()

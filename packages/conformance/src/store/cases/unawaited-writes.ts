@@ -10,7 +10,7 @@ const needs = {
   met: (capabilities: { readonly callersTransactions: boolean }): boolean => capabilities.callersTransactions,
 }
 
-/** A write shares the fate of its transaction, also where the caller ends it without waiting for the write. */
+/** A write commits or rolls back with its transaction, even if the caller ends it without awaiting the write. */
 export const unawaitedWriteCases: readonly StoreCase[] = [
   {
     concern,
@@ -46,7 +46,7 @@ export const unawaitedWriteCases: readonly StoreCase[] = [
   },
 ]
 
-/** Ways to write, of which the last ones bring their messages later. */
+/** Ways to append; in some, the messages become available only after a delay. */
 function unawaited(
   store: MessageStore,
 ): readonly ((transaction: CallersTransaction) => Promise<readonly AppendResult[]>)[] {

@@ -4,7 +4,7 @@ import { aMessage, aRequest, eventually, leaseAll, only, succeeded, type StoreCa
 const concern = 'work signal'
 const longMs = 20_000
 
-/** A processor that waits is woken, and never sleeps past its time. */
+/** A waiting processor is woken by new work, and never waits beyond its timeout. */
 export const workSignalCases: readonly StoreCase[] = [
   {
     concern,
@@ -37,7 +37,7 @@ export const workSignalCases: readonly StoreCase[] = [
           await inbox.waitForWork(controller.signal, longMs)
         }
       })()
-      // Long enough for the worker to sleep for good; each look of an idle worker is one poll.
+      // Wait until the idle worker has stopped polling; each check for work counts as one poll.
       for (let quiet = 0, seen = -1; quiet < 12 && polls < 1000; quiet = seen === polls ? quiet + 1 : 0) {
         seen = polls
         await fixture.pass(50)

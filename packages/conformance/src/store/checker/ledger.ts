@@ -17,7 +17,7 @@ export interface Run {
   readonly expiresAtMs: number
 }
 
-/** Watches every event and collects what must never be. */
+/** Observes every event and collects invariant violations. */
 export class Ledger {
   readonly faults: string[] = []
   readonly entries: Map<string, Entry> = new Map<string, Entry>()
@@ -45,7 +45,7 @@ export class Ledger {
     const tick = ++this.#tick
     for (const entry of entries) {
       if (committed) entry.committedAt = tick
-      // A message can be handled before its producer hears of the commit.
+      // A message can be handled before its producer sees the commit complete.
       if (entry.state === 'open') entry.state = committed ? 'committed' : 'rolledBack'
       if (!committed) this.#byKey.get(entry.key)?.delete(entry)
     }
@@ -53,7 +53,7 @@ export class Ledger {
 
   /** A worker begins a run. */
   runStarted(run: Run, nowMs: number): void {
-    // The answer came after the lease had ended: nothing of it is handled, and another one may have the key.
+    // The response arrived after the lease expired: the run is not handled, and another worker may have the key.
     if (run.expiresAtMs <= nowMs) return
     const runs = this.#runs.get(run.key) ?? new Set<Run>()
     this.#runs.set(run.key, runs)
@@ -113,7 +113,7 @@ export class Ledger {
     this.#leasedUntil.set(id, Number.NEGATIVE_INFINITY)
   }
 
-  /** Messages that must still come. */
+  /** Messages that have yet to be handled. */
   get outstanding(): number {
     let count = 0
     for (const entry of this.entries.values()) if (entry.state === 'committed') count += 1

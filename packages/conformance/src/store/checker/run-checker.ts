@@ -13,11 +13,11 @@ export interface CheckerPlan {
   readonly producers: number
   readonly leaseMs: number
   /**
-   * Most committed messages that wait. Behind a long backlog a late commit is never at the head of its key, where the
-   * races are; with a short one no run is ever long.
+   * Maximum backlog of committed messages. With a long backlog, a late commit is never at the head of its key, where
+   * the races are; with a short one, runs are never long.
    */
   readonly backlog: number
-  /** Longest time that half of the handler runs take, in milliseconds. */
+  /** Half of the handler runs take a random time up to this, in milliseconds; the rest take none. */
   readonly handlingMs: number
   /** Workers abandon what they hold, so that leases expire. */
   readonly deaths: boolean
@@ -34,7 +34,7 @@ interface Checker {
   readonly isProducing: () => boolean
 }
 
-/** Drives producers and workers against a store and fails with what must never be. */
+/** Drives producers and workers against a store, and fails on any invariant violation. */
 export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Promise<void> {
   let producing = true
   const checker: Checker = {
@@ -52,20 +52,20 @@ export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Prom
   const producers = Array.from({ length: plan.producers }, () => produce(checker))
   const workers = stores.map((store, index) => work(checker, store, `w${String(index)}`))
   const ended = Promise.allSettled([...producers, ...workers])
-  // By the time of the machine as well: timers of a busy one are late, and minutes of that add up.
+  // Also bounded by real time: timers on a busy machine fire late, which adds up to minutes.
   const endsAtMs = performance.now() + plan.durationMs
   for (let passedMs = 0; passedMs < plan.durationMs && performance.now() < endsAtMs; passedMs += 10) {
     if (checker.ledger.faults.length > 0) break
     await fixture.pass(10)
   }
   producing = false
-  // All of them, also when one has failed: what goes on would meet a fixture that is gone.
+  // Wait for all, even if one failed: any still running would use a disposed fixture.
   const failed = (await ended).find((one) => one.status === 'rejected')
   if (failed !== undefined && ledgerIsClean(checker)) throw failed.reason
   report(checker, await fixture.outbox.statusCounts())
 }
 
-/** What the ledger saw says more than an error that followed from it. */
+/** True if the ledger has no violations. A violation explains more than an error that it caused. */
 function ledgerIsClean({ ledger }: Checker): boolean {
   return ledger.faults.length === 0
 }
@@ -164,7 +164,7 @@ async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun):
   }
   ledger.runEnded(mine)
   const rest = run.slice(outcomes.length).map((envelope) => envelope.lease)
-  // What comes later goes back first: once the failed one is due again, the whole run may be leased at once.
+  // Release the later messages first: once the failed one is due again, the whole run may be leased at once.
   if (rest.length > 0) await store.release(rest)
   if (outcomes.length > 0) await store.settle(outcomes)
 }

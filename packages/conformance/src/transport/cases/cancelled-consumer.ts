@@ -5,7 +5,7 @@ import { expectEqual, expectThat, publishAll } from '../support/expect.ts'
 import { message } from '../support/messages.ts'
 import { accepting, receive } from '../support/receiver.ts'
 
-/** A consumer that the broker ends goes on or fails aloud. */
+/** A consumer that the broker cancels either resubscribes or reports a failure. */
 export const cancelledConsumerCases: readonly TransportCase[] = concern('cancelled consumer', [
   {
     title: 'a consumer cancelled by the broker subscribes again and gets what comes',

@@ -3,7 +3,7 @@ import { concern, needsKind, type TransportCase } from '../support/define.ts'
 import { expectEqual, expectThat } from '../support/expect.ts'
 import { receive } from '../support/receiver.ts'
 
-/** The declared capabilities are those that the suite was bound with, so that no case is ruled out by a lie. */
+/** The transport's capabilities match those that the suite was bound with, so that no case is skipped by mistake. */
 export function declarationCases(
   kinds: Readonly<Partial<Record<DestinationKind, unknown>>>,
 ): readonly TransportCase[] {

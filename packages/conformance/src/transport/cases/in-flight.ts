@@ -5,7 +5,7 @@ import { expectCount, expectEqual, expectThat, publishAll } from '../support/exp
 import { messages } from '../support/messages.ts'
 import { receive } from '../support/receiver.ts'
 
-/** The cap on deliveries in flight is the library's own. */
+/** The library itself enforces the cap on in-flight deliveries. */
 export const inFlightCases: readonly TransportCase[] = concern('in-flight cap', [
   {
     title: 'no more than maxInFlight are handed out without settlement, whatever the prefetch',

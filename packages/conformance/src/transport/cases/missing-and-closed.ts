@@ -3,7 +3,7 @@ import { expectRejection, publishAll } from '../support/expect.ts'
 import { message } from '../support/messages.ts'
 import { accepting, receive } from '../support/receiver.ts'
 
-/** What is missing or closed is said at once. */
+/** A missing destination or a closed transport is reported at once. */
 export const refusalCases: readonly TransportCase[] = concern('missing and closed', [
   {
     title: 'subscribing to a source that does not exist rejects, and the transport goes on',

@@ -2,7 +2,7 @@ import { concern, type TransportCase } from '../support/define.ts'
 import { expectCount, expectEqual } from '../support/expect.ts'
 import { message } from '../support/messages.ts'
 
-/** What is too large or cannot be carried is refused here, and harms nothing else. */
+/** Oversized or unencodable messages are rejected without affecting others. */
 export const oversizeCases: readonly TransportCase[] = concern('oversize', [
   {
     title: 'a message over the declared size is rejected and the others of its batch are confirmed',

@@ -5,7 +5,7 @@ import { expectCount, expectEqual, expectThat, publishAll } from '../support/exp
 import { message, messages } from '../support/messages.ts'
 import { accepting, receive } from '../support/receiver.ts'
 
-/** Lost connections come back by themselves. */
+/** The transport reconnects automatically. */
 export const reconnectCases: readonly TransportCase[] = concern('reconnect', [
   {
     title: 'an idle subscription consumes again after each of three cuts, and says so',

@@ -3,7 +3,7 @@ import { expectCount, expectEqual, expectThat, publishAll } from '../support/exp
 import { message } from '../support/messages.ts'
 import { receive } from '../support/receiver.ts'
 
-/** What is given back comes again, and says so. */
+/** A requeued message is redelivered and marked as such. */
 export const redeliveryCases: readonly TransportCase[] = concern('redelivery', [
   {
     title: 'a first delivery is not marked redelivered, a second one is, under the same id',
@@ -79,8 +79,8 @@ export const redeliveryCases: readonly TransportCase[] = concern('redelivery', [
       const returnedAt = performance.now()
       const returned = first.returnToQueue({ delayMs: 1500 })
       const second = await receiver.nth(2)
-      // Timers of Node may fire up to a millisecond early. The delay is long, so that a busy process still notices what
-      // comes at once.
+      // Node.js timers may fire up to a millisecond early. The delay is long, so that even a busy process can tell an
+      // immediate redelivery from a delayed one.
       expectThat(
         performance.now() - returnedAt >= 1498,
         'expected the message not before its delay of 1500 ms was over',

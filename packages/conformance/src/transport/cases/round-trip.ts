@@ -44,7 +44,7 @@ export const roundTripCases: readonly TransportCase[] = concern('round trip', [
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
       const { binaryBody, maxMessageBytes } = scope.use(fixture.connect()).capabilitiesOf(target.destination)
-      // As text, three bytes take four, beside the headers that carry the id and the encoding.
+      // Base64 turns three bytes into four, and headers for the id and the encoding are added.
       const room = binaryBody ? maxMessageBytes : Math.floor((maxMessageBytes - 1024) / 4) * 3
       const body = new Uint8Array(Math.min(1024 * 1024, room))
       for (let index = 0; index < body.length; index += 1) body[index] = (index * 31) & 255

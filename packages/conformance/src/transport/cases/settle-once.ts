@@ -12,7 +12,7 @@ const settlements: Readonly<Record<string, (delivery: Delivery) => Promise<Settl
   discard: (delivery) => delivery.discard({ reason: 'TEST' }),
 }
 
-/** Settlement is a one-shot authority. */
+/** A delivery can be settled only once. */
 export const settleOnceCases: readonly TransportCase[] = concern('settle once', [
   {
     title: 'an accepted message is gone, also after a reconnect',

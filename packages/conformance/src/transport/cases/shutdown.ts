@@ -10,7 +10,7 @@ import { expectCount, expectEqual, publishAll } from '../support/expect.ts'
 import { message, messages } from '../support/messages.ts'
 import { accepting, receive } from '../support/receiver.ts'
 
-/** Stopping waits for what was handed out, gives back the rest, and says what was left. */
+/** Stopping waits for in-flight deliveries, requeues the rest, and reports what stayed unsettled. */
 export const shutdownCases: readonly TransportCase[] = concern('shutdown with work in flight', [
   {
     title: 'what is settled within the budget is settled, and nothing is handed out any more',

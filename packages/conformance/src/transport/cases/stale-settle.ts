@@ -46,7 +46,7 @@ export const staleSettleCases: readonly TransportCase[] = concern('stale settle'
       const returning = delivery.returnToQueue({ delayMs: 60_000 })
       await fixture.disrupt.cutConnections()
       const result = await returning
-      // A broker that delays returns itself has it already; everything else was held here, and is revoked.
+      // A broker with native requeue delays already has the requeue; otherwise it was held locally, and is revoked.
       if (result === 'settled') return
       expectEqual(result, 'revoked', 'result of the held return')
       expectEqual(await (await receiver.nth(2)).accept(), 'settled', 'result of the second accept')

@@ -5,7 +5,7 @@ import { expectCount, expectEqual } from '../support/expect.ts'
 import { messages } from '../support/messages.ts'
 import { receive } from '../support/receiver.ts'
 
-/** Everything at once, for a while. */
+/** Concurrent publishing, consuming and connection losses over a period of time. */
 export const stressCases: readonly TransportCase[] = concern('stress', [
   {
     title: 'publishers and consumers under cuts lose nothing, and every delivery has one result',

@@ -13,7 +13,7 @@ export const unroutableCases: readonly TransportCase[] = concern('unroutable', [
     async run(fixture, scope) {
       await fixture.createDestination('plain')
       const transport = scope.use(fixture.connect())
-      // Text that is not well-formed comes back as other text, by which a broker's answer may not be matched.
+      // Ill-formed text is altered in transit, so the broker's response might not be matched to its publish.
       const outcomes = await transport.publisher.publish([
         message(missing, 'lost'),
         message(missing, 'lost \ud800'),

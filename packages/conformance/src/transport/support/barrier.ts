@@ -7,11 +7,11 @@ import { message } from './messages.ts'
 import { accepting, receive } from './receiver.ts'
 
 /**
- * Proves that the broker had time to deliver, without a guess in milliseconds: messages go through it by another
- * destination, several times in a row.
+ * Ensures that the broker had time to deliver, without a fixed sleep: it makes several round trips through another
+ * destination.
  */
 export interface Barrier {
-  /** Resolves after several full trips. */
+  /** Resolves after several round trips. */
   pass(): Promise<void>
 }
 
@@ -32,7 +32,7 @@ export async function openBarrier(
         sent += 1
         await timersHadTheirTurn()
         const id = `barrier-${String(sent)}`
-        // A cut may hit the barrier too: it sends until it is confirmed, and takes its message however often it comes.
+        // A connection loss may affect the barrier too: it republishes until confirmed, and accepts duplicates.
         await eventually(
           'a message of the barrier to be confirmed',
           () => send(transport, message(target, id)),
@@ -53,7 +53,7 @@ async function send(transport: Transport, outbound: OutboundMessage): Promise<st
   return outcome?.status
 }
 
-/** A transport in memory delivers without a turn of the event loop; what it puts off must have had one. */
+/** An in-memory transport delivers without yielding to the event loop, so yield once to let its deferred work run. */
 function timersHadTheirTurn(): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, 2)

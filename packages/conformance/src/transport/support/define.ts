@@ -18,13 +18,13 @@ export const needsPerMessageAck: NonNullable<TransportCase['needs']> = {
   met: ({ kinds }) => kinds.plain.perMessageAck,
 }
 
-/** Needs a log: what is settled is a place in it, and everything before. */
+/** Needs a log, where settling commits an offset and everything before it. */
 export const needsLog: NonNullable<TransportCase['needs']> = {
   capability: 'no perMessageAck',
   met: ({ kinds }) => !kinds.plain.perMessageAck,
 }
 
-/** Needs deliveries that are gone with their connection. */
+/** Needs deliveries that are revoked when their connection is lost. */
 export const needsConnection: NonNullable<TransportCase['needs']> = {
   capability: 'deliveries that end with their connection',
   met: ({ outlivesConnections }) => outlivesConnections !== true,

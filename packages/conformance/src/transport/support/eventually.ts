@@ -1,6 +1,6 @@
 /** How long a condition may take. Far beyond what a sound transport needs, so that slow machines do not matter. */
 const patienceMs = 15_000
-/** How long it may take while a number still grows, as it does with a slow server on a busy machine. */
+/** The longer timeout while a count is still growing, as with a slow server on a busy machine. */
 const growingPatienceMs = 100_000
 const pollMs = 5
 

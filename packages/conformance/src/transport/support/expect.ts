@@ -14,7 +14,7 @@ export function expectEqual(actual: unknown, expected: unknown, what: string): v
   )
 }
 
-/** Of long lists of one length, the first place in which they differ says more than their beginnings. */
+/** For long lists of equal length, shows the first difference instead of their beginnings. */
 function differenceInLists(actual: unknown, expected: unknown, what: string): string | undefined {
   if (!Array.isArray(actual) || !Array.isArray(expected)) return undefined
   if (actual.length !== expected.length || actual.length <= shownItems) return undefined
@@ -32,7 +32,7 @@ export function expectThat(condition: boolean, sentence: string): void {
   if (!condition) throw new Error(sentence)
 }
 
-/** What became of publishes: the status, with the code where the message is still to be published. */
+/** Summarizes publish outcomes: the status, plus the code if the message still has to be published. */
 export function statusesOf(outcomes: readonly PublishOutcome[]): string[] {
   return outcomes.map((outcome) =>
     outcome.status === 'unavailable' || outcome.status === 'ambiguous'

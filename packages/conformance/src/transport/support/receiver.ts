@@ -2,7 +2,7 @@ import type { Transport } from '@litebus/core'
 import type { Delivery, SubscribeOptions, Subscription } from '@litebus/core/adapter'
 import { eventually } from './eventually.ts'
 
-/** A subscription with all that it was handed, in order. */
+/** A subscription and its deliveries, in order. */
 export interface Receiver {
   /** The subscription. */
   readonly subscription: Subscription
@@ -14,7 +14,7 @@ export interface Receiver {
   nth(count: number): Promise<Delivery>
 }
 
-/** How a receiver receives. */
+/** Options of a receiver. */
 export interface ReceiverOptions extends Partial<Omit<SubscribeOptions, 'source'>> {
   /** What to do with each delivery. @defaultValue nothing: it is held */
   readonly handle?: (delivery: Delivery) => void
