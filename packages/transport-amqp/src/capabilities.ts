@@ -3,6 +3,7 @@ import type { ResolvedAmqpOptions } from './options.ts'
 import type { DeadLetters } from './topology/dead-letters.ts'
 import type { DefaultLimit } from './topology/default-limit.ts'
 import { keepsItsOrder, type AmqpQueue } from './topology/topology.ts'
+import { queueDefaults } from './topology/topology-rules.ts'
 
 /** Facts that capabilities depend on, besides the queue's declaration. */
 export interface LimitFacts {
@@ -20,7 +21,7 @@ export function amqpCapabilities(
 ): TransportCapabilities {
   const queue = options.topology.queues?.find(({ name }) => name === destination)
   const delays = queue?.delays ?? []
-  const kind = queue === undefined ? 'classic' : (queue.kind ?? 'quorum')
+  const kind = queue === undefined ? 'classic' : (queue.kind ?? queueDefaults.kind)
   const isKept = deadLetters.areKept(queue)
   // A default limit without a dead-letter target only causes a warning: whether a subscription is refused must not
   // depend on whether the server version is known yet.

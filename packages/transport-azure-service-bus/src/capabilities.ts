@@ -1,9 +1,7 @@
 import { maxTimerMs, type TransportCapabilities } from '@litebus/core/adapter'
 import { isDeadLetterPath, isReadOnlyPath } from './entity-path.ts'
-import { entityOf, type ResolvedServiceBusOptions } from './options.ts'
+import { entityDefaults, entityOf, type ResolvedServiceBusOptions } from './options.ts'
 
-/** `maxDeliveryCount` of an entity that was made without one. */
-const defaultMaxDeliveryCount = 10
 /** The SDK's maximum batch size. */
 export const maxBatchBytes = 1_048_576
 
@@ -23,8 +21,8 @@ export function serviceBusCapabilities(
   const sessions = entity?.sessions === true
   // A dead-letter queue has no delivery limit and cannot dead-letter again.
   const counts = !isDeadLetterPath(path)
-  const parks = counts && entity?.nativeDeadLetter !== false
-  const deliveryLimit = (entity?.maxDeliveryCount ?? defaultMaxDeliveryCount) - 1
+  const parks = counts && (entity?.nativeDeadLetter ?? entityDefaults.nativeDeadLetter)
+  const deliveryLimit = (entity?.maxDeliveryCount ?? entityDefaults.maxDeliveryCount) - 1
   return {
     orderedStream: sessions,
     // Prefetched messages of a session overtake a requeued one.

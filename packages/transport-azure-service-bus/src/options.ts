@@ -114,12 +114,15 @@ const entityShape: OptionShape<ServiceBusEntity> = {
   name: 'text',
   queue: 'any?',
   sessions: 'any?',
-  maxDeliveryCount: optional.integer(undefined, { min: 1 }),
-  nativeDeadLetter: 'any?',
+  maxDeliveryCount: optional.integer(10, { min: 1 }),
+  nativeDeadLetter: optional.any(true),
   deduplicates: 'any?',
   partitioned: 'any?',
   lockDurationMs: optional.duration(undefined, { min: 100, max: 300_000 }),
 }
+
+/** Defaults of a {@link ServiceBusEntity}, also for entities that are not declared. */
+export const entityDefaults = defaultsOf(entityShape) as Required<Pick<ServiceBusEntity, 'maxDeliveryCount' | 'nativeDeadLetter'>>
 
 /** Defaults of {@link AzureServiceBusTransportOptions}. */
 export const azureServiceBusTransportDefaults: Omit<ResolvedServiceBusOptions, Access> = defaultsOf(

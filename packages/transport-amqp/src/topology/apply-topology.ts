@@ -4,6 +4,7 @@ import { refusalByLoss } from '../connection-loss.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from '../server-close.ts'
 import { allQueues } from './delay-queues.ts'
+import { exchangeDefaults, queueDefaults } from './topology-rules.ts'
 import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** Declarations that the broker refused, by queue or exchange. */
@@ -50,10 +51,10 @@ export async function applyTopology(
     await attempt(exchange.name, (channel) =>
       topology.mode === 'verify'
         ? channel.checkExchange(exchange.name)
-        : channel.assertExchange(exchange.name, exchange.type ?? 'topic', {
-            durable: exchange.durable ?? true,
-            autoDelete: exchange.autoDelete ?? false,
-            internal: exchange.internal ?? false,
+        : channel.assertExchange(exchange.name, exchange.type ?? exchangeDefaults.type, {
+            durable: exchange.durable ?? exchangeDefaults.durable,
+            autoDelete: exchange.autoDelete ?? exchangeDefaults.autoDelete,
+            internal: exchange.internal ?? exchangeDefaults.internal,
             arguments: {
               ...exchange.arguments,
               ...(exchange.alternateExchange === undefined
@@ -96,9 +97,9 @@ export function waysTo({ exchanges = [], bindings = [] }: AmqpTopology, queue: s
 /** Declares one queue. */
 export function assertQueue(channel: AmqpDriverChannel, queue: AmqpQueue): Promise<unknown> {
   return channel.assertQueue(queue.name, {
-    durable: queue.durable ?? true,
-    exclusive: queue.exclusive ?? false,
-    autoDelete: queue.autoDelete ?? false,
+    durable: queue.durable ?? queueDefaults.durable,
+    exclusive: queue.exclusive ?? queueDefaults.exclusive,
+    autoDelete: queue.autoDelete ?? queueDefaults.autoDelete,
     arguments: queueArguments(queue),
   })
 }

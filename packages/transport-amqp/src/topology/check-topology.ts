@@ -1,7 +1,7 @@
 import { checkOptions, rangeFaults, type OptionChecks } from '@litebus/core/adapter'
 import { allQueues, delayQueueName, maxDelays } from './delay-queues.ts'
 import { withNamedArguments } from './named-arguments.ts'
-import { misnamed, queueDefaults, queueShape, topologyShape } from './topology-names.ts'
+import { misnamed, queueDefaults, queueShape, topologyShape } from './topology-rules.ts'
 import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** The broker takes a time to live of 32 bits. */

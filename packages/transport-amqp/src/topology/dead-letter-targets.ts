@@ -1,3 +1,4 @@
+import { exchangeDefaults } from './topology-rules.ts'
 import type { AmqpBinding, AmqpQueue, AmqpTopology } from './topology.ts'
 
 /** Exchanges that every virtual host has. */
@@ -29,7 +30,7 @@ interface Step {
 function follow(topology: AmqpTopology, { exchange, routingKey, passed }: Step): readonly string[] {
   if (passed.includes(exchange)) return []
   const declared = topology.exchanges?.find(({ name }) => name === exchange)
-  const type = declared === undefined ? builtInTypes[exchange] : (declared.type ?? 'topic')
+  const type = declared === undefined ? builtInTypes[exchange] : (declared.type ?? exchangeDefaults.type)
   return (topology.bindings ?? [])
     .filter((binding) => binding.exchange === exchange && takes(type, binding, routingKey))
     .flatMap(({ queue, toExchange = '' }) =>

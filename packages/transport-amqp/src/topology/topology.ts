@@ -1,3 +1,5 @@
+import { queueDefaults } from './topology-rules.ts'
+
 /** Where a queue sends what it discards. */
 export interface AmqpDeadLetter {
   /** Exchange; the empty string is the default exchange. @defaultValue '' */
@@ -110,7 +112,7 @@ const unreachedLimit = 2_147_483_647
 
 /** Arguments of the declaration of a queue, in the names of the broker. */
 export function queueArguments(queue: AmqpQueue): Record<string, unknown> {
-  const { deadLetter, ordered = false, kind = 'quorum' } = queue
+  const { deadLetter, ordered = queueDefaults.ordered, kind = queueDefaults.kind } = queue
   const entries: readonly (readonly [string, unknown])[] = [
     ['x-queue-type', kind],
     ['x-dead-letter-exchange', deadLetter === undefined ? undefined : (deadLetter.exchange ?? '')],
