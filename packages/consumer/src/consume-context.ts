@@ -8,7 +8,7 @@ import type { MissingPlace } from './missing-place.ts'
 import type { Suspects } from './suspects.ts'
 import type { UnderWay } from './under-way.ts'
 
-/** What consuming one delivery works with. */
+/** Dependencies for consuming one delivery. */
 export interface ConsumeContext {
   /** Options of the consumer. */
   readonly options: ResolvedConsumerOptions
@@ -22,7 +22,7 @@ export interface ConsumeContext {
   readonly timeouts: TimeoutBudget | undefined
   /** Holds deliveries while the timeout budget is used up. */
   readonly outage: DependencyOutage | undefined
-  /** Says which headers dead letters carry. */
+  /** Selects the headers that are copied to dead letters. */
   readonly carries: HeaderRule
   /** Publishes copies. */
   readonly handoff: Handoff
@@ -48,6 +48,6 @@ export interface ConsumeContext {
   readonly countContractFault: CountContractFault
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** When the delivery came, by the monotonic clock. */
+  /** Monotonic time of receipt. */
   readonly takenAtMs: number
 }

@@ -263,7 +263,7 @@ async function waitHere(
   return delayMs <= leftMs ? 'inFull' : 'toHoldLimit'
 }
 
-/** What the transport carries across a return. */
+/** The delay and retry state that the transport keeps across a requeue. */
 function carried({ delayMs, attempt, copies, firstFailureAt }: Failed): ReturnOptions {
   return {
     delayMs,

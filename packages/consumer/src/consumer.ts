@@ -32,9 +32,9 @@ export interface Consumer extends AsyncDisposable {
   /** State of its subscription. */
   readonly state: IntakeState
   /**
-   * Resolves while it consumes, for health checks.
+   * Health check: resolves if intake is consuming.
    *
-   * @throws TransportUnavailableError when it stands still, or has no subscription.
+   * @throws TransportUnavailableError when intake is paused, or there is no subscription.
    */
   probe(): Promise<void>
   /** Deliveries by terminal. */

@@ -3,13 +3,17 @@ import type { Logger } from '@litebus/core'
 import { errorFields, type BoundedLines, type Delivery } from '@litebus/core/adapter'
 import { messageIdOf } from '@litebus/delivery'
 
-/** Logs that `contractOf` threw for a delivery, and returns how often it has thrown for that delivery in this process. */
+/**
+ * Logs that `contractOf` threw for a delivery, and returns how often it has thrown for that delivery in this process.
+ */
 export type CountContractFault = (delivery: Delivery, error: unknown) => number
 
 /** Limit on tracked deliveries; the oldest are evicted first. */
 const remembered = 10_000
 
-/** Counts locally, since Kafka and RabbitMQ classic queues have no delivery count: a message would be requeued forever. */
+/**
+ * Counts locally, since Kafka and RabbitMQ classic queues have no delivery count: a message would be requeued forever.
+ */
 export function countContractFaults(options: {
   readonly source: string
   readonly maxDeliveries: number

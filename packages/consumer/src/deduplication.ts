@@ -23,7 +23,7 @@ export interface Deduplication {
   run(run: HandlerRun, heldUntil: number): Promise<HandlerOutcome>
 }
 
-/** What deduplication works with. */
+/** Options of deduplication. */
 export interface DeduplicationOptions {
   /** Options of the consumer. */
   readonly options: ResolvedConsumerOptions
@@ -55,13 +55,15 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
     try {
       await answered(store.release(key, generation), options.settlementBudgetMs)
     } catch (error) {
-      logger.warn('a claim could not be given back; it ends with its lease', {
+      logger.warn('a claim could not be released; it expires with its lease', {
         source,
         ...errorFields(error),
       })
     }
   }
-  /** Records completion, with retries. If that fails, the work still counts as done, since rerunning it would not help. */
+  /**
+   * Records completion, with retries. If that fails, the work still counts as done, since rerunning it would not help.
+   */
   const record = async ({ key, generation }: DedupHold): Promise<void> => {
     const deadline = clock.monotonic() + options.settlementBudgetMs
     for (let waitMs = firstRepeatMs; ; waitMs *= 2) {

@@ -6,11 +6,11 @@ import { createGivingUp, type Intake } from '@litebus/delivery'
 export interface DependencyOutage {
   /** Waits before the handler is retried. Returns `goBack` on a stop or at the hold limit. */
   hold(delivery: Delivery, failure: Failure, heldUntil: number): Promise<'again' | 'goBack'>
-  /** The delivery is held no longer. */
+  /** Stops tracking a delivery; intake resumes when none is held. */
   release(delivery: Delivery): void
 }
 
-/** What an outage works with. */
+/** Options of outage handling. */
 export interface DependencyOutageOptions {
   /** Paused while anything is held. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
@@ -20,7 +20,7 @@ export interface DependencyOutageOptions {
   readonly stopping: AbortSignal
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -30,7 +30,7 @@ export interface DependencyOutageOptions {
 
 const waits = { initialDelayMs: 1000, multiplier: 2, maxDelayMs: 30_000, jitter: 'equal' } as const
 
-/** Starts with nothing held. */
+/** Creates the outage state of one consumer. */
 export function createDependencyOutage(options: DependencyOutageOptions): DependencyOutage {
   const { intake, budget, stopping, logger, clock, random, source } = options
   /** Held deliveries, each with how often its handler was tried meanwhile. */

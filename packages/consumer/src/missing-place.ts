@@ -3,21 +3,23 @@ import { createGivingUp, type Intake, untilProbed } from '@litebus/delivery'
 
 /** Keeps a source from being drained into a missing dead-letter queue. */
 export interface MissingPlace {
-  /** Reports that the dead-letter queue is missing: requeues all deliveries once, and suspends intake until it exists. */
+  /**
+   * Reports that the dead-letter queue is missing: requeues all deliveries once, and suspends intake until it exists.
+   */
   met(): void
 }
 
-/** What it works with. */
+/** Options of {@link createMissingPlace}. */
 export interface MissingPlaceOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'probe'>
-  /** Queue, topic or subscription whose dead-letter place it is. */
+  /** The queue, topic or subscription whose dead-letter queue is checked. */
   readonly source: string
   /** Suspended while the dead-letter queue is missing. */
   readonly intake: Pick<Intake, 'suspend'>
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -25,14 +27,14 @@ export interface MissingPlaceOptions {
 
 const waits = { initialDelayMs: 1000, multiplier: 2, maxDelayMs: 30_000, jitter: 'equal' } as const
 
-/** Starts with nothing missing. */
+/** Creates the {@link MissingPlace} of one source. */
 export function createMissingPlace(options: MissingPlaceOptions): MissingPlace {
   const { transport, source, intake, logger, clock, random } = options
   const givingUp = createGivingUp(intake)
   let waiting = false
   const probe = async (): Promise<void> => {
     await transport.probe(source)
-    if (!transport.capabilitiesOf(source).nativeDeadLetter) throw new Error('expected a dead-letter place')
+    if (!transport.capabilitiesOf(source).nativeDeadLetter) throw new Error('expected a dead-letter queue')
   }
   return {
     met() {

@@ -22,7 +22,7 @@ import {
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
- * What a handler made of a message.
+ * The outcome of a handler run.
  *
  * - `duplicate`: it did not run, the work was done before.
  * - `cancelled`: it ended early because of a stop, or did not run at all, which is not a failure.
@@ -40,7 +40,7 @@ export type HandlerOutcome =
       readonly error?: unknown
     }
 
-/** Runs work in the transaction that completes it. */
+/** Runs work in the transaction that also records its completion. */
 export type InTransaction = (
   work: (transaction: unknown) => Promise<HandlerOutcome>,
   signal: AbortSignal,
@@ -50,7 +50,7 @@ export type InTransaction = (
 export interface HandlerRun {
   /** The message as delivered. */
   readonly message: InboundMessage
-  /** What its headers say. */
+  /** Metadata read from its headers. */
   readonly metadata: WireMetadata
   /** Its id. */
   readonly messageId: string
@@ -115,7 +115,7 @@ export async function runHandler(
   return forcing.aborted || outcome.failure.category === 'CANCELLED' ? { kind: 'cancelled' } : outcome
 }
 
-/** What a handler is run with. */
+/** The abort signal and failure classifier of a handler run. */
 interface Terms {
   readonly signal: AbortSignal
   readonly classifier: FailureClassifier | undefined
@@ -183,7 +183,7 @@ async function callHandler(
 function refuseCompletion(): Promise<never> {
   return Promise.reject(
     new InvalidOperationError(
-      'expected the handler of an inbox to call completeIn, found that of a consumer: use a transactional handler with dedup, or an inbox',
+      'expected completeIn to be called by an inbox handler, found a consumer handler: use a transactional handler with dedup, or an inbox',
     ),
   )
 }

@@ -2,14 +2,17 @@ import { maxTimerMs, sleep, type Delivery } from '@litebus/core/adapter'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
- * A message that crashes its process costs every message in flight a delivery, so all would reach the limit together.
- * Deliveries close to the limit are suspects: they run one at a time, in an order that is reversed with each delivery.
- * So each neighbour runs before the culprit in one of two rounds.
+ * A message that crashes its process raises the delivery count of every message in flight, so all would reach the limit
+ * together. Deliveries close to the limit are suspects: they run one at a time, in an order that is reversed with each
+ * delivery. So each of the other messages runs before the crashing one in one of two rounds.
  */
 export interface Suspects {
   /** Whether a delivery has to wait for its turn. */
   includes(delivery: Delivery): boolean
-  /** Waits for the turn, for half the hold limit at most, or until `signal` aborts. The result ends the turn; idempotent. */
+  /**
+   * Waits for the turn, for half the hold limit at most, or until `signal` aborts. Returns an idempotent function that
+   * ends the turn.
+   */
   turn(delivery: Delivery, signal: AbortSignal): Promise<() => void>
 }
 
@@ -20,7 +23,7 @@ const firstDeliveries = 3
 /** How long the first suspect waits for other suspects delivered with it. */
 const gatherMs = 100
 
-/** Starts without suspects. */
+/** Creates the {@link Suspects} of one consumer. */
 export function createSuspects(options: ResolvedConsumerOptions): Suspects {
   const { transport, source, clock, concurrency, maxDeliveries, holdLimitMs } = options
   const waiting: { readonly isReversed: boolean; readonly run: () => Promise<unknown> }[] = []

@@ -21,7 +21,7 @@ interface Run extends Pick<HandlerRun, 'revoked' | 'delivery'> {
   readonly outcome: Promise<HandlerOutcome>
 }
 
-/** Starts with nothing under way. */
+/** Creates an empty tracker. */
 export function createUnderWay(): UnderWay {
   const runs = new Map<string, Run>()
   return {

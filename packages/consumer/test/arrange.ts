@@ -30,7 +30,7 @@ export const contractHeaders: Readonly<Record<string, string>> = {
 
 type Handle = (order: Order, context: HandlerContext) => HandlerReturn
 
-/** What a test publishes: everything but the parts that it cares about has a default. */
+/** A message to publish; all fields have defaults. */
 export type Sent = Partial<Omit<InboundMessage, 'destination' | 'headers'>> & {
   readonly headers?: Readonly<Record<string, HeaderValue>>
 }
@@ -49,7 +49,7 @@ export interface Bench {
   readonly consumer: (handle: Handle, options?: Partial<ConsumerOptions>) => Consumer
   /** Puts messages into the source as a broker may hold them: any header type, no id. */
   readonly put: (...messages: readonly Sent[]) => void
-  /** Puts orders with ids of these names. */
+  /** Publishes orders with the given ids. */
   readonly order: (...ids: readonly string[]) => void
   /** What waits in a queue. */
   readonly waiting: (queue: string) => readonly StoredMessage['message'][]

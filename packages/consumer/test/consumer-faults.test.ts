@@ -35,7 +35,7 @@ function sumOf(counts: SettlementCounts): number {
 }
 
 describe('under any fault', () => {
-  it('the ledger adds up and no message is settled away without a success or a confirmed copy', async () => {
+  it('the counts add up, and no message is removed without a success or a confirmed copy', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, inline) => {
         const { broker, clock, consumer, order, waiting } = bench()

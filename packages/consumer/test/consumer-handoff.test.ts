@@ -90,7 +90,7 @@ describe('a handoff that fails', () => {
     await subject.start()
     await clock.advance(1)
     expect(published).toBe(2)
-    // The hold limit, then what the stop of the subscription waits for the one that is still being published.
+    // The hold limit, plus the time that stopping the subscription waits for the publish in progress.
     await clock.advance(6500)
     const before = subject.counts()
     expect([before.returned, subject.state]).toEqual([1, 'paused'])

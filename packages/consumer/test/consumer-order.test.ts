@@ -9,7 +9,7 @@ const keyed = (id: string, key: string): Sent => ({
   headers: { ...contractHeaders, 'litebus-ordering-key': key },
 })
 
-/** The same transport, which answers accepted deliveries only after something else. */
+/** Wraps a transport so that its acks resolve only after another event. */
 function answering(transport: Transport, after: Promise<unknown>): Transport {
   return {
     ...transport,
@@ -54,7 +54,7 @@ describe('deliveries of one ordering key', () => {
   })
 
   it.each([
-    { source: 'a log go on before', perMessageAck: false, handled: ['a1', 'a2', 'a3'] },
+    { source: 'a log continue before', perMessageAck: false, handled: ['a1', 'a2', 'a3'] },
     { source: 'a queue wait until', perMessageAck: true, handled: ['a1'] },
   ])('of $source the broker has answered', async ({ perMessageAck, handled }) => {
     const { clock, consumer, put, seen, transport } = bench([{ name: 'orders', ordered: true }])
@@ -159,8 +159,8 @@ const preserve = {
 
 describe('with ordering preserve', () => {
   it.each([
-    ['pushed ahead and handled side by side', { concurrency: 10 }],
-    ['pushed ahead further than it is handled', { concurrency: 1, prefetch: 10 }],
+    ['prefetched and handled concurrently', { concurrency: 10 }],
+    ['prefetched beyond the concurrency', { concurrency: 1, prefetch: 10 }],
   ])('no unkeyed message that is %s overtakes a returned message', async (_name, flow) => {
     const { clock, consumer, order, seen } = bench([{ name: 'orders', ordered: true }])
     const subject = consumer(
@@ -227,7 +227,7 @@ describe('with ordering preserve', () => {
   })
 })
 
-/** The same transport, whose deliveries pass through a change. */
+/** Wraps a transport to transform its deliveries. */
 function altered(transport: Transport, alter: (delivery: Delivery) => Delivery): Transport {
   return {
     ...transport,

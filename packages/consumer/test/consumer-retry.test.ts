@@ -229,7 +229,7 @@ describe('the execution budget', () => {
     await subject.start()
     await clock.advance(1000)
     expect(seen[0]?.context.signal.aborted).toBe(true)
-    // Its retry would run beside it: it gets some time to end.
+    // The consumer waits for the aborted handler, so that it does not overlap its retry.
     expect(waiting('orders.dead')).toEqual([])
     await clock.advance(10_000)
     expect(waiting('orders.dead')).toMatchObject([

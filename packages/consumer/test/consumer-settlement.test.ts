@@ -91,7 +91,7 @@ describe('the settlement of a delivery', () => {
     const calls = seen.flatMap(({ context }) =>
       Object.entries(context).filter(([, value]) => typeof value === 'function'),
     )
-    // What an inbox has for that is refused here.
+    // `completeIn` is for inbox handlers, and is refused here.
     expect(calls.map(([name]) => name)).toEqual(['completeIn', 'completeIn'])
     const completeIn = calls[0]?.[1] as () => Promise<void>
     await expect(completeIn()).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
@@ -218,7 +218,7 @@ describe('construction', () => {
     )
   })
 
-  it('refuses a profile that has no place for dead letters', () => {
+  it('refuses a profile without a dead-letter destination', () => {
     const { consumer } = bench()
     expect(() => consumer(done, { retry: {} })).toThrow(/deadLetterDestination/)
   })

@@ -56,7 +56,7 @@ describe('a transactional handler of a consumer', () => {
   it.each([
     ['took place', true],
     ['did not take place', false],
-  ])('whose commit %s without an answer is decided by the next claim', async (_name, committed) => {
+  ])('whose commit %s without a response is resolved by the next claim', async (_name, committed) => {
     const { clock, create, order, storage, faulty } = dedupBench()
     let unanswered = 1
     const store = faulty({

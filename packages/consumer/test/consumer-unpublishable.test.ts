@@ -16,7 +16,7 @@ const badHeader: PublishOutcome = {
   failure: { category: 'VALIDATION', code: 'HEADER_INVALID' },
 }
 
-/** The same transport, which takes nothing for some destinations, whatever it looks like. */
+/** Wraps a transport to reject every message for some destinations. */
 function refusing(transport: Transport, destinations: readonly string[], outcome = tooLarge): Transport {
   return {
     ...transport,

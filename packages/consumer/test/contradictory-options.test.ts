@@ -6,9 +6,9 @@ const deadLetterDestination = 'orders.dead'
 
 describe('options that contradict each other', () => {
   it.each<[string, Partial<ConsumerOptions>, readonly string[]]>([
-    ['fewer pushed ahead than handled', { concurrency: 10, prefetch: 1 }, ['prefetch', 'concurrency (10)']],
+    ['prefetch below concurrency', { concurrency: 10, prefetch: 1 }, ['prefetch', 'concurrency (10)']],
     [
-      'one place for retries and dead letters',
+      'one destination for retries and dead letters',
       {
         retry: {
           mode: 'retryDestination',
@@ -21,12 +21,12 @@ describe('options that contradict each other', () => {
     ],
     ['a budget that is neither options nor false', { timeoutBudget: true as never }, ['timeoutBudget']],
     [
-      'a budget for a category that there is not',
+      'a budget for an unknown category',
       { timeoutBudget: { categories: ['TIMEOUTS' as never] } },
       ['timeoutBudget.categories', 'TIMEOUTS'],
     ],
     [
-      'a word for onPermanent that there is not',
+      'an unknown value of onPermanent',
       { retry: { onPermanent: 'discard' as never, deadLetterDestination } },
       ['onPermanent', 'discard'],
     ],

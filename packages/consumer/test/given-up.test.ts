@@ -6,7 +6,7 @@ const never = () => reject({ code: 'NEVER' })
 const parked = { name: 'orders', deadLetter: 'orders.dead' } as const
 const refused = { category: 'REJECTED', code: 'NEVER', messageId: 'a', place: 'orders', count: 1 }
 
-/** A transport that says of its dead-letter place what a test wants. */
+/** A transport whose reported dead-letter capability the test controls. */
 function unbound(transport: Transport, place: { isThere: boolean }): Transport {
   return {
     ...transport,
@@ -37,7 +37,7 @@ describe('a native dead letter', () => {
     order('a')
     await expect(subject.start()).rejects.toMatchObject({
       code: 'TOPOLOGY_MISMATCH',
-      message: expect.stringMatching(/dead-letter place of orders.*retry\.deadLetterDestination/) as unknown,
+      message: expect.stringMatching(/dead-letter queue of orders.*retry\.deadLetterDestination/) as unknown,
     })
     expect([subject.state, broker.count('orders').ready]).toEqual(['stopped', 1])
   })

@@ -3,7 +3,7 @@ import type { Transport } from '@litebus/core'
 import type { Subscription } from '@litebus/core/adapter'
 import { bench, done, gate } from './arrange.ts'
 
-/** The same transport, whose subscriptions pass through a change. */
+/** Wraps a transport to transform its subscriptions. */
 function subscribing(
   transport: Transport,
   alter: (subscription: Subscription) => Promise<Subscription>,

@@ -41,7 +41,7 @@ it.each([
   [0, { ordering: 'allowReorder' }, true],
   [0, {}, false],
 ] as const)(
-  'warns %i times that delayed retries are overtaken, with %j and a source whose order is %s',
+  'warns %i times that delayed retries are overtaken, with %j and orderedStream %s',
   async (times, profile, ordered) => {
     const { consumer, logged } = bench([{ name: 'orders', ordered }])
     const retry = { mode: 'brokerDelayed', deadLetterDestination: 'orders.dead', ...profile } as const

@@ -54,9 +54,9 @@ export function tellOmittedHeaders(options: {
 const maxIdLength = 512
 
 /**
- * The first valid id among the broker's message id, the id header and the delivery's own ids, else the hash of one that is
- * too long. Otherwise a new id: with a shared placeholder, a deduplicating dead-letter destination would keep only one
- * such message.
+ * The first valid id among the broker's message id, the id header and the delivery's own ids, else the hash of one that
+ * is too long. Otherwise a new id: with a shared placeholder, a deduplicating dead-letter destination would keep only
+ * one such message.
  */
 export function messageIdOf({ message, identity, deliveryId }: Delivery): string {
   const own = [message.messageId, readLenientText(message.headers, wireHeaders.messageId)]

@@ -34,7 +34,7 @@ const always: ReadonlySet<string> = new Set<string>([
   wireHeaders.contentEncoding,
 ])
 
-/** The rule that the options ask for. */
+/** Builds the header rule from the options. */
 export function headerRuleOf({ only, without = [] }: DeadLetterHeaders = {}): HeaderRule {
   const named = only === undefined ? undefined : lowerCase(only)
   const excluded = lowerCase(without)

@@ -4,7 +4,7 @@ import { createKeySequencer } from './key-sequencer.ts'
 import type { DeliveryLanes } from './lanes.ts'
 import { createOrderedLanes } from './ordered-lanes.ts'
 
-/** What lanes work with. */
+/** Options of the lanes. */
 export interface DeliveryLanesOptions {
   /** What the source can do. */
   readonly capabilities: TransportCapabilities
@@ -12,7 +12,7 @@ export interface DeliveryLanesOptions {
   readonly maxInFlight: number
   /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 

@@ -38,7 +38,7 @@ import {
   type SettlementBudget,
 } from './settle-delivery.ts'
 
-/** Takes deliveries from a source, handles them in order of their keys, and keeps the ledger. */
+/** Receives deliveries from a source, handles them in order per key, and counts their outcomes. */
 export interface DeliveryPipeline {
   /** The subscription. */
   readonly intake: Intake
@@ -62,7 +62,7 @@ export interface DeliveryPipeline {
   stop(options?: StopOptions): Promise<DeliveryStopReport>
 }
 
-/** What a pipeline works with. */
+/** Options of a pipeline. */
 export interface DeliveryPipelineOptions {
   /** The broker. */
   readonly transport: Transport
@@ -94,7 +94,7 @@ export interface DeliveryPipelineOptions {
   readonly logger: Logger
   /** Where measurements go. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 

@@ -10,7 +10,7 @@ export interface RecordedDelivery {
   end(terminal: SettlementTerminal): void
 }
 
-/** What recording deliveries works with. */
+/** Options of the delivery recorder. */
 export interface DeliveryRecorderOptions {
   /** Value of `messaging.system`. */
   readonly system: string
@@ -18,7 +18,7 @@ export interface DeliveryRecorderOptions {
   readonly source: string
   /** Where spans and measurements go. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 

@@ -60,7 +60,7 @@ export interface DeploymentWaitOptions {
   readonly logger: Logger
   /** Rate-limits log lines. */
   readonly lines: BoundedLines
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -88,7 +88,7 @@ const pauses = { initialDelayMs: 1000, multiplier: 2, maxDelayMs: 5 * 60_000, ji
 const spared = 2
 const failure: Failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' }
 
-/** Starts with no deferred deliveries. */
+/** Creates the {@link DeploymentWait} of one source. */
 export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWait {
   const options = readOptions('deployment wait', given, { shape, open: true })
   const { transport, source, maxInFlight, stopping, budget, logger, clock, random } = options
@@ -103,7 +103,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
     const contract = readLenientText(delivery.message.headers, wireHeaders.contractName)
     options.lines.tell(`awaited ${contract ?? ''}`, (count) => {
       logger.warn(
-        'messages wait for a deployment: their version is newer than any that is registered here; deploy the service that knows it',
+        'messages wait for a deployment: their contract version is newer than any registered here; deploy a version of the service that supports it',
         { source, contract, ...failure, messageId: messageIdOf(delivery), count },
       )
     })
@@ -111,7 +111,7 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   const tellOvertaken = (delivery: Delivery): void => {
     options.lines.tell('overtaken', (count) => {
       logger.error(
-        'a message that waits for a deployment has no deliveries left: it moved to the end of its ordered source, and later ones of its key overtake it',
+        'a message that waits for a deployment has reached the delivery limit: it was republished to the end of its ordered source, and later ones of its key overtake it',
         { source, ...failure, messageId: messageIdOf(delivery), count },
       )
     })

@@ -31,8 +31,8 @@ import { untilProbed, type Intake } from './intake.ts'
  * How a handoff ended.
  *
  * - `confirmed`: the broker has the copy, the original may be settled.
- * - `failed`: the hold limit, a stop or the loss of the original came first, the original must be requeued.
- * - `cancelled`: a stop or that loss came and the broker may have the copy: the original must not be settled.
+ * - `failed`: the hold limit was reached, a stop began or the original was lost; the original must be requeued.
+ * - `cancelled`: interrupted by a stop or by the loss of the original, and the broker may have the copy; do not settle.
  * - `unpublishable`: the copy can never be published, not even without its headers, and no part of it was sent.
  */
 export type HandoffResult = 'confirmed' | 'failed' | 'cancelled' | 'unpublishable'
@@ -58,7 +58,7 @@ export interface Handoff {
   ): Promise<HandoffResult>
 }
 
-/** What a handoff works with. */
+/** Options of a handoff. */
 export interface HandoffOptions {
   /** The broker. */
   readonly transport: Transport
@@ -68,7 +68,7 @@ export interface HandoffOptions {
   readonly publishTimeoutMs: number
   /** Aborts when the consumer stops. */
   readonly stopping: AbortSignal
-  /** Aborts when the grace of a stop is over. */
+  /** Aborts when the grace period of a stop ends. */
   readonly forcing: AbortSignal
   /** Returns the signal that aborts when the current deliveries are revoked. @defaultValue they never are */
   readonly revoked?: () => AbortSignal
@@ -78,7 +78,7 @@ export interface HandoffOptions {
   readonly lines?: BoundedLines
   /** Where measurements go. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -116,7 +116,7 @@ interface OpenHop {
   readonly mayStrip: boolean
   /** Whether application headers have been stripped. */
   stripped: boolean
-  /** Until when its original may be held. */
+  /** Monotonic time until which the original may be held. */
   readonly heldUntil: number
   /** Aborts when the original's subscription is given up; unaffected by later subscriptions. */
   readonly givenUp: AbortSignal
@@ -148,7 +148,7 @@ function isTooLarge({ code }: Failure): boolean {
   return code === publishFailures.messageTooLarge.code
 }
 
-/** Starts with no handoff under way. */
+/** Creates the {@link Handoff} of one source. */
 export function createHandoff(given: HandoffOptions): Handoff {
   const read = readOptions('handoff', given, { shape, open: true })
   const options = {
@@ -207,7 +207,10 @@ export function createHandoff(given: HandoffOptions): Handoff {
       givingUp.giveUp((signal) => sleep(clock, maxTimerMs, signal))
       return
     }
-    logger.error('a handoff kept failing until the hold limit: deliveries are requeued', { destination })
+    logger.error(
+      'a retry or dead-letter copy was not confirmed within the hold limit: deliveries are requeued',
+      { destination },
+    )
     givingUp.giveUp(async (signal) => {
       const probe = (): Promise<void> =>
         transport.probe(destination, delayMs === undefined ? {} : { delayMs })

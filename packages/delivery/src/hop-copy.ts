@@ -187,7 +187,8 @@ function carriedHeaders(
     sanitized,
     ...(kind === 'deadLetter' ? { carries: carries ?? defaultHeaderRule } : {}),
   })
-  // Headers grow by being converted to text. Drop the longest until the limits hold, so that the next attempt sees the rest.
+  // Headers grow by being converted to text. Drop the longest until the limits hold, so that the next attempt sees the
+  // rest.
   const converted = Object.keys(headers).filter((name) => textOf(received[name] ?? '') === undefined)
   converted.sort((one, other) => (headers[other]?.length ?? 0) - (headers[one]?.length ?? 0))
   for (const longest of converted) {

@@ -52,7 +52,7 @@ export interface Intake {
   stop(budgetMs: number): Promise<StopReport>
 }
 
-/** What an intake works with. */
+/** Options of an intake. */
 export interface IntakeOptions {
   /** The broker. */
   readonly transport: Transport
@@ -74,22 +74,24 @@ export interface IntakeOptions {
   readonly suspendBudgetMs: number
   /** Where log lines go. */
   readonly logger: Logger
-  /** Where each delivery gets its span. */
+  /** Telemetry that records a span per delivery. */
   readonly telemetry: Telemetry
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 
 /** Timeout for subscribing, including connecting and joining a group. */
 const subscribeMs = 5 * 60_000
 
-/** If the first subscribe takes this long, a probe distinguishes an unreachable broker from a slow consumer group join. */
+/**
+ * If the first subscribe takes this long, a probe distinguishes an unreachable broker from a slow consumer group join.
+ */
 const probeAfterMs = 1000
 
 /** Log event: resubscribing after a lost subscription. */
 const eventRestarting = 3002
 
-/** Starts without a subscription. */
+/** Creates an intake that is not subscribed yet. */
 export function createIntake(options: IntakeOptions): Intake {
   const { source, logger, clock } = options
   const consumer = recordedConsumer(options.transport.consumer, options.telemetry)
@@ -311,7 +313,7 @@ export interface Probing {
   readonly probe: () => Promise<void> | undefined
   /** Backoff between probes. */
   readonly waits: BackoffOptions
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number

@@ -39,7 +39,7 @@ interface Lane {
   tail: Promise<boolean> | undefined
 }
 
-/** Starts with no key in use. */
+/** Creates an empty sequencer. */
 export function createKeySequencer(): KeySequencer {
   const lanes = new Map<string, Lane>()
 

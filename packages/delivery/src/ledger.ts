@@ -5,7 +5,7 @@
  * - `acked_retry`, `acked_dead_letter`: a copy was confirmed, then the original accepted.
  * - `returned`: requeued for redelivery.
  * - `discarded`: taken off its source without a copy, by policy or by a native dead letter.
- * - `pending_redelivery`: the authority was revoked before anything was sent; the broker delivers it again.
+ * - `pending_redelivery`: the delivery was revoked before a settlement was sent; the broker delivers it again.
  * - `unresolved`: a settlement or copy may have reached the broker, and the result is unknown.
  */
 export type SettlementTerminal =
@@ -40,7 +40,7 @@ export interface SettlementLedger {
   readonly counts: () => SettlementCounts
 }
 
-/** Starts at zero. */
+/** Creates a ledger with all counts at zero. */
 export function createLedger(
   onTerminal: (terminal: SettlementTerminal) => void = () => undefined,
 ): SettlementLedger {
@@ -83,8 +83,8 @@ export interface StopOptions {
 /** The result of a stop; created once. */
 export interface DeliveryStopReport {
   /**
-   * `graceful`: everything ended by itself; `forced`: everything ended, some handlers only after an abort;
-   * `incomplete`: something did not end within the budget, its authority was revoked and the broker delivers it again;
+   * `graceful`: all handlers finished without an abort; `forced`: everything ended, some handlers only after an abort;
+   * `incomplete`: something did not end within the budget, its delivery was revoked and the broker delivers it again;
    * `failed`: the subscription could not be stopped.
    */
   readonly outcome: 'graceful' | 'forced' | 'incomplete' | 'failed'

@@ -48,7 +48,7 @@ export async function assertSeenPlaces(
   const faults = [
     ...(missing
       ? [
-          `expected the dead-letter place of ${source} to exist and to be bound, found that it takes nothing; create it, or set retry.deadLetterDestination`,
+          `expected the dead-letter queue of ${source} to exist and to be bound, found it missing or unbound; create it, or set retry.deadLetterDestination`,
         ]
       : []),
     ...lossyLimitFaults(seen),

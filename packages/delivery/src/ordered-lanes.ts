@@ -3,13 +3,13 @@ import { sleep, type Delivery } from '@litebus/core/adapter'
 import type { DeliveryLanes, LaneWork } from './lanes.ts'
 import { wentBack, type SettlementTerminal } from './ledger.ts'
 
-/** What lanes work with. */
+/** Options of the lanes. */
 export interface OrderedLanesOptions {
   /** Redeliveries after which the broker removes a message from the source. */
   readonly deliveryLimit: number
   /** Limit on waiting deliveries, over all lanes: more would use up the slots that the awaited redeliveries need. */
   readonly mostWaiting: number
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 
@@ -22,7 +22,7 @@ interface Taken {
   readonly end: (terminal: SettlementTerminal | Promise<SettlementTerminal>) => void
   /** Whether its redelivery is already expected, after a requeue or a lost subscription. */
   isAwaited: boolean
-  /** Its entry among the awaited ones. */
+  /** Its entry in the lane's list of awaited redeliveries. */
   awaited?: Awaited
 }
 
@@ -40,7 +40,7 @@ interface Awaited {
 }
 
 interface Lane {
-  /** By rank. */
+  /** Sorted by rank. */
   waiting: Taken[]
   running: Taken | undefined
   awaited: readonly Awaited[]

@@ -27,7 +27,7 @@ export interface Parking {
   readonly fields?: LogFields
 }
 
-/** What parking works with. */
+/** Dependencies of {@link parkDelivery}. */
 export interface ParkingContext {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf'>
@@ -43,7 +43,9 @@ export interface ParkingContext {
   readonly onMissingPlace?: () => void
 }
 
-/** Chooses between a confirmed dead-letter copy and the broker's own dead-lettering, settles, and reports the outcome. */
+/**
+ * Chooses between a confirmed dead-letter copy and the broker's own dead-lettering, settles, and reports the outcome.
+ */
 export async function parkDelivery(
   delivery: Delivery,
   parking: Parking,

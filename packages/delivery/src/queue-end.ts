@@ -50,7 +50,7 @@ export interface QueueEndOptions {
   readonly logger: Logger
   /** Rate-limits log lines. */
   readonly lines: BoundedLines
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
 }
 

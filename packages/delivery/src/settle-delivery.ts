@@ -305,7 +305,7 @@ export function tellingSettlements(delivery: Delivery, { onReturned, onAccepted 
 export interface SettlementBudget {
   /** Milliseconds. */
   readonly budgetMs: number
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Called for each try of a requeue that answers `notSent`. */
   onReturnNotSent?(delivery: Delivery): void

@@ -35,7 +35,7 @@ export interface HoldStep {
   readonly givenUp: AbortSignal
 }
 
-/** What an outage works with. */
+/** Options of outage handling. */
 export interface StoreOutageOptions {
   /** The subscription. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
@@ -49,7 +49,7 @@ export interface StoreOutageOptions {
   readonly source: string
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -68,7 +68,7 @@ const shape: OptionShape<StoreOutageOptions> = {
 
 const waits = { initialDelayMs: 100, multiplier: 2, maxDelayMs: 5000, jitter: 'equal' } as const
 
-/** Starts without an outage. */
+/** Creates the outage state of one source; the store is assumed to be available. */
 export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
   const options = readOptions('store outage', given, { shape, open: true })
   const { intake, probe, stopping, source, clock, random } = options

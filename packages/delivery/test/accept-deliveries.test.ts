@@ -6,7 +6,7 @@ import { acceptDeliveries, createSettlementBudget, type SettlementTerminal } fro
 
 const budgetMs = 1000
 
-/** What a transport makes of the accepts that it answers for together; `throws`: each call throws. */
+/** The transport's result for a group of acks that share one promise; `throws`: each call throws. */
 type Answer = SettlementResult | 'rejects' | 'silent' | 'throws'
 
 const terminals: Readonly<Record<Exclude<Answer, 'throws'>, SettlementTerminal>> = {
@@ -26,7 +26,7 @@ interface Accepted {
   readonly delivery: Delivery
 }
 
-/** Deliveries in groups of one answer each, in an order that mixes the groups. */
+/** Deliveries in groups that each share one result, interleaved. */
 const groups = fc.array(fc.constantFrom(...answers), { minLength: 1, maxLength: 4 }).chain((kinds) =>
   fc.record({
     kinds: fc.constant(kinds),

@@ -7,7 +7,7 @@ import { createDeliveryPipeline, type SettlementTerminal } from '../src/index.ts
 
 type Handle = (delivery: Delivery) => Promise<SettlementTerminal>
 
-/** Takes one delivery by a handle without types; answers what became of it. */
+/** Runs one delivery through an untyped handler and returns the outcome. */
 async function takeOne(handle: (delivery: Delivery) => unknown, changed: Partial<Delivery> = {}) {
   const clock = manualClock()
   const transport = memoryTransport({ broker: memoryBroker({ clock }) })

@@ -19,7 +19,9 @@ interface Scenario {
 
 const ids = ['a', 'b', 'c', 'd']
 
-/** Sends four messages of one key through an ordered queue, and returns their successful runs without direct repeats. */
+/**
+ * Sends four messages of one key through an ordered queue, and returns their successful runs without direct repeats.
+ */
 async function handledIn({
   pausable,
   maxInFlight,
@@ -92,7 +94,7 @@ async function handledIn({
   return handled.join('')
 }
 
-/** The scenarios whose order broke, of a fault at each of the first settlements. */
+/** Injects a fault at each of the first settlements, and returns the scenarios in which order broke. */
 async function disorders(scenario: Omit<Scenario, 'at' | 'maxInFlight'>): Promise<readonly string[]> {
   const found: string[] = []
   for (const maxInFlight of [1, 2, 3, 10]) {

@@ -15,11 +15,11 @@ import {
   type DeliveryPipeline,
 } from '../src/index.ts'
 
-/** A message as the broker of this file has it: its name, and how often it was delivered. */
+/** A message of the fake broker: its name and delivery count. */
 interface Sent {
   readonly name: string
   readonly times?: number
-  /** Whether the broker names it. */
+  /** Whether the broker gives it an id. */
   readonly hasId?: boolean
 }
 
@@ -34,14 +34,14 @@ interface Bench {
   readonly pipeline: DeliveryPipeline
   /** Delivers messages of one key at once. */
   readonly deliver: (...sent: readonly Sent[]) => void
-  /** What was done, in order: names of handled messages, and of those that went back behind a `<`. */
+  /** Events in order: names of handled messages, and of requeued ones prefixed with `<`. */
   readonly done: string[]
-  /** Loses the connection, and with it what was handed out. */
+  /** Drops the connection, which revokes its deliveries. */
   readonly lose: () => void
   readonly advance: (ms: number) => Promise<void>
 }
 
-/** A broker that delivers what the test says, and a pipeline in which the first one goes back as often as it `fails`. */
+/** A scripted broker, and a pipeline that requeues the first message `fails` times. */
 async function bench(
   capabilities: Partial<TransportCapabilities> = {},
   { fails = 1, maxInFlight = 10, firstAck }: Behaviour = {},
@@ -228,8 +228,11 @@ describe('a delivery prefetched from an ordered source behind a requeued one of 
   })
 
   it.each([
-    { where: 'the first may be with another reader', capabilities: { orderedStream: false } },
-    { where: 'the transport itself keeps the place of what went back', capabilities: { pausable: true } },
+    { where: 'the first may be with another consumer', capabilities: { orderedStream: false } },
+    {
+      where: 'the transport itself keeps the position of a requeued message',
+      capabilities: { pausable: true },
+    },
   ])('is handled where $where', async ({ capabilities }) => {
     const { pipeline, deliver, done, advance } = await bench(capabilities)
     deliver({ name: 'first' })

@@ -7,7 +7,7 @@ import { recordedConsumer } from '../src/recorded-consumer.ts'
 const silence = new AsyncLocalStorage<'silent'>()
 const withSpans: Telemetry = { ...noTelemetry, unrecorded: (work) => silence.run('silent', work) }
 
-/** Takes one delivery from a client that has instrumentations, and says what they would hear. */
+/** Receives one delivery from an instrumented client, and returns what the instrumentation would record. */
 async function heardOf(telemetry: Telemetry): Promise<Readonly<Record<string, unknown>>> {
   const heard: Record<string, unknown> = {}
   const hear = (what: string): void => {

@@ -12,17 +12,17 @@ import { createLedger, type SettlementTerminal } from '../src/ledger.ts'
 
 const budgetMs = 1000
 
-/** What a broker makes of one call: an answer, an error, or no answer within any budget. */
+/** The broker's response to one call: a result, an error, or none within any budget. */
 type Answer = SettlementResult | 'throws' | 'silent'
 
 interface Script {
   readonly act: SettlementDecision['act']
-  /** What becomes of the copy, and of the dead-letter copy in the place of a retry copy. */
+  /** The handoff result of the copy, and of the dead-letter copy that replaces a retry copy. */
   readonly handoff: HandoffResult
   readonly parked: HandoffResult
   /** Whether the source has a dead-letter place of its own. */
   readonly native: boolean
-  /** Answers of the calls in order; what comes after the last is `settled`. */
+  /** Results of the calls in order; later calls return `settled`. */
   readonly answers: readonly Answer[]
 }
 
@@ -51,7 +51,7 @@ interface Played {
   readonly calls: readonly { readonly call: Call; readonly answer: Answer; readonly confirmed: boolean }[]
 }
 
-/** Settles a delivery whose broker and handoff answer by the script. */
+/** Settles a delivery with scripted broker and handoff results. */
 async function play(one: Script, clock: ManualClock): Promise<Played> {
   const calls: { call: Call; answer: Answer; confirmed: boolean }[] = []
   const { act, answers, native } = one
@@ -136,7 +136,7 @@ const acceptedAs: Readonly<Partial<Record<SettlementTerminal, readonly Settlemen
   acked_dead_letter: ['deadLetter', 'retry'],
 }
 
-/** The rules that a path broke, apart from how it is implemented. */
+/** The invariants that a path violates, checked independently of the implementation. */
 function brokenRules({ act, native }: Script, { terminal, calls, handoffs }: Played): readonly string[] {
   const last = calls.at(-1)
   const hop = act === 'retry' || act === 'deadLetter'

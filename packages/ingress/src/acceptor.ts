@@ -29,7 +29,7 @@ export interface Acceptor<Entry extends Accepting> {
 const eventFlushFailed = 3003
 const eventFellBack = 3006
 
-/** What an acceptor works with. */
+/** Dependencies of an acceptor. */
 export interface AcceptorSetup<Entry> {
   /** Options of the ingress. */
   readonly options: ResolvedIngressOptions
@@ -39,7 +39,7 @@ export interface AcceptorSetup<Entry> {
   readonly accepted: (entries: readonly Entry[]) => void
 }
 
-/** Builds an acceptor by the batch options. */
+/** Creates an acceptor, which batches if the options enable it. */
 export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Entry>): Acceptor<Entry> {
   const { options, accepted } = setup
   const single = (entry: Entry): void => {

@@ -20,7 +20,7 @@ export interface AcknowledgeContext {
   readonly outage: Pick<StoreOutage, 'ended'>
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** Bounds log lines. */
+  /** Rate-limits log lines. */
   readonly lines: BoundedLines
 }
 

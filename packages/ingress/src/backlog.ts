@@ -3,7 +3,7 @@ import { absenceOf, errorFields, sleep, untilAborted, within } from '@litebus/co
 import type { Intake } from '@litebus/delivery'
 import type { IngressBacklogOptions } from './ingress-options.ts'
 
-/** What watching the backlog works with. */
+/** Dependencies of {@link watchBacklog}. */
 export interface BacklogWatch {
   /** The subscription. */
   readonly intake: Pick<Intake, 'pause' | 'resume'>
@@ -15,11 +15,11 @@ export interface BacklogWatch {
   readonly source: string
   /** Where log lines go. */
   readonly logger: Logger
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Resolves when the store can be used. */
   readonly probe: (() => Promise<void>) | undefined
-  /** How long the store may take to answer one question, in milliseconds. */
+  /** Timeout for one probe or count, in milliseconds. */
   readonly executionBudgetMs: number
 }
 
@@ -45,7 +45,7 @@ export async function watchBacklog(
       if (pending > high) intake.pause('backlog')
       else if (pending < low || pending === 0) intake.resume('backlog')
     } catch (error) {
-      // A store that cannot count, or never answers, cannot take more either.
+      // If the probe or the count fails or times out, assume that the store cannot accept messages either.
       intake.pause('backlog')
       tell(error)
     }

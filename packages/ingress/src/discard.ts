@@ -25,7 +25,7 @@ export interface Discarder {
   startAgain(): void
 }
 
-/** What discarding works with. */
+/** Options of the discarder. */
 export interface DiscarderOptions {
   /** Options of the ingress. */
   readonly options: ResolvedIngressOptions
@@ -44,7 +44,7 @@ export interface DiscarderOptions {
 /** Log event: a delivery was discarded. */
 const eventDiscarded = 3005
 
-/** Starts with no discard in a row. */
+/** Creates the {@link Discarder} of one ingress. */
 export function createDiscarder(parts: DiscarderOptions): Discarder {
   const { options, intake, handoff, budget, stopping, givenUp } = parts
   const { clock, logger, onDiscard, pauseAfterConsecutiveDiscards: limit, source, transport } = options

@@ -22,7 +22,7 @@ import type { ResolvedIngressOptions } from './ingress-options.ts'
 import type { MapDelivery } from './map-delivery.ts'
 import type { RequeueLog } from './requeue-log.ts'
 
-/** What ingesting one delivery works with. */
+/** Dependencies for ingesting one delivery. */
 export interface IngestContext {
   /** Options of the ingress. */
   readonly options: ResolvedIngressOptions
@@ -44,7 +44,7 @@ export interface IngestContext {
   readonly stopping: AbortSignal
   /** Settlement budget. */
   readonly budget: SettlementBudget
-  /** Bounds log lines. */
+  /** Rate-limits log lines. */
   readonly lines: BoundedLines
 }
 
@@ -80,7 +80,7 @@ export function ingestDelivery(
   }
 }
 
-/** A delivery as it came. */
+/** A received delivery, before it is mapped. */
 interface Arrival {
   readonly delivery: Delivery
   readonly takenAtMs: number
@@ -173,7 +173,7 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
 type HeldAnswer =
   { readonly ended: SettlementTerminal | Promise<SettlementTerminal> } | { readonly failed: unknown }
 
-/** One more attempt. */
+/** Retries the accept of a held delivery. */
 function acceptHeld(delivery: Delivery, item: WriteItem, { acceptor }: IngestContext): Promise<HeldAnswer> {
   return new Promise((resolve) => {
     acceptor.accept({

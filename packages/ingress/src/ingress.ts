@@ -32,7 +32,7 @@ export interface Ingress extends AsyncDisposable {
   /**
    * Health check: resolves if intake is consuming, or paused only by an operator.
    *
-   * @throws TransportUnavailableError when it stands still for another reason, or has no subscription.
+   * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
    */
   probe(): Promise<void>
   /** Deliveries by terminal. */

@@ -33,8 +33,8 @@ import { nameRows, type RowNames } from './row-names.ts'
  * Turns a delivery into what the inbox accepts, in this order: size and bounds, identity, authorization, required
  * headers, contract, body and schema, metadata. The received bytes are stored as they are.
  *
- * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; and what the
- * authorization callback throws, wrapped; and the error of a service that the contract asks and that is away.
+ * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; also a wrapped
+ * error of the authorization callback, or the error of an unavailable service that the contract calls.
  */
 export type MapDelivery = (delivery: Delivery) => WriteItem | Promise<WriteItem>
 

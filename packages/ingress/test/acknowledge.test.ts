@@ -19,8 +19,8 @@ describe('the broker accept after the store has accepted', () => {
   })
 
   it.each([
-    ['was not sent: the delivery goes back once', 'notSent', 'returned'],
-    ['has no answer: it is left to redelivery', 'unknown', 'unresolved'],
+    ['was not sent: the delivery is requeued once', 'notSent', 'returned'],
+    ['gets no response: it is left to redelivery', 'unknown', 'unresolved'],
   ] as const)(
     'that %s, is logged with 3004 and counted, and the redelivery is deduplicated',
     async (_name, result, terminal) => {

@@ -26,7 +26,7 @@ export interface Order {
   readonly id: string
 }
 
-/** A contract whose schema wants an id, and never says what it found. */
+/** A contract whose schema requires an id, and never quotes the value in its errors. */
 export const orderPlaced = defineContract<Order>({
   name: 'order-placed',
   version: 1,
@@ -47,7 +47,7 @@ export const contractHeaders: Readonly<Record<string, string>> = {
   'litebus-contract-version': '1',
 }
 
-/** What a test delivers: everything but the parts that it cares about has a default. */
+/** A message to deliver; all fields have defaults. */
 export type Sent = Partial<Omit<InboundMessage, 'destination' | 'headers'>> & {
   readonly headers?: Readonly<Record<string, HeaderValue>>
 }
@@ -58,7 +58,7 @@ interface Logged {
   readonly fields: LogFields
 }
 
-/** Lets a test stand between ingress and inbox: what it throws is what the store throws. */
+/** Intercepts calls between ingress and inbox; its errors look like store errors. */
 type Before = (ids: readonly string[]) => Promise<void> | void
 
 export interface Bench {
@@ -72,7 +72,7 @@ export interface Bench {
   /** Called before each write of the inbox. */
   before: Before
   readonly put: (...messages: readonly Sent[]) => void
-  /** Puts valid orders with ids of these names. */
+  /** Publishes valid orders with the given ids. */
   readonly order: (...ids: readonly string[]) => void
   readonly waiting: (queue: string) => readonly StoredMessage['message'][]
   readonly rows: () => Promise<readonly MessageRecord[]>
@@ -162,7 +162,7 @@ function watched(inbox: Inbox<MemoryTransaction>, parts: Bench): Inbox<never> {
   }
 }
 
-/** What every line about something given up has. */
+/** The fields of every log line about a given-up message. */
 export const givenUpFields = {
   messageId: expect.any(String) as unknown,
   place: 'billing',

@@ -3,7 +3,7 @@ import { StoreUnavailableError } from '@litebus/core'
 import { memoryTransport } from '@litebus/transport-memory'
 import { bench, gate } from './arrange.ts'
 
-/** As programs without type checking pass what they were not given. */
+/** Options with explicit `undefined` values, as untyped callers pass them. */
 const definedByNobody = { budgetMs: undefined } as unknown as { budgetMs: number }
 
 describe('backlog', () => {

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import type { HeaderValue } from '@litebus/core'
 import { bench, contractHeaders, type Order, type Sent } from './arrange.ts'
 
-/** Deliveries: 100 000 in the long mode, enough to find what is common otherwise. */
+/** Number of deliveries: 100 000 in the long mode, otherwise enough to find common faults. */
 const runs = process.env.LITEBUS_LONG === undefined ? 150 : 5000
 const perRun = 20
 const marker = 'sEcReTpAyLoAd'
@@ -115,7 +115,7 @@ describe('whatever is delivered', () => {
           }
           expect(JSON.stringify(parts.logged)).not.toContain(marker)
           for (const { fields } of parts.logged.filter((line) => line.fields.eventId === 3005)) {
-            // What the store refuses is a conflict of ids; everything else is named.
+            // The store rejects only id conflicts; every other discard has a logged reason.
             expect(fields.code === 'IDEMPOTENCY_CONFLICT' || fields.reason !== undefined).toBe(true)
           }
           expect(parts.logged.filter(({ message }) => message.includes('unexpectedly'))).toEqual([])

@@ -5,8 +5,8 @@ import { bench } from './arrange.ts'
 
 describe('an ingress whose subscription takes long', () => {
   it.each([
-    ['says within five seconds that its broker never answers', new Promise<void>(() => undefined), 1],
-    ['says nothing where the broker answers, as while a group is joined', Promise.resolve(), 0],
+    ['logs an unresponsive broker within five seconds', new Promise<void>(() => undefined), 1],
+    ['logs nothing if the broker responds, as during a group join', Promise.resolve(), 0],
   ])('%s, and works when it is subscribed', async (_, probed, lines) => {
     const parts = bench()
     const sound = memoryTransport({ broker: parts.broker })

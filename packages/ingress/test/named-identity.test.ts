@@ -4,14 +4,14 @@ import { memoryTransport } from '@litebus/transport-memory'
 import { bench, orderPlaced } from './arrange.ts'
 
 it.each([
-  ['the id that contractOf names, also where the message carries the same one', 'a', 1],
-  ['the place of a delivery where contractOf names null', null, 2],
-  ['the place of a delivery where contractOf names an empty id', '', 2],
+  ['the id from contractOf, even if the message has the same one', 'a', 1],
+  ['the position of a delivery if contractOf returns a null id', null, 2],
+  ['the position of a delivery if contractOf returns an empty id', '', 2],
 ])('deduplicates by %s', async (_, messageId, stored) => {
   const { broker, clock, ingress, put, rows } = bench()
   const memory = memoryTransport({ broker })
   let offset = 0
-  /** Knows each record by its place, as Kafka does. */
+  /** Identifies each record by its position, as Kafka does. */
   const log: Transport = {
     ...memory,
     consumer: {

@@ -186,12 +186,12 @@ describe('an invalid delivery', () => {
   })
 
   it.each<[string, unknown, object]>([
-    ['another part', { part: 'secret', found: 1 }, {}],
+    ['an unknown part', { part: 'secret', found: 1 }, {}],
     ['no part', undefined, {}],
-    ['a header of its own', { part: 'headers', header: 'secret', found: 1 }, { reason: 'headers', found: 1 }],
+    ['a custom header', { part: 'headers', header: 'secret', found: 1 }, { reason: 'headers', found: 1 }],
     ['values of other types', { part: 'size', expected: 1, found: 'secret' }, { reason: 'size' }],
     [
-      'long words',
+      'an overlong text',
       { part: 'size', expected: 'x'.repeat(5000) },
       { reason: 'size', expected: 'x'.repeat(120) },
     ],

@@ -50,7 +50,7 @@ describe('suspension during a store outage', () => {
     parts.order('a')
     await parts.clock.advance(74_000)
     expect(subject.state).toBe('suspended')
-    // Nothing is left to be delivered that could tell that the store is back.
+    // No delivery is left that could detect the store's recovery.
     const other = await inner.consumer.subscribe({ source: 'billing', maxInFlight: 100 }, (delivery) => {
       void delivery.accept()
     })
@@ -79,7 +79,7 @@ it('ends even if it began during a resubscribe', async () => {
   let subscriptions = 0
   let fail = (): Promise<void> => Promise.resolve()
   const subscribe: typeof inner.consumer.subscribe = async (request, onDelivery) => {
-    // As slow as the join of a group.
+    // As slow as joining a consumer group.
     if (++subscriptions === 2) await sleep(parts.clock, 30_000)
     const subscription = await inner.consumer.subscribe(request, onDelivery)
     fail = async () => {
@@ -93,7 +93,7 @@ it('ends even if it began during a resubscribe', async () => {
   await subject.start()
   await parts.clock.advance(1)
   void fail()
-  // Another instance takes it, so that no delivery tells that the store is back.
+  // Another instance takes it, so that no delivery detects the store's recovery.
   await inner.consumer.subscribe({ source: 'billing', maxInFlight: 1 }, () => undefined)
   await parts.clock.advance(25_000)
   down = false

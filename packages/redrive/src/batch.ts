@@ -6,7 +6,7 @@ import type { History } from './history.ts'
 import type { Approval } from './guard.ts'
 import type { MoveResult, OpenPlace } from './place.ts'
 
-/** What moving a batch works with. */
+/** Dependencies for moving a batch. */
 export interface BatchParts {
   readonly open: OpenPlace
   readonly audit: RedriveAudit
@@ -17,15 +17,18 @@ export interface BatchParts {
   readonly clock: Clock
 }
 
-/** What became of one letter: off its place, absorbed as a duplicate, or still there with a code. */
+/**
+ * The result for one dead letter: removed from its place, deduplicated by its receiver, or kept with a failure code.
+ */
 export interface MovedLetter {
   readonly letter: DeadLetter
   readonly result: MoveResult
 }
 
 /**
- * Publishes letters, waits for the confirmation, and then takes them off their place. Each step is written down before the
- * next one: whoever is killed in between goes on where he was, and publishes twice only what he does not know of.
+ * Publishes dead letters, waits for the confirms, then removes them from their place. Each step is audited before the
+ * next, so a crashed redrive can be resumed; it republishes only dead letters that the audit cannot prove to be
+ * published.
  */
 export async function moveBatch(
   letters: readonly DeadLetter[],
@@ -50,12 +53,12 @@ export async function moveBatch(
     const answer = settled[slot] ?? unanswered
     if (answer.kind === 'kept') results.set(letter, answer)
   })
-  // What was published and still lies here is only to be taken off when this goes on.
+  // A dead letter that was published but not removed stays `published`: a resumed redrive only has to remove it.
   await writeResults({ went: 'settled', stayed: 'published' }, published, { results, write })
   return letters.map((letter) => ({ letter, result: results.get(letter) ?? unanswered }))
 }
 
-/** Deletes letters, and writes that down. */
+/** Deletes dead letters and records that in the audit. */
 export async function purgeBatch(
   letters: readonly DeadLetter[],
   parts: BatchParts,

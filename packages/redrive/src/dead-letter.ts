@@ -1,32 +1,32 @@
 import type { Failure } from '@litebus/core'
 
-/** A dead letter as operators see it: nothing of its payload. */
+/** A dead letter as operators see it, without its payload. */
 export interface DeadLetter {
-  /** Tells it from the others of its place, also after it was looked at. */
+  /** Identifies it within its place; stable across reads. */
   readonly letterId: string
-  /** Name of the place where it lies. */
+  /** Name of the place that stores it. */
   readonly place: string
   /** Id of its message. */
   readonly messageId: string
   /** Where the message was consumed, as far as that is known. */
   readonly origin: string
-  /** Name of its contract, or of its type by the program that sent it; empty where nothing tells. */
+  /** Its contract name, or the type name set by its sender; empty if unknown. */
   readonly contract: string
-  /** Why it is here. */
+  /** Why it was dead-lettered. */
   readonly failure: { readonly category: Failure['category']; readonly code: string }
   /** Text of the error, where a store keeps it. */
   readonly errorText?: string
   /** Attempts that were made. */
   readonly attempts: number
-  /** When it failed first. */
+  /** Time of its first failure. */
   readonly firstFailureAt?: Date
-  /** When it came here. */
+  /** When it was dead-lettered. */
   readonly deadSince?: Date
   /** Tenant of the message. */
   readonly tenantId?: string
-  /** The redrive that brought it back before. */
+  /** Id of the redrive that last republished the message. */
   readonly redriveId?: string
-  /** Whether its place, a log, has it for a while after it was redriven. */
+  /** Whether its place is a log, which retains it for a while after it was redriven. */
   readonly staysReadable?: boolean
   /** Its partition in a log. */
   readonly partition?: number
@@ -34,17 +34,17 @@ export interface DeadLetter {
   readonly offset?: number
   /** Whether it has no id: each copy of it gets a new one. */
   readonly isUnnamed?: boolean
-  /** Whether `deadSince` is only the time that its publisher gave it, which its copies have as well. */
+  /** Whether `deadSince` is only the publisher's timestamp, which its copies share. */
   readonly sharesTimeWithCopies?: boolean
   /** Whether it has headers that are not text, such as numbers or bytes. */
   readonly hasTypedHeaders?: boolean
-  /** Where its record is, as `topic-partition-offset`, if that was too large to be parked with its body. */
+  /** Position of the original record, as `topic-partition-offset`, if it was too large to be parked with its body. */
   readonly reference?: string
-  /** Bytes of its body. */
+  /** Body size in bytes. */
   readonly bytes: number
 }
 
-/** Which dead letters are meant; every given field narrows. */
+/** Selects dead letters; all given fields must match. */
 export interface DeadLetterFilter {
   /** Places by name. */
   readonly places?: readonly string[]
@@ -56,10 +56,10 @@ export interface DeadLetterFilter {
   readonly tenants?: readonly string[]
   /** Messages by id. */
   readonly messageIds?: readonly string[]
-  /** Ranges of a log, with both ends included. Letters of queues and stores are in none. */
+  /** Inclusive offset ranges of a log. Dead letters in queues and stores never match. */
   readonly offsets?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
-  /** Dead since then or later. */
+  /** Dead-lettered at or after this time. */
   readonly from?: Date
-  /** Dead before then. */
+  /** Dead-lettered before this time. */
   readonly before?: Date
 }

@@ -4,61 +4,61 @@ import { moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
 
-/** How a redrive goes on. */
+/** Stages, rate and stop conditions of a redrive. */
 export interface RedrivePace {
-  /** Sizes of the first stages of each group; then come the others. @defaultValue [1, 10] */
+  /** Sizes of the first stages of each group; the rest follows in a final stage. @defaultValue [1, 10] */
   readonly stages?: readonly number[]
-  /** Most messages a second. @defaultValue 100 */
+  /** Maximum messages per second. @defaultValue 100 */
   readonly ratePerSecond?: number
-  /** How many of a group may fail again before the others of it stay where they are. @defaultValue 0 */
+  /** How many messages of a group may fail again before the rest of the group is left in place. @defaultValue 0 */
   readonly maxFailures?: number
-  /** How long a stage waits for what becomes of its messages, in milliseconds. @defaultValue 30 000 */
+  /** How long a stage waits for the outcomes of its messages, in milliseconds. @defaultValue 30 000 */
   readonly watchMs?: number
 }
 
-/** What became of a group. */
+/** The result of redriving one group. */
 export interface GroupReport {
-  /** Its id. */
+  /** Id of the group. */
   readonly groupId: string
-  /** Letters that were to move. */
+  /** Dead letters selected for the redrive. */
   readonly chosen: number
-  /** Those that did. */
+  /** Dead letters that were moved. */
   readonly moved: number
-  /** Those of them that their receiver had handled before. */
+  /** Moved messages that their receiver had already handled. */
   readonly absorbed: number
-  /** Those of them that were handled with success, as far as a database tells. */
+  /** Moved messages that were handled successfully, as far as a store shows it. */
   readonly completed: number
-  /** Those of them that failed again. */
+  /** Moved messages that failed again. */
   readonly failedAgain: number
-  /** Letters that could not be moved, by code. */
+  /** Dead letters that could not be moved, counted by failure code. */
   readonly kept: Readonly<Record<string, number>>
-  /** Why the others stayed where they are; absent where all were tried. */
+  /** Why the group was stopped early; absent if all its dead letters were tried. */
   readonly stoppedBecause?: string
 }
 
-/** What the stages of one group work with. */
+/** Dependencies and inputs for redriving one group. */
 export interface StageParts extends BatchParts {
   readonly groupId: string
-  /** Letters of it that were planned and are not there any more. */
+  /** Number of planned dead letters of the group that no longer exist. */
   readonly missing: number
-  /** Letters of the groups that follow in this place. */
+  /** Dead letters of the later groups in this place. */
   readonly later: readonly DeadLetter[]
   readonly pace: Required<RedrivePace>
   /** Shared by all groups: the limit is that of the whole redrive. */
   readonly limiter: RateLimiter
   /** Throws when a batch may not be changed. */
   readonly guard: (letters: readonly DeadLetter[]) => void
-  /** Hears of each batch. */
+  /** Called after each batch. */
   readonly onProgress: (report: GroupReport) => void
 }
 
-/** Keeps the average of messages a second, without a burst after a pause. */
+/** Limits the average messages per second, without a burst after a pause. */
 export interface RateLimiter {
-  /** Resolves when so many may go. */
+  /** Resolves when `count` messages may be sent. */
   take(count: number): Promise<void>
 }
 
-/** Builds the limit. */
+/** Creates the rate limiter. */
 export function createRateLimiter(ratePerSecond: number, clock: Clock): RateLimiter {
   let nextMs = Number.NEGATIVE_INFINITY
   return {
@@ -72,7 +72,7 @@ export function createRateLimiter(ratePerSecond: number, clock: Clock): RateLimi
 
 const pollMs = 500
 
-/** Redrives the letters of one group in stages, and stops it when more fail again than may. */
+/** Redrives one group in stages; stops if more than `maxFailures` messages fail again. */
 export async function redriveGroup(letters: readonly DeadLetter[], parts: StageParts): Promise<GroupReport> {
   const { pace, open, clock, redriveId, target, limiter, guard, onProgress } = parts
   const move = { redriveId, ...(target === undefined ? {} : { target }) }
@@ -80,9 +80,9 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
   const moved: MovedLetter[] = []
   const kept: Record<string, number> = parts.missing === 0 ? {} : { GONE_MEANWHILE: parts.missing }
   const watched = { completed: 0, failedAgain: 0 }
-  /** Only of these is asked again. */
+  /** Moved messages without an outcome yet; only these are polled again. */
   let pending: readonly DeadLetter[] = []
-  /** How many of them are known to wait. */
+  /** How many of `pending` are known to be waiting for a handler. */
   let waiting = 0
   const report = (stoppedBecause?: string): GroupReport => ({
     groupId: parts.groupId,
@@ -111,16 +111,17 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
   }
   const failed = (): string | undefined =>
     watched.failedAgain > pace.maxFailures
-      ? `${String(watched.failedAgain)} of ${String(moved.length)} failed again: mend the cause, and redrive the others then`
+      ? `${String(watched.failedAgain)} of ${String(moved.length)} failed again: fix the cause, then redrive the rest`
       : undefined
 
-  if (letters.length === 0) return report('somebody else has taken them, or holds them now')
+  if (letters.length === 0)
+    return report('another process has removed these dead letters, or is holding them')
   const chunkSize = Math.max(1, Math.min(maxBatch, Math.floor(pace.ratePerSecond)))
   let next = 0
   for (const size of [...pace.stages, letters.length]) {
     const end = Math.min(letters.length, next + size)
     while (next < end) {
-      // Before the limit and the guard, since it may take long.
+      // Load before the rate limiter and the guard, since loading may take long.
       const loaded = (await open.load?.([...letters.slice(next), ...parts.later])) ?? chunkSize
       const batch = letters.slice(next, Math.min(end, next + Math.min(chunkSize, loaded)))
       await limiter.take(batch.length)
@@ -141,17 +142,15 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
       const reason = failed()
       if (reason !== undefined) return report(reason)
       if (Object.keys(kept).some((code) => code.startsWith('SETTLEMENT_'))) {
-        return report(
-          'letters could not be taken off their place after they were published: go on with this redrive',
-        )
+        return report('dead letters were published but could not be removed: resume this redrive')
       }
       if ('HOLD_LIMIT' in kept)
-        return report('letters were held as long as the broker allows: go on with this redrive')
+        return report('dead letters were held as long as the broker allows: resume this redrive')
       if ('LETTER_UNREAD' in kept)
         return report(
-          'the broker did not deliver letters again that may still lie there: go on with this redrive',
+          'the broker did not redeliver some dead letters, which may still be there: resume this redrive',
         )
-      if (moved.length === 0) return report('none of the first could be moved')
+      if (moved.length === 0) return report('no dead letter of the first batch could be moved')
     }
     const deadlineMs = clock.monotonic() + pace.watchMs
     while (pending.length > 0 && failed() === undefined && clock.monotonic() < deadlineMs) {
@@ -163,17 +162,17 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
     if (next >= letters.length) break
     if (pending.length > waiting && !open.seesReturns) {
       return report(
-        'more letters lie here than can be looked at, so that nobody sees what comes back: raise the limit to their number, or, once the first was handled, go on with `stages: []`',
+        'there are more dead letters than the limit, so messages that fail again cannot be detected: raise the limit to their number or, once the first message was handled, resume with `stages: []`',
       )
     }
     if (waiting > 0) {
       return report(
-        `${String(waiting)} of ${String(moved.length)} were not handled within ${String(pace.watchMs)} ms: see whether their service runs`,
+        `${String(waiting)} of ${String(moved.length)} were not handled within ${String(pace.watchMs)} ms: check that their service is running`,
       )
     }
   }
   return report()
 }
 
-/** Messages that are asked for at a time. */
+/** Messages per outcome query. */
 const lookAt = 1000

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import { types } from 'node:util'
 import type { InboundMessage } from '@litebus/core'
 
-/** Quorum queues of RabbitMQ raise these with each look. */
+/** RabbitMQ quorum queues increment these on each read. */
 const deliveryCounters: ReadonlySet<string> = new Set(['x-delivery-count', 'x-acquired-count'])
 
-/** A digest of all that a letter carries and that stays the same from one delivery to the next. */
+/** A digest of the dead letter's content, without the parts that change between deliveries. */
 export function fingerprintOf(message: InboundMessage): string {
   const { body, headers, contentType, orderingKey, timestamp, brokerProperties } = message
   const lasting = Object.fromEntries(Object.entries(headers).filter(([name]) => !deliveryCounters.has(name)))

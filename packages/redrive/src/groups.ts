@@ -5,7 +5,7 @@ import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 export interface DeadLetterGroup {
   /** Short name, the same for the same cause in every run. */
   readonly groupId: string
-  /** Place where they lie. */
+  /** Name of the place that stores them. */
   readonly place: string
   /** Where their messages were consumed. */
   readonly origin: string
@@ -15,19 +15,19 @@ export interface DeadLetterGroup {
   readonly failure: DeadLetter['failure']
   /** How many there are. */
   readonly count: number
-  /** Dead for the longest time. */
+  /** When the oldest was dead-lettered. */
   readonly oldest?: Date
-  /** Dead since last. */
+  /** When the newest was dead-lettered. */
   readonly newest?: Date
-  /** Most attempts that one of them has had. */
+  /** Highest attempt count in the group. */
   readonly attempts: number
-  /** Redrives that had letters of this group. */
+  /** Number of redrives that included dead letters of this group. */
   readonly redrives: number
   /** Text of the error of one of them, where a store keeps it. */
   readonly errorText?: string
 }
 
-/** The group of a letter: what has one cause, in one place. */
+/** The group id of a dead letter: a hash of its place, origin, contract and failure. */
 export function groupIdOf({ place, origin, contract, failure }: DeadLetter): string {
   const cause = JSON.stringify([place, origin, contract, failure.category, failure.code])
   return createHash('sha256').update(cause).digest('hex').slice(0, 8)
@@ -75,7 +75,7 @@ function later(one: Date | undefined, other: Date | undefined): Date | undefined
   return one === undefined || (other !== undefined && other > one) ? other : one
 }
 
-/** Whether a filter means a letter. */
+/** Whether a dead letter matches a filter. */
 export function isMeant(letter: DeadLetter, filter: DeadLetterFilter): boolean {
   const { places, groups, contracts, tenants, messageIds, offsets, from, before } = filter
   const { deadSince, partition, offset = -1 } = letter

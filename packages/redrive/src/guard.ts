@@ -1,39 +1,39 @@
 import { types } from 'node:util'
 import { InvalidOperationError, type Clock } from '@litebus/core'
 
-/** Somebody's word for one redrive or purge. */
+/** The approval of one redrive or purge. */
 export interface Approval {
   /** Who approves it. */
   readonly approver: string
-  /** Why. */
+  /** Why it is approved. */
   readonly reason: string
   /** Names of the places that may be changed. */
   readonly scope: readonly string[]
-  /** Until when. */
+  /** When the approval expires. */
   readonly expiresAt: Date
 }
 
-/** Users of the connections by which dead letters are changed. */
+/** Connection users that the guard checks before dead letters are changed. */
 export interface Credentials {
-  /** The application's own, which may not redrive. */
+  /** The application's own users, which may not redrive or purge. */
   readonly application: readonly string[]
 }
 
-/** Most letters that are changed at a time, after one look at the approval. */
+/** Maximum dead letters changed per check of the approval. */
 export const maxBatch = 100
 
 /** What is about to be done to a batch. */
 export interface DestructiveStep {
   /** Place that is changed. */
   readonly place: { readonly name: string; readonly principal?: string }
-  /** How many letters. */
+  /** Number of dead letters in the batch. */
   readonly count: number
-  /** Whether one of them would go to the place that it comes from. */
+  /** Whether any of them would be published back to the dead-letter place itself. */
   readonly leadsBack: boolean
 }
 
 /**
- * The one guard that everything destructive passes, for each batch anew.
+ * The guard for all destructive operations; checked again for each batch.
  *
  * @throws InvalidOperationError that says what was expected and found, and what to do.
  */
@@ -54,7 +54,7 @@ export function assertAllowed(
     throw refusal(
       `an admin credential for ${name}`,
       'none',
-      'connect as a user of its own, and name it as principal',
+      'connect as a separate user, and pass its name as principal',
     )
   }
   if (credentials.application.includes(principal)) {
@@ -69,20 +69,20 @@ export function assertAllowed(
   }
   for (const field of ['approver', 'reason'] as const) {
     if (typeof approval[field] !== 'string' || approval[field].trim() === '') {
-      throw refusal(`an approval with ${field}`, 'none', 'say it')
+      throw refusal(`an approval with ${field}`, 'none', 'provide it')
     }
   }
   if (!types.isDate(approval.expiresAt)) {
     throw refusal('an approval whose expiresAt is a Date', typeof approval.expiresAt, 'convert it')
   }
-  // A text would include every name that is a part of it.
+  // On a string, `includes` would match any substring.
   if (!Array.isArray(approval.scope)) {
     throw refusal('an approval whose scope is a list', typeof approval.scope, 'list the names of its places')
   }
-  // An invalid date is never later.
+  // Negated, so that an invalid date counts as expired.
   if (!(approval.expiresAt.getTime() > clock.now())) {
     throw refusal(
-      'an approval that holds',
+      'a valid approval',
       'one that has expired',
       'ask for a new one, and resume by the id of the redrive',
     )

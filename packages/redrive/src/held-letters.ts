@@ -5,36 +5,36 @@ import { detached } from './detached.ts'
 import { readDelivery } from './read-delivery.ts'
 import type { Spilled, SpillFile } from './spill-file.ts'
 
-/** A letter with the right to take it off its place. */
+/** A dead letter with the unsettled delivery that can remove it from its place. */
 export interface HeldLetter {
   readonly letter: DeadLetter
   readonly delivery: Pick<Delivery, 'accept' | 'returnToQueue'>
-  /** Undefined where it is outside the window. */
+  /** Undefined if the message is outside the in-memory window. */
   readonly message: InboundMessage | undefined
-  /** Where its message is instead, if it was written to the file. */
+  /** Position of the message in the spill file, if it was written there. */
   readonly spilled?: Spilled | undefined
 }
 
-/** Letters of a broker that are held, by their ids. What was lost with a connection comes again under the same ones. */
+/** Dead letters held unsettled, by id. After a lost connection they are redelivered under the same ids. */
 export class HeldLetters {
   readonly #place: string
   readonly #windowBytes: number
   readonly #file: SpillFile | undefined
   readonly #limit: number
   readonly #held = new Map<string, HeldLetter>()
-  /** Letters that nothing tells apart are counted, in the order in which they come. */
+  /** Identical dead letters are numbered in order of arrival. */
   readonly #alike = new Map<string, number>()
-  /** Ids of letters by the id that their broker gave them: one whose visibility timeout ended comes again while it is held. */
+  /** Letter ids by delivery id: a held dead letter is redelivered when its visibility timeout ends. */
   readonly #byDeliveryId = new Map<string, string>()
-  /** Letters that were taken off. A log delivers them again where an earlier record is still open. */
+  /** Removed dead letters. A log redelivers them if an earlier record is still unsettled. */
   readonly #gone = new Set<string>()
-  /** Letters whose deliveries were revoked, and have not come again. */
+  /** Dead letters whose deliveries were revoked and that have not been redelivered yet. */
   #awaited = new Set<string>()
-  /** Letters of the window; undefined where it takes the first that fit. */
+  /** Ids to keep in memory; if undefined, the first messages that fit are kept. */
   #wanted: ReadonlySet<string> | undefined
   #bytes = 0
 
-  /** With a file the window stays where it is, and the messages beyond it go there, of the first `limit` letters. */
+  /** With a spill file the window never moves: of the first `limit` messages, those that do not fit go to the file. */
   constructor(
     place: string,
     windowBytes: number,
@@ -49,17 +49,17 @@ export class HeldLetters {
     this.#file = file
   }
 
-  /** How many there are. */
+  /** Number of held dead letters. */
   get size(): number {
     return this.#held.size
   }
 
-  /** How many of them have not come again. */
+  /** Number of held dead letters that await redelivery. */
   get awaited(): number {
     return this.#awaited.size
   }
 
-  /** Takes a delivery in, and answers whether its letter has come before. */
+  /** Adds a delivery; returns true if it is the redelivery of a revoked or removed dead letter. */
   add(delivery: Delivery): boolean {
     const read = readDelivery(delivery, this.#place)
     if (read.staysReadable === true && this.#gone.has(read.letterId)) {
@@ -70,13 +70,13 @@ export class HeldLetters {
     const isKnown = this.#awaited.delete(letter.letterId)
     const { message, ...withoutMessage } = delivery
     const before = this.#held.get(letter.letterId)
-    // The same id says that it is the same message.
+    // The same id means the same message, so a stored one is reused.
     const kept = (before?.message ?? before?.spilled) === undefined ? this.#keep(letter, message) : before
     this.#held.set(letter.letterId, { message: undefined, ...kept, letter, delivery: withoutMessage })
     return isKnown
   }
 
-  /** All deliveries are revoked, and come again. */
+  /** Marks all deliveries as revoked and awaiting redelivery. */
   revoked(): void {
     this.#alike.clear()
     this.#byDeliveryId.clear()
@@ -84,14 +84,14 @@ export class HeldLetters {
     if (this.#file === undefined) for (const letterId of this.#awaited) this.#dropMessage(letterId)
   }
 
-  /** Moves the window to the first of these letters, at least one: their messages are kept when they come again. */
+  /** Moves the window to the first dead letters that fit, at least one: their messages are kept on redelivery. */
   want(letters: readonly DeadLetter[]): void {
     const wanted = letters.slice(0, countFitting(letters, this.#windowBytes))
     this.#wanted = new Set(wanted.map(({ letterId }) => letterId))
     this.revoked()
   }
 
-  /** Keeps no message of letters that come from now on, until some are wanted. */
+  /** Stops keeping the messages of new deliveries until `want` is called. */
   keepNoMore(): void {
     this.#wanted = new Set()
   }
@@ -102,12 +102,14 @@ export class HeldLetters {
     return spilled === undefined ? message : this.#file?.read(spilled)
   }
 
-  /** Whether the delivery of a letter was revoked, and has not come again. */
+  /** Whether a dead letter's delivery was revoked and it has not been redelivered yet. */
   isAwaited(letterId: string): boolean {
     return this.#awaited.has(letterId)
   }
 
-  /** Gives up those of these letters that have not come again: somebody else has them. Answers which are still awaited. */
+  /**
+   * Drops the given dead letters that were not redelivered: another consumer has them. Returns the ids still awaited.
+   */
   forgetAwaited(among: ReadonlySet<string>): ReadonlySet<string> {
     for (const letterId of among) if (this.#awaited.has(letterId)) this.#remove(letterId)
     return new Set(this.#awaited)
@@ -118,7 +120,7 @@ export class HeldLetters {
     return this.#held.get(letterId)
   }
 
-  /** Takes a letter off its place. */
+  /** Acks a dead letter, which removes it from its place. */
   async accept(letterId: string): Promise<SettlementResult> {
     const answer = (await this.#held.get(letterId)?.delivery.accept()) ?? 'revoked'
     if (answer === 'settled') {
@@ -128,13 +130,13 @@ export class HeldLetters {
     return answer
   }
 
-  /** In the order in which they came first. */
+  /** All held dead letters, in order of first delivery. */
   all(): readonly HeldLetter[] {
     return [...this.#held.values()]
   }
 
   #idOf({ deliveryId, message }: Delivery, shared: string): string {
-    // An id that the publisher gave is that of its twins as well.
+    // An id set by the publisher is not unique: identical dead letters share it.
     if (deliveryId === undefined || deliveryId === message.messageId) return this.#nextId(shared)
     const key = `${deliveryId} ${shared}`
     const letterId = this.#byDeliveryId.get(key) ?? this.#nextId(shared)
@@ -142,7 +144,7 @@ export class HeldLetters {
     return letterId
   }
 
-  /** Passes over the ids of twins that are gone, so that the others keep theirs. */
+  /** Skips the ids of removed identical dead letters, so that the remaining ones keep theirs. */
   #nextId(shared: string): string {
     for (let count = (this.#alike.get(shared) ?? 0) + 1; ; count += 1) {
       const letterId = count === 1 ? shared : `${shared}#${String(count)}`
@@ -175,7 +177,7 @@ export class HeldLetters {
   }
 }
 
-/** How many of the first letters have room in so many bytes: at least one, if there is one. */
+/** How many of the first dead letters fit into `maxBytes`; at least one, unless the list is empty. */
 export function countFitting(letters: readonly DeadLetter[], maxBytes: number): number {
   let room = maxBytes
   const over = letters.findIndex(({ bytes }) => (room -= bytes) < 0)

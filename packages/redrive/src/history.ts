@@ -2,24 +2,24 @@ import type { RedriveAudit, RedriveStep } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf } from './groups.ts'
 
-/** What earlier redrives have done with some letters of one place. */
+/** The audit history of some dead letters of one place. */
 export interface History {
   /** How often letters of a group were redriven. */
   redrivesOfGroup(groupId: string): number
-  /** How often a message was redriven, by others than the given redrive. */
+  /** How often a message was redriven, not counting the given redrive. */
   redrivesOfMessage(messageId: string, except: string): number
-  /** How far a letter has come in a redrive. */
+  /** The last recorded step of a dead letter in a redrive. */
   stepOf(letterId: string, redriveId: string): RedriveStep | undefined
-  /** Whether a copy of this letter was confirmed, by whichever redrive, and the letter itself is only to be taken off. */
+  /** Whether any redrive got a confirm for a copy of this dead letter, so that it only has to be removed. */
   isPublished(letter: DeadLetter): boolean
-  /** Whether a letter counts as gone although a log still shows it. */
+  /** Whether a dead letter was already settled, although its log still retains it. */
   isGone(letter: DeadLetter): boolean
 }
 
-/** Messages that are asked for at a time. */
+/** Message ids per audit query. */
 const portion = 1000
 
-/** Reads what the audit says about letters of a place, and nothing else of it: it may be years long. */
+/** Reads only the audit records of the given dead letters, since the audit may span years. */
 export async function readHistory(
   audit: RedriveAudit,
   place: string,
@@ -54,8 +54,8 @@ export async function readHistory(
     },
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
     isPublished({ letterId, isUnnamed, deadSince, sharesTimeWithCopies }) {
-      // Without an id it may be the twin of the one that was published, and without a time of its own its copy, parked by
-      // a program that drops headers: a duplicate is better than a loss.
+      // Without an id it may be another, identical dead letter. Without its own dead-letter time it may be the
+      // published copy, parked again by a program that drops headers. Publish it: a duplicate is better than a loss.
       if (isUnnamed === true || deadSince === undefined || sharesTimeWithCopies === true) return false
       return last.get(letterId) === 'published'
     },
@@ -63,7 +63,10 @@ export async function readHistory(
   }
 }
 
-/** Letters that a redrive had begun with, and that are neither done, as far as the audit tells, nor in their place. */
+/**
+ * Counts dead letters that a redrive started but did not finish according to the audit, and that are missing from their
+ * place.
+ */
 export async function countBegun(
   audit: RedriveAudit,
   redrive: { readonly place: string; readonly redriveId: string },

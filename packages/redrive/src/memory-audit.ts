@@ -1,6 +1,6 @@
 import type { RedriveAudit, RedriveRecord } from '@litebus/core/adapter'
 
-/** An audit that ends with the process, for tests and tools that only look. */
+/** An in-memory audit, for tests and read-only tools. */
 export function memoryAudit(): RedriveAudit & { readonly records: readonly RedriveRecord[] } {
   const records: RedriveRecord[] = []
   return {

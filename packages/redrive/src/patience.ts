@@ -1,14 +1,17 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 
-/** How many times as long as silence everything may take: half a minute by default. */
+/** Limit on the total reading time, as a multiple of `quietMs`: half a minute by default. */
 const mostQuiets = 30
 
-/** Tells when nothing more is to come from a broker, which never says so. A slow one must not be taken for an empty place. */
+/**
+ * Detects the end of a queue by an idle timeout, since brokers do not signal it. The timeout grows with the gaps
+ * between deliveries, so that a slow broker does not look empty.
+ */
 export class Patience {
   readonly #quietMs: number
   readonly #clock: Clock
-  /** Undefined until something was to come. */
+  /** Start of the current idle period; undefined until reading has begun. */
   #lastMs: number | undefined
   #longestGapMs: number | undefined
   #beganMs = 0
@@ -18,25 +21,25 @@ export class Patience {
     this.#clock = clock
   }
 
-  /** The broker has agreed to deliver. */
+  /** Starts or restarts the idle timer and the total timer, once the broker has confirmed the subscription. */
   begin(): void {
     this.#lastMs = this.#clock.monotonic()
     this.#beganMs = this.#lastMs
   }
 
-  /** A letter came. */
+  /** Records a delivery. */
   came(): void {
     const nowMs = this.#clock.monotonic()
     this.#longestGapMs = Math.max(this.#longestGapMs ?? 0, nowMs - (this.#lastMs ?? nowMs))
     this.#lastMs = nowMs
   }
 
-  /** Nothing could come until now, so that silence says nothing. */
+  /** Restarts the idle timer after a period in which nothing could be delivered. */
   excuse(): void {
     if (this.#lastMs !== undefined) this.#lastMs = this.#clock.monotonic()
   }
 
-  /** Waits a moment. What it takes longer was a stall of this process, and does not count as silence of the broker. */
+  /** Sleeps briefly. Any overrun is a stall of this process and does not count as idle time of the broker. */
   async wait(): Promise<void> {
     const waitMs = Math.min(this.#quietMs, 100)
     const dueMs = this.#clock.monotonic() + waitMs
@@ -47,14 +50,14 @@ export class Patience {
     if (this.#lastMs !== undefined) this.#lastMs = Math.min(nowMs, this.#lastMs + stalledMs)
   }
 
-  /** Whether so much time has passed that nothing more is expected. */
+  /** Whether the idle timeout has passed, so that no more deliveries are expected. */
   isOver(): boolean {
     const quietMs =
       this.#longestGapMs === undefined ? 5 * this.#quietMs : Math.max(this.#quietMs, 3 * this.#longestGapMs)
     return this.#lastMs !== undefined && this.#clock.monotonic() - this.#lastMs >= quietMs
   }
 
-  /** Whether it was waited for so long that letters must be coming in as fast as they are read: there is no end then. */
+  /** Whether the total time limit has passed: dead letters presumably arrive as fast as they are read. */
   isSpent(): boolean {
     return this.#lastMs !== undefined && this.#clock.monotonic() - this.#beganMs >= mostQuiets * this.#quietMs
   }

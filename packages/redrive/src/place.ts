@@ -1,81 +1,84 @@
 import type { Failure } from '@litebus/core'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 
-/** What became of one step of a letter. */
+/** The result of one step for one dead letter. */
 export type MoveResult =
   | { readonly kind: 'done' }
-  /** It was handled before: what comes again is a duplicate, which its receiver takes for done. */
+  /** The message was already handled: its receiver deduplicates the copy. */
   | { readonly kind: 'absorbed' }
   /** It stays where it is. */
   | { readonly kind: 'kept'; readonly failure: Failure }
 
-/** What became of a message after its redrive. */
+/** The outcome of a message after its redrive. */
 export type Aftermath = 'completed' | 'failedAgain' | 'pending' | 'untold'
 
 /** How letters are moved. */
 export interface Move {
-  /** Name of the redrive; it travels with the copies. */
+  /** Id of the redrive; it is set on the copies. */
   readonly redriveId: string
   /** Where they go. @defaultValue where they came from */
   readonly target?: string
 }
 
-/** A place that is being looked at. What it has handed out is held for as long as it is open. */
+/** A place opened for reading. The dead letters that it returned are held until it is closed. */
 export interface OpenPlace {
-  /** Letters that are there, at most as many as were asked for. */
+  /** The dead letters found, up to the requested limit. */
   readonly letters: readonly DeadLetter[]
-  /** Whether there are more than that. */
+  /** Whether the place has more dead letters than the limit. */
   readonly hasMore: boolean
-  /** Where a letter would go. Undefined where nothing tells. */
+  /** The destination of a dead letter; undefined if unknown. */
   targetOf(letter: DeadLetter, target?: string): string | undefined
   /** Whether a target is this place itself, under whatever name. */
   isItself(target: string): boolean
   /**
-   * Is asked before each `publish`, with all letters that are still to move, in their order. Answers how many of the first
-   * can be published now, at least one. Absent where all can.
+   * Called before each `publish` with all remaining dead letters, in order. Returns how many of the first can be
+   * published now, at least one. Absent if all can.
    */
   load?(upcoming: readonly DeadLetter[]): Promise<number>
-  /** Is asked before each `purge`: takes hold of letters again that were lost with a connection. Absent where none is needed. */
+  /**
+   * Called before each `purge`: reacquires dead letters after a lost connection. Absent if the place does not need
+   * that.
+   */
   reclaim?(letters: readonly DeadLetter[]): Promise<void>
-  /** Publishes letters and waits for confirmation; answers slot by slot. They stay in their place. */
+  /** Publishes dead letters and waits for the confirms, without removing them. Returns one result each, in order. */
   publish(letters: readonly DeadLetter[], move: Move): Promise<readonly MoveResult[]>
-  /** Takes letters off their place; answers slot by slot. */
+  /** Removes dead letters from their place. Returns one result each, in order. */
   settle(letters: readonly DeadLetter[]): Promise<readonly MoveResult[]>
-  /** Deletes letters; answers slot by slot. */
+  /** Deletes dead letters. Returns one result each, in order. */
   purge(letters: readonly DeadLetter[]): Promise<readonly MoveResult[]>
-  /** Whether `publish` takes letters off their place as well, so that one that lies there has not been published. */
+  /** Whether `publish` also removes dead letters, so that any that is still there has not been published. */
   readonly settlesOnPublish?: boolean
-  /** Whether letters that come back are seen. */
+  /** Whether redriven messages that are dead-lettered again can be detected. */
   readonly seesReturns: boolean
   /**
-   * Tells what became of redriven messages: `pending` is known to wait, of `untold` nothing is known, as where no database
-   * tells.
+   * Returns the outcomes of redriven messages. `pending`: known to be waiting. `untold`: unknown, for example because
+   * there is no store to query.
    */
   aftermath(letters: readonly DeadLetter[], since: Date, move: Move): Promise<readonly Aftermath[]>
-  /** Gives back what it holds. */
+  /** Releases the held dead letters. */
   close(): Promise<void>
 }
 
-/** A place where dead letters lie: rows of a store, a queue, a topic. */
+/** A place that stores dead letters: the rows of a store, a queue or a topic. */
 export interface DeadLetterPlace {
   /** Name for operators, unique among the places of one tool. */
   readonly name: string
-  /** Who works there: the user of the connection. A redrive needs another one than the application. */
+  /** The user of the connection. A redrive requires a user other than the application's. */
   readonly principal?: string
-  /** What looking changes, in a sentence; absent where it changes nothing. */
+  /** The side effects of reading, in one sentence; absent if there are none. */
   readonly trace?: string
-  /** What a redrive changes of letters that stay, in a sentence; absent where it changes nothing. */
+  /** The side effects of a redrive on the remaining dead letters, in one sentence; absent if there are none. */
   readonly cost?: string
   /** Whether copies keep the types of headers. @defaultValue false */
   readonly keepsHeaderTypes?: boolean
   /** Age in milliseconds at which a log deletes its letters. @defaultValue never */
   readonly retentionMs?: number
   /**
-   * Opens it with at most so many letters. `onlyLooks` promises that nothing is moved or deleted, so that nothing has to be
-   * held where the place can show its letters without that. A place that can search counts only the letters that
-   * `filter` means.
+   * Opens the place with at most `limit` dead letters. `onlyLooks` promises that nothing is moved or deleted, so a
+   * place that supports browsing need not hold them. A place that can search counts only dead letters that match
+   * `filter`.
    *
-   * @throws InvalidOperationError where looking could lose a letter.
+   * @throws InvalidOperationError if reading could lose a dead letter.
    */
   open(
     limit: number,

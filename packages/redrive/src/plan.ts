@@ -7,13 +7,13 @@ import type { OpenPlace } from './place.ts'
 export interface RedriveRequest extends DeadLetterFilter {
   /** Where messages go. @defaultValue where they were consumed */
   readonly target?: string
-  /** Goes on with a redrive that was ended in the middle, by its id. @defaultValue a new one */
+  /** Id of an interrupted redrive to resume. @defaultValue a new one */
   readonly redriveId?: string
-  /** Most letters that are looked at in each place. @defaultValue 10 000 */
+  /** Maximum dead letters read from each place. @defaultValue 10 000 */
   readonly limit?: number
-  /** For a purge: where letters would go does not matter. @defaultValue false */
+  /** Plans a purge, for which targets are not checked. @defaultValue false */
   readonly forPurge?: boolean
-  /** A message that was redriven so often stays where it is. @defaultValue 3 */
+  /** A message that was already redriven this many times is left in place. @defaultValue 3 */
   readonly maxRedrives?: number
 }
 
@@ -31,7 +31,7 @@ export interface PlannedGroup extends DeadLetterGroup {
   readonly targets: readonly string[]
 }
 
-/** What a redrive would do. Making it changes nothing but what its notes say. */
+/** What a redrive would do. Planning has no side effects other than those listed in `notes`. */
 export interface RedrivePlan {
   /** Names the redrive; needed to resume it. */
   readonly redriveId: string
@@ -41,11 +41,11 @@ export interface RedrivePlan {
   readonly groups: readonly PlannedGroup[]
   /** How many letters would move. */
   readonly count: number
-  /** Letters that were meant and would not, at most the first 100. */
+  /** Dead letters that match the filter but would not move; at most the first 100. */
   readonly refused: readonly RefusedLetter[]
-  /** How many those are. */
+  /** Total number of refused dead letters. */
   readonly refusedCount: number
-  /** Names of places with more letters than were looked at: those stay, whether they are meant or not. */
+  /** Names of places with more dead letters than were read. The unread ones stay, even if they match the filter. */
   readonly cutOff: readonly string[]
   /** What an operator should know first. */
   readonly notes: readonly string[]
@@ -55,11 +55,11 @@ export interface RedrivePlan {
 export interface Selection {
   /** In the order of their place. */
   readonly chosen: readonly DeadLetter[]
-  /** The others that were meant. */
+  /** Dead letters that match the filter but may not move. */
   readonly refused: readonly RefusedLetter[]
 }
 
-/** Chooses from what lies in a place. */
+/** Splits the matching dead letters of a place into chosen and refused ones. */
 export function selectLetters(
   open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself'>,
   history: History,
@@ -73,15 +73,15 @@ export function selectLetters(
     const destination = open.targetOf(letter, target)
     if (destination === undefined) {
       return target === undefined
-        ? 'nothing says where it was consumed: name a target'
-        : `it cannot go to ${target}: a store makes its messages pending where they are`
+        ? 'its origin is unknown: name a target'
+        : `it cannot go to ${target}: a store can only requeue its messages in place`
     }
     if (open.isItself(destination)) return `it would come back to ${letter.place}: name another target`
     const isBack = letter.redriveId === redriveId || history.stepOf(letter.letterId, redriveId) === 'settled'
-    if (isBack) return 'it came back from this redrive: a new one takes it'
+    if (isBack) return 'it failed again after this redrive: start a new redrive for it'
     const redrives = history.redrivesOfMessage(letter.messageId, redriveId)
     return redrives >= maxRedrives
-      ? `it was redriven ${String(redrives)} times before: mend its cause, or raise maxRedrives`
+      ? `it was redriven ${String(redrives)} times before: fix the cause, or raise maxRedrives`
       : undefined
   }
   const chosen: DeadLetter[] = []

@@ -13,7 +13,7 @@ import { messageIdOf, redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 import { fingerprintOf } from './fingerprint.ts'
 
-/** Headers under which other programs say where a dead letter is from, the best first. */
+/** Headers in which other programs record the origin of a dead letter, in order of preference. */
 const origins = [
   'x-first-death-queue',
   'x-last-death-queue',
@@ -24,7 +24,7 @@ const origins = [
   'DeadLetterSource',
 ]
 
-/** Headers under which they say why: codes, reasons and classes of exceptions, never their texts. */
+/** Headers that record the cause: codes, reasons and exception classes, never exception messages. */
 const reasons = [
   hopHeaders.failureCode,
   'x-first-death-reason',
@@ -36,7 +36,7 @@ const reasons = [
   'MT-Reason',
 ]
 
-/** Headers that say what a message is. */
+/** Headers that name the message type. */
 const types = [
   wireHeaders.contractName,
   'ce_type',
@@ -51,18 +51,18 @@ const times = [hopHeaders.lastFailureAt, 'MT-Fault-Timestamp']
 /** `@litebus/consumer` sets it on a dead letter that it had to park without its body. */
 const referenceHeader = 'litebus-dead-letter-reference'
 
-/** The queue whose dead letters Service Bus keeps under this name; those of a subscription came by a topic of many. */
+/** The parent queue of a Service Bus dead-letter queue. Undefined for a subscription, whose topic also feeds others. */
 function parentOf(source: string): string | undefined {
   const parent = /^(.+)\/\$deadletterqueue$/iu.exec(source)?.[1]
   return parent !== undefined && /\/subscriptions\//iu.test(parent) ? undefined : parent
 }
 
-/** Reads what a delivery of a dead-letter place says about itself, whoever has parked it. Total. */
+/** Describes a delivery from a dead-letter place, whichever program parked it. Never throws. */
 export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const { message } = delivery
   const { headers } = message
   const ownId = messageIdOf(delivery)
-  // Without any id it is a new one each time; then the letter is known by all that it has.
+  // Without any id, `messageIdOf` generates a new one on each call; the fingerprint then identifies the dead letter.
   const isNamed = ownId === messageIdOf(delivery)
   const fingerprint = fingerprintOf(message)
   const messageId = isNamed ? ownId : `unnamed-${fingerprint.slice(0, 16)}`
@@ -70,9 +70,9 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const tenantId = readLenientText(headers, wireHeaders.tenantId)
   const redriveId = readLenientText(headers, hopHeaders.redriveId)
   const reference = message.body.byteLength === 0 ? readLenientText(headers, referenceHeader) : undefined
-  // Our own header has the name that the transport takes, which on SQS may be the URL of a queue of another account.
+  // Our own header has the name that the transport accepts; on SQS that may be a queue URL of another account.
   const origin = readLenientText(headers, hopHeaders.originDestination) ?? foreignOrigin(message)
-  // A log gives every record a place of its own, and a log that is made again gives the old ones again.
+  // In a log each record has a unique position, but a recreated log reuses positions.
   const { deliveryId = '', staysReadable = false } = delivery
   return {
     // An id is not enough: one message can fail in two queues or come back, and other programs may use an id twice.
@@ -107,8 +107,8 @@ function foreignOrigin({ headers, destination }: InboundMessage): string | undef
 }
 
 /**
- * RabbitMQ delays a message by letting it expire in another queue, which is then its first death. That counts only where
- * nothing else is told: sent back there without its expiration, it would wait for ever.
+ * RabbitMQ delays a message by letting it expire in another queue, which becomes its first `x-death` entry. Such
+ * entries are only a last resort: redriven to that queue without its expiration, the message would stay there forever.
  */
 function withoutDelays(headers: Headers): Headers {
   if (readLenientText(headers, 'x-first-death-reason') !== 'expired') return headers
@@ -135,9 +135,9 @@ function timeOf({
   return { deadSince: timestamp, ...(isCopied ? { sharesTimeWithCopies: true } : {}) }
 }
 
-/** Only those count that a copy keeps. */
+/** Counts only the headers that a redrive copy keeps. */
 function hasTypedHeaders(message: InboundMessage): boolean {
-  // Without the body, of which a copy would take a digest.
+  // Omit the body, which `redriveCopy` would hash.
   const { typedHeaders = {} } = redriveCopy({ ...message, body: new Uint8Array() }, '', {
     destination: '',
     redriveId: '',
@@ -192,7 +192,7 @@ interface Death {
   readonly time?: Date
 }
 
-/** The newest entry of what RabbitMQ writes; the first one in its list. */
+/** The newest entry of RabbitMQ's `x-death` header, which is the first in the list. */
 function deathOf(headers: Headers): Death | undefined {
   const list = findHeader(headers, 'x-death')
   if (!Array.isArray(list)) return undefined

@@ -1,6 +1,6 @@
 import type { MessageFilter, MessageRecord, MessageStore } from '@litebus/core'
 
-/** Records at a time: each comes with its body. */
+/** Records per page; each includes its body. */
 const pageSize = 100
 
 /** Reads records page by page, so that no more than a page of bodies is in memory. */

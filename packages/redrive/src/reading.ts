@@ -3,18 +3,18 @@ import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
 import type { HeldLetters } from './held-letters.ts'
 import { Patience } from './patience.ts'
 
-/** What a place is read with. */
+/** Options of {@link readPlace}. */
 interface ReadingOptions {
   readonly consumer: TransportConsumer
   readonly source: string
   readonly maxInFlight: number
   readonly quietMs: number
   readonly clock: Clock
-  /** Asks the broker for an answer, since its silence looks like the end of the place. */
+  /** Checks that the broker responds, since an unresponsive broker looks like the end of the queue. */
   readonly probe?: () => Promise<void>
 }
 
-/** One subscription to a place, which goes on bringing letters until it is stopped. */
+/** One subscription to a place; it keeps delivering until it is stopped. */
 export interface Reading {
   readonly subscription: Subscription
   readonly maxInFlight: number
@@ -27,7 +27,7 @@ export interface Reading {
 /**
  * Reads a place from its beginning, and resolves when there are enough letters or no more come.
  *
- * @throws the error with which the subscription fails meanwhile, or with which the broker is found unavailable.
+ * @throws the subscription's error if it fails while reading, or the probe's error if the broker is unavailable.
  */
 export async function readPlace(
   held: HeldLetters,
@@ -48,20 +48,20 @@ export async function readPlace(
   const subscription = await consumer.subscribe(request, (delivery) => {
     const isKnown = held.add(delivery)
     patience.came()
-    // Known letters have an end, so their time is not counted.
+    // There is a finite number of known dead letters, so their redelivery does not count towards the time limit.
     if (isKnown) patience.begin()
   })
   patience.begin()
   while (failures.length === 0 && !patience.isOver() && !isEnough(patience)) {
     await patience.wait()
-    // Between two connections, or two links of Service Bus.
+    // Reconnecting, or between two Service Bus links: this does not count as idle time.
     if (subscription.state === 'recovering') patience.excuse()
     if (!patience.isOver()) continue
     await probe?.().catch((error: unknown) => {
       if (isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) onFailure(error)
     })
   }
-  // Its silence would be taken for the end of the place.
+  // Throw, or a failed subscription would look like the end of the queue.
   if (failures.length > 0) {
     await subscription.stop({ budgetMs: 0 })
     throw failures[0]

@@ -25,20 +25,24 @@ import {
 
 /** Options of {@link createRedrive}. */
 export interface RedriveOptions {
-  /** Where dead letters lie. */
+  /** The places that store dead letters. */
   readonly places: readonly DeadLetterPlace[]
-  /** Keeps what was done. A redrive can be resumed by those who read the same. */
+  /** Records each step. Any process that reads the same audit can resume a redrive. */
   readonly audit: RedriveAudit
-  /** Who the application is: it may look, and change nothing. @defaultValue nobody may change anything */
+  /**
+   * The application's users, which may read dead letters but not change them.
+   * @defaultValue nobody may change anything
+   */
   readonly credentials?: Credentials
   /**
-   * How long the audit is kept, in milliseconds: each redrive and purge deletes older lines first. A log such as Kafka
-   * would show letters again that it keeps for longer. @defaultValue 365 days
+   * How long the audit is kept, in milliseconds: each redrive and purge deletes older records first. If a log such as
+   * Kafka retains dead letters for longer, redriven ones are listed again.
+   * @defaultValue 365 days
    */
   readonly auditRetentionMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Time. @defaultValue the clock of the machine */
+  /** The clock. @defaultValue the clock of the machine */
   readonly clock?: Clock
 }
 
@@ -46,27 +50,27 @@ export interface RedriveOptions {
 export interface DeadLetterOverview {
   /** The largest group first. */
   readonly groups: readonly DeadLetterGroup[]
-  /** Names of places with more letters than were looked at. */
+  /** Names of places with more dead letters than were read. */
   readonly cutOff: readonly string[]
   /** Names of places that could not be read; the notes say why. */
   readonly unread: readonly string[]
-  /** What an operator should know, such as what looking has changed. */
+  /** Notes for the operator, such as the side effects of reading. */
   readonly notes: readonly string[]
 }
 
 /** How a plan is executed. */
 export interface ExecuteOptions extends RedrivePace {
-  /** Somebody's word for it. */
+  /** The approval for this operation. */
   readonly approval: Approval
-  /** Hears how far a group has come. */
+  /** Called after each batch with the progress of its group. */
   readonly onProgress?: (report: GroupReport) => void
 }
 
 /** How the letters of a plan are deleted. */
 export interface PurgeOptions {
-  /** Somebody's word for it. */
+  /** The approval for this operation. */
   readonly approval: Approval
-  /** Hears after each batch how many have been deleted. */
+  /** Called after each batch with the number deleted so far. */
   readonly onProgress?: (purged: number) => void
 }
 
@@ -74,7 +78,7 @@ export interface PurgeOptions {
 export interface RedriveReport {
   /** Its id. */
   readonly redriveId: string
-  /** What became of each group. */
+  /** The result for each group. */
   readonly groups: readonly GroupReport[]
 }
 
@@ -84,17 +88,17 @@ export interface Redrive {
   groups(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<DeadLetterOverview>
   /** Letters one by one, at most `limit` (default 100). */
   list(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<readonly DeadLetter[]>
-  /** What a redrive would do; free for everybody. */
+  /** Plans what a redrive would do; needs no approval. */
   plan(request?: RedriveRequest): Promise<RedrivePlan>
   /**
-   * Redrives what a plan has named, each group in stages of its own.
+   * Redrives the dead letters of a plan, each group in its own stages.
    *
-   * @throws InvalidOperationError when the guard refuses a batch; those before it are done, and a plan with the same id
-   * goes on.
+   * @throws InvalidOperationError when the guard refuses a batch; earlier batches are complete, and a plan with the
+   * same id resumes the redrive.
    */
   execute(plan: RedrivePlan, options: ExecuteOptions): Promise<RedriveReport>
   /**
-   * Deletes what a plan has named.
+   * Deletes the dead letters of a plan.
    *
    * @throws InvalidOperationError as `execute` does.
    */
@@ -125,8 +129,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
   const logger = isolateLogger(resolved.logger)
   const names = places.map(({ name }) => name)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined)
-    throw new ArgumentError(`expected places with names of their own, found ${twice} twice`)
+  if (twice !== undefined) throw new ArgumentError(`expected places with unique names, found ${twice} twice`)
   if (!(auditRetentionMs >= 0))
     throw new ArgumentError(
       `expected auditRetentionMs to be a time in milliseconds, found ${String(auditRetentionMs)}`,
@@ -137,7 +140,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     if (unknown === undefined) return places.filter(({ name }) => wanted?.includes(name) ?? true)
     throw new ArgumentError(`expected places of ${names.join(', ')}, found ${unknown}`)
   }
-  /** Opens places one after another, so that what is held is never more than one of them. */
+  /** Opens a place for `work` and closes it afterwards, so that only one place holds dead letters at a time. */
   const within = async <T>(
     place: DeadLetterPlace,
     { filter, onlyLooks }: { readonly filter: RedriveRequest; readonly onlyLooks: boolean },
@@ -161,13 +164,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
     { request, approval }: { readonly request: RedriveRequest; readonly approval: Approval },
     work: (open: OpenPlace, history: History) => Promise<void>,
   ): Promise<void> => {
-    // Nothing is opened, and so held, for those who may not go on.
+    // Check the guard first, so that an unauthorized call does not open the place and hold its dead letters.
     assertAllowed({ place, count: 0, leadsBack: false }, { approval, credentials, clock })
     await audit.forget(new Date(clock.now() - auditRetentionMs)).catch((error: unknown) => {
-      logger.warn('old lines of the audit of redrives could not be deleted', { error: String(error) })
+      logger.warn('old records of the redrive audit could not be deleted', { error: String(error) })
     })
     await within(place, { filter: request, onlyLooks: false }, async (open, history) => {
-      // A log begins behind what is taken off from its start on, and shows less the next time.
+      // Settle records that were already removed: a log resumes after its settled prefix, so the next read is shorter.
       await open.settle(open.letters.filter((letter) => history.isGone(letter)))
       await work(open, history)
     })
@@ -209,7 +212,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async list(filter = {}) {
       checkRequest(filter)
       const { limit = 100 } = filter
-      // A broker cannot search: those that are meant may lie behind others.
+      // A broker cannot filter, so read more than the limit: matching dead letters may be behind others.
       const wide = { ...filter, limit: Math.max(limit, defaultLimit) }
       const found: DeadLetter[] = []
       for (const place of meant(filter)) {
@@ -251,7 +254,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
           }
           if (open.hasMore) {
             cutOff.push(place.name)
-            notes.push(`${place.name}: more letters lie behind the first ${String(open.letters.length)}`)
+            notes.push(
+              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}`,
+            )
           }
         })
       }
@@ -301,7 +306,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const letters = groups.flatMap((group) => approvedOf(chosen, group))
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
-            // Before the guard, since it may take long.
+            // Reclaim before the guard, since reclaiming may take long.
             await open.reclaim?.(batch)
             assertAllowed({ place, count: batch.length, leadsBack: false }, { approval, credentials, clock })
             const parts = { open, audit, history, approval, redriveId, clock }
@@ -320,17 +325,17 @@ const nearRetention =
   'letters are near the retention of their topic and may be deleted first: redrive them now, or raise retention.ms'
 
 const becomeText =
-  'letters have headers that are numbers, tables or bytes, which their copies carry as text: see whether their receiver reads that'
+  'letters have headers that are numbers, tables or bytes, which their copies carry as text: check that their receiver accepts that'
 
 const isNotHere =
-  'letters that this redrive had begun with are not here: they are done, or come back when their broker takes them from who was ended (visibility timeout, lock)'
+  'dead letters that this redrive had started are missing: they were moved, or will reappear when the visibility timeout or lock of the interrupted process expires'
 
-/** No more of a group than were approved, however many have come since. */
+/** Limits a group to its approved count, even if more dead letters have arrived since. */
 function approvedOf(chosen: readonly DeadLetter[], { groupId, count }: PlannedGroup): readonly DeadLetter[] {
   return chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count)
 }
 
-/** What was parked only since it stood behind another one goes after that. */
+/** Puts `KEY_PARKED` groups last: their messages were parked only because an earlier one of their key was. */
 function inOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
   const isBehind = ({ failure }: PlannedGroup): boolean => failure.code === 'KEY_PARKED'
   return [...groups.filter((group) => !isBehind(group)), ...groups.filter(isBehind)]

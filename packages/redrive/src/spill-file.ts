@@ -10,7 +10,7 @@ import { isOfClient } from './detached.ts'
 export interface Spilled {
   readonly position: number
   readonly length: number
-  /** Headers that a file cannot keep, if there are any. */
+  /** Headers that cannot be serialized and stay in memory, if any. */
   readonly ofClient: Headers | undefined
 }
 
@@ -18,8 +18,9 @@ const cipher = 'aes-256-gcm'
 const tagBytes = 16
 
 /**
- * Keeps messages that find no room in memory. The file has no name and its key is nowhere but here, so that nothing can be
- * read of it after this process, however that ends. Writes block: a broker then delivers no faster than the disk takes.
+ * Stores messages that do not fit in memory. The file is unlinked and its encryption key exists only in memory, so it
+ * is unreadable once this process ends, even after a crash. Writes block, which limits deliveries to the speed of the
+ * disk.
  */
 export class SpillFile {
   readonly #maxBytes: number
@@ -33,12 +34,12 @@ export class SpillFile {
     this.#maxBytes = maxBytes
   }
 
-  /** Why it takes no more: `FULL` at its bound, `CLOSED`, or the code of the system. */
+  /** Why writes are refused: `FULL` at the size limit, `CLOSED`, or a system error code. */
   get refusal(): string | undefined {
     return this.#refusal
   }
 
-  /** Never throws: answers undefined where it has a `refusal`. */
+  /** Never throws: returns undefined on failure, and `refusal` gives the reason. */
   write(message: InboundMessage): Spilled | undefined {
     if (this.#refusal !== undefined) return undefined
     try {
@@ -65,11 +66,11 @@ export class SpillFile {
     }
   }
 
-  /** @throws InvalidOperationError where the disk does not give back what was written. */
+  /** @throws InvalidOperationError if the message cannot be read back intact. */
   read({ position, length, ofClient }: Spilled): InboundMessage {
     try {
       const sealed = Buffer.alloc(length)
-      // What is read short fails its tag.
+      // A short read fails the authentication tag check.
       readSync(this.#descriptor ?? -1, sealed, 0, length, position)
       const opening = createDecipheriv(cipher, this.#key, nonceOf(position), { authTagLength: tagBytes })
       opening.setAuthTag(sealed.subarray(-tagBytes))
@@ -79,12 +80,12 @@ export class SpillFile {
       return { ...message, headers: { ...message.headers, ...ofClient } }
     } catch (error) {
       throw new InvalidOperationError(
-        `expected to read a dead letter back from a temporary file in ${tmpdir()}, found ${codeOf(error)}: it is still in its place; set TMPDIR to a sound disk, and go on with this redrive`,
+        `expected to read a dead letter back from a temporary file in ${tmpdir()}, found ${codeOf(error)}: it is still in its place; set TMPDIR to a working disk, and resume this redrive`,
       )
     }
   }
 
-  /** Gives its room on the disk back. */
+  /** Closes the file, which frees its disk space. */
   close(): void {
     const descriptor = this.#descriptor
     this.#descriptor = undefined
@@ -100,14 +101,14 @@ export class SpillFile {
   }
 }
 
-/** No position is written twice: the first failure is the last write. */
+/** The position is a unique nonce: no position is written twice, since writes stop at the first failure. */
 function nonceOf(position: number): Buffer {
   const nonce = Buffer.alloc(12)
   nonce.writeBigUInt64BE(BigInt(position))
   return nonce
 }
 
-/** Never the text, which may quote a message. */
+/** The error code only, since the error text may quote a message. */
 function codeOf(error: unknown): string {
   const { code } = error as { readonly code?: unknown }
   return typeof code === 'string' ? code : 'an error without a code'

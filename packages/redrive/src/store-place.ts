@@ -7,7 +7,7 @@ import { readRecords } from './read-records.ts'
 
 /** Options of {@link storePlace}. */
 export interface StorePlaceOptions {
-  /** Inbox or outbox face of a store. */
+  /** The inbox or outbox store. */
   readonly store: Pick<MessageStore<never>, 'axis' | 'get' | 'purge' | 'query' | 'requeue'>
   /** Name for operators. @defaultValue the axis */
   readonly name?: string
@@ -25,7 +25,7 @@ const done: MoveResult = { kind: 'done' }
 /** Somebody else has requeued or deleted it meanwhile. */
 const gone: MoveResult = { kind: 'kept', failure: { category: 'CONFLICT', code: 'GONE_MEANWHILE' } }
 
-/** The parked messages of a store. They are made pending again where they are; looking changes nothing. */
+/** The parked messages of a store. A redrive requeues them in place; reading has no side effects. */
 export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
   const { store, name = store.axis, principal } = readOptions('store place', options, { shape })
   return {
@@ -33,7 +33,7 @@ export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
     ...(principal === undefined ? {} : { principal }),
     async open(limit, { filter = {} } = {}) {
       const { contracts, tenants } = filter
-      // Other ids are those of messages at a broker.
+      // Ids that are not UUIDs belong to broker messages.
       const ids = filter.messageIds?.filter(isUuid)
       const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
       const letters: DeadLetter[] = []
@@ -59,11 +59,11 @@ function openStore(
     targetOf: (_, target) => (target === undefined || target === store.axis ? store.axis : undefined),
     isItself: () => false,
     publish: (letters) => change(store, letters, 'requeue'),
-    // A requeue has taken them off their place.
+    // The requeue has already removed them from the dead letters.
     settle: (letters) => Promise.resolve(letters.map(() => done)),
     purge: (letters) => change(store, letters, 'purge'),
     async aftermath(letters, since) {
-      // What waits for the first time is not asked for, since its body would come as well.
+      // Do not query messages that await their first attempt, since the query would load their bodies too.
       const found = new Map<string, Aftermath>()
       const ids = letters.map(({ messageId }) => messageId)
       const states = ['succeeded', 'parked', 'retryScheduled'] as const
@@ -75,7 +75,7 @@ function openStore(
   }
 }
 
-/** Requeues or deletes those letters that are still parked, and answers slot by slot. */
+/** Requeues or deletes the dead letters that are still parked. Returns one result each, in order. */
 async function change(
   store: StorePlaceOptions['store'],
   letters: readonly DeadLetter[],
@@ -87,7 +87,7 @@ async function change(
   const count = typeof answer === 'number' ? answer : answer.requeued
   if (count === 0) return asked.map(() => gone)
   if (count < ids.length) {
-    // A store says how many, not which: a row that is still there was not deleted, one that is not was not requeued.
+    // The store returns only a count. A row that still exists was not purged; a missing row was not requeued.
     const left = await idsOf(store, { ids })
     ids = act === 'requeue' ? left : ids.filter((id) => !left.includes(id))
   }
@@ -100,7 +100,7 @@ async function idsOf(store: StorePlaceOptions['store'], filter: MessageFilter): 
   return ids
 }
 
-/** What became of a message in a store since a moment. */
+/** The outcome of a stored message since the given time. */
 export function aftermathOf(record: MessageRecord, since: Date): Aftermath {
   if (record.state === 'succeeded') return 'completed'
   const last = record.failures.at(-1)

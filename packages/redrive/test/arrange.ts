@@ -22,7 +22,7 @@ import {
 export const source = 'orders.dead'
 export const credentials = { application: ['billing'] }
 
-/** An approval for both places that holds for a while. */
+/** An approval for both places that is valid for a while. */
 export function approval(over: Partial<Approval> = {}): Approval {
   return {
     approver: 'on-call',
@@ -39,7 +39,7 @@ export interface Bench {
   readonly inbox: MessageStore
   readonly audit: ReturnType<typeof memoryAudit>
   readonly redrive: (over?: Partial<RedriveOptions>) => Redrive
-  /** Puts dead letters into the queue, and answers their ids. */
+  /** Puts dead letters into the queue, and returns their ids. */
   readonly park: (count: number, headers?: Readonly<Record<string, string>>) => Promise<readonly string[]>
   /** Parks messages in the inbox. */
   readonly parkRows: (count: number, code: string) => Promise<readonly string[]>

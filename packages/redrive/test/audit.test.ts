@@ -18,7 +18,7 @@ const line = (over: Partial<RedriveRecord>): RedriveRecord => ({
   ...over,
 })
 
-it('is asked for the letters in question only', async () => {
+it('is queried only for the dead letters in question', async () => {
   const { park, redrive, audit } = bench()
   const [messageId = ''] = await park(1)
   await audit.append([line({}), line({ messageId, letterId: 'older' })])
@@ -37,7 +37,7 @@ it('is asked for the letters in question only', async () => {
   expect(groups).toHaveLength(1)
 })
 
-it('loses its old lines with the next redrive, and no younger ones', async () => {
+it('has its expired records deleted by the next redrive, and keeps newer ones', async () => {
   const { park, redrive, audit } = bench()
   await park(1)
   const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000)
@@ -57,7 +57,7 @@ it('loses its old lines with the next redrive, and no younger ones', async () =>
   )
 })
 
-it('tells who resumes of letters that were begun with and are not here', async () => {
+it('reports on resume the dead letters that were started and are now missing', async () => {
   const { park, redrive, audit } = bench()
   await park(1)
   const redriveId = 'ended'
@@ -68,11 +68,11 @@ it('tells who resumes of letters that were begun with and are not here', async (
   ])
   const { notes } = await redrive().plan({ places: [source], redriveId })
   expect(notes).toContainEqual(
-    expect.stringMatching(/^orders.dead: 1 letters that this redrive had begun with are not here/),
+    expect.stringMatching(/^orders.dead: 1 dead letters that this redrive had started are missing/),
   )
 })
 
-it('keeps a redrive whose letters are gone from being taken for done', async () => {
+it('keeps a redrive whose dead letters are gone from being reported as complete', async () => {
   const { park, redrive, transport, audit } = bench()
   await park(2)
   const tool = redrive()
@@ -85,7 +85,7 @@ it('keeps a redrive whose letters are gone from being taken for done', async () 
       chosen: 2,
       moved: 0,
       kept: { GONE_MEANWHILE: 2 },
-      stoppedBecause: expect.stringContaining('somebody else') as unknown,
+      stoppedBecause: expect.stringContaining('another process') as unknown,
     },
   ])
   expect(audit.records).toEqual([])

@@ -8,7 +8,7 @@ function withCapabilities(transport: Transport, over: Partial<TransportCapabilit
   return { ...transport, capabilitiesOf: (name) => ({ ...transport.capabilitiesOf(name), ...over }) }
 }
 
-it('stops a redrive before the broker takes back what it holds', async () => {
+it('stops a redrive before the broker revokes its held deliveries', async () => {
   const { park, redrive, ready, transport } = bench()
   await park(5)
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + ready('orders') * 600_000 }
@@ -65,7 +65,7 @@ it.each([
   [queueUrl, queueUrl.replace('123456789012', '210987654321'), false],
   [queueUrl, 'orders', false],
   ['orders-dead', queueUrl.replace('orders-dead', 'orders'), false],
-])('knows of the place %s whether %s is another spelling of it', async (name, target, isSame) => {
+])('detects for the place %s whether %s is another spelling of it', async (name, target, isSame) => {
   const browser = { browse: () => Promise.resolve([]) }
   const place = brokerPlace({ transport: { ...bench().transport, browser }, source: name })
   const open = await place.open(1, { onlyLooks: true })
@@ -90,7 +90,7 @@ it('does not publish the empty body of a dead letter that only refers to its rec
   expect(ready('orders')).toBe(0)
 })
 
-it('says what helps where letters that come back would lie behind more than it holds', async () => {
+it('gives advice if messages that fail again would be beyond the read limit', async () => {
   const { park, redrive, ready } = bench()
   await park(120)
   const tool = redrive()

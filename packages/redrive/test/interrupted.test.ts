@@ -3,7 +3,7 @@ import { approval, bench, source, type Bench } from './arrange.ts'
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 
-/** Takes the first letter off its place, and ends before the audit says so. */
+/** Removes the first dead letter, and crashes before the audit records that. */
 async function interrupt({ redrive, audit }: Bench): Promise<void> {
   const append: typeof audit.append = (records) =>
     records[0]?.step === 'settled' ? Promise.reject(new Error('killed')) : audit.append(records)
@@ -11,7 +11,7 @@ async function interrupt({ redrive, audit }: Bench): Promise<void> {
   await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow('killed')
 }
 
-describe('after a redrive that ended between a settlement and its audit line', () => {
+describe('after a redrive that crashed between a settlement and its audit record', () => {
   const letter = (messageId: string, queue: string, body: string) => ({
     destination: source,
     messageId,
@@ -23,7 +23,7 @@ describe('after a redrive that ended between a settlement and its audit line', (
     ['the same id from another queue', letter('a', 'orders', 'x'), letter('a', 'elsewhere', 'x')],
     ['the same id and another body', letter('a', 'orders', 'x'), letter('a', 'orders', 'y')],
     ['no id and the same body', letter('', 'orders', 'x'), letter('', 'orders', 'x')],
-  ])('a letter with %s is published, not taken for the first', async (_, first, second) => {
+  ])('a dead letter with %s is published, not mistaken for the first', async (_, first, second) => {
     const parts = bench()
     const { transport, redrive, ready } = parts
     await transport.publisher.publish([first, second])

@@ -21,7 +21,7 @@ describe('the list of dead letters', () => {
     expect(notes).toEqual([expect.stringContaining('looking counts as a delivery')])
   })
 
-  it('narrows by each field, and says where there is more than was looked at', async () => {
+  it('filters by each field, and reports places that were not read to the end', async () => {
     const { park, redrive } = bench()
     const [id = ''] = await park(3)
     await park(1, { 'tenant-id': 't1' })
@@ -58,7 +58,7 @@ describe('the list of dead letters', () => {
     [{ 'x-original-exchange': '', 'x-original-routingKey': 'mail' }, 'mail', 'UNKNOWN'],
     [{ 'x-original-exchange': 'shop', 'x-original-routingKey': 'mail' }, '', 'UNKNOWN'],
     [{ DeadLetterReason: 'MaxDeliveryCountExceeded' }, '', 'MAX_DELIVERY_COUNT_EXCEEDED'],
-  ])('reads what other programs say: %j', async (headers, origin, code) => {
+  ])('reads the headers of other programs: %j', async (headers, origin, code) => {
     const { transport, redrive } = bench()
     await transport.publisher.publish([
       { destination: source, messageId: 'a', body: Buffer.from('<xml/>'), headers: headers },
@@ -68,7 +68,7 @@ describe('the list of dead letters', () => {
     ])
   })
 
-  it('refuses to look where the broker would drop what was looked at too often', async () => {
+  it('refuses to read a queue whose broker drops messages after too many deliveries', async () => {
     const { transport } = bench()
     const limited = {
       ...transport,
@@ -83,7 +83,7 @@ describe('the list of dead letters', () => {
   })
 })
 
-it('finds the rows that a filter means behind any number of others', async () => {
+it('finds matching rows behind any number of others', async () => {
   const { parkRows, redrive } = bench()
   await parkRows(5, 'COMMON')
   const messageIds = await parkRows(1, 'RARE')
@@ -97,7 +97,7 @@ it('finds the rows that a filter means behind any number of others', async () =>
   ])
 })
 
-it('names a letter without an id alike however often it was delivered', async () => {
+it('gives a dead letter without an id the same name on every delivery', async () => {
   // Both stand for one letter, so they need the same timestamp.
   const { transport, redrive } = bench({ ...systemClock, now: () => 0 })
   const letter = { destination: source, messageId: '', body: Buffer.from('x') }
@@ -107,7 +107,7 @@ it('names a letter without an id alike however often it was delivered', async ()
   expect(new Set((await redrive().list()).map(({ messageId }) => messageId)).size).toBe(1)
 })
 
-it('holds no more bodies than fit, and says how many letters do', async () => {
+it('holds no more bodies than fit, and reports how many do', async () => {
   const { park, transport, ready } = bench()
   await park(30)
   const place = brokerPlace({ transport, source, quietMs: 20, maxHeldBytes: 500, maxSpilledBytes: 0 })
@@ -117,7 +117,7 @@ it('holds no more bodies than fit, and says how many letters do', async () => {
   expect(ready(source)).toBe(30)
 })
 
-it('takes a slow broker for no empty one', async () => {
+it('does not mistake a slow broker for an empty queue', async () => {
   const { park, transport } = bench()
   await park(3)
   const slow: Transport = {
@@ -135,10 +135,10 @@ it('takes a slow broker for no empty one', async () => {
   await open.close()
 })
 
-it('takes the time between two links for no end of a place', async () => {
+it('does not mistake the gap between two links for the end of the queue', async () => {
   const { park, transport } = bench()
   await park(1)
-  // Longer than the silence after which a place counts as read.
+  // Longer than the idle timeout that ends a read.
   let looksLeft = 6
   const subscribe: Transport['consumer']['subscribe'] = async (request, onDelivery) => {
     const subscription = await transport.consumer.subscribe(request, onDelivery)
@@ -155,13 +155,13 @@ it('takes the time between two links for no end of a place', async () => {
   await open.close()
 })
 
-it('takes nothing where the broker shows its messages without that, until it is to be redriven', async () => {
+it('browses without receiving if the broker supports it, and receives only for a redrive', async () => {
   const { park, transport, redrive, ready } = bench()
   await park(3)
   let subscriptions = 0
   const browsable: Transport = {
     ...transport,
-    // What is over the limit is parked, and looking does not come near it.
+    // The broker parks messages over the delivery limit, and browsing does not count towards it.
     capabilitiesOf: (name) => ({
       ...transport.capabilitiesOf(name),
       deliveryLimit: 9,
@@ -196,7 +196,7 @@ it('takes nothing where the broker shows its messages without that, until it is 
   expect([ready(source), ready('orders'), subscriptions]).toEqual([0, 3, 1])
 })
 
-it('takes an origin that no audit can store for none, so that the other letters still move', async () => {
+it('ignores an origin that the audit cannot store, so that the other dead letters still move', async () => {
   const { park, redrive } = bench()
   await park(1, { 'msg.origin-destination': 'or\0ders' })
   await park(1)

@@ -11,7 +11,7 @@ const timestamp = new Date('2026-01-02T03:04:05Z')
 /** In AMQP the time is a property of the message, which its copies keep. */
 const stamped = { timestamp, brokerProperties: { timestamp: timestamp.getTime() / 1000 } }
 
-/** A place whose letters share id and body. Its settlements can fail, or work without an answer. */
+/** A place whose letters share id and body. Its settlements can fail, or succeed without a response. */
 function placeWith(letters: Letter[], facts: Partial<Delivery> = {}) {
   const { transport: memory, redrive } = bench()
   const copies: OutboundMessage[] = []
@@ -73,14 +73,14 @@ describe.each<[string, Letter, Letter]>([
 ])('letters that differ only in %s', (_, first, second) => {
   const both = (): Letter[] => [first, second].map((letter) => ({ timestamp, ...letter }))
 
-  it('are both published when the first has left without an answer', async () => {
+  it('are both published if the first was removed without a response', async () => {
     const { run, copies } = placeWith(both())
     await run('r1', 'unanswered')
     await run('r2')
     expect(copies).toHaveLength(2)
   })
 
-  it('are not mixed up by a purge when they come again in another order', async () => {
+  it('are not mixed up by a purge when they are redelivered in another order', async () => {
     const letters = both()
     const others = letters.slice(1)
     const broker = placeWith(letters)
@@ -91,7 +91,7 @@ describe.each<[string, Letter, Letter]>([
     expect(letters).toEqual(others)
   })
 
-  it('are no duplicates to a target that deduplicates, while a repeated copy is', async () => {
+  it('are not deduplicated by the target, while a repeated copy is', async () => {
     const { place, copies } = placeWith(both())
     const open = await place.open(2)
     await open.publish([...open.letters, ...open.letters], { redriveId: 'r1', target: 'orders' })
@@ -114,7 +114,7 @@ it.each<[string, Letter, Letter]>([
   expect(copies.at(-1)?.headers).toMatchObject({ 'msg.redrive-id': 'r3' })
 })
 
-it('publishes another record at the same offset of a log that was made again', async () => {
+it('publishes another record at the same offset of a recreated log', async () => {
   const letters: Letter[] = [{ timestamp }]
   const { run, copies } = placeWith(letters, { staysReadable: true, deliveryId: `${source}-0-0` })
   await run('r1')
@@ -123,7 +123,7 @@ it('publishes another record at the same offset of a log that was made again', a
   expect(copies).toHaveLength(2)
 })
 
-it('knows a published letter again whose headers come in another order and with delivery counters', async () => {
+it('recognizes a published dead letter with reordered headers and delivery counters', async () => {
   const letters: Letter[] = [{ timestamp, headers: { a: '1', b: '2' } }]
   const { run, copies } = placeWith(letters)
   await run('r1', 'fails')

@@ -8,7 +8,7 @@ it.each([
   [{ tenants: 'acme' }, 'expected tenants to be a list'],
   [{ before: undefined }, 'expected before to be a valid Date'],
   [{ from: '2026-01-01' }, 'expected from to be a valid Date'],
-])('refuses the filter %p, which would mean other letters than were asked for', async (filter, sentence) => {
+])('refuses the filter %p, which would select unintended dead letters', async (filter, sentence) => {
   const tool = bench().redrive()
   for (const call of ['plan', 'groups', 'list'] as const)
     await expect(tool[call](filter as never)).rejects.toThrow(sentence)
@@ -30,7 +30,7 @@ it.each([
   expect((await inbox.statusCounts()).parked).toBe(1)
 })
 
-it('names the likely option where one of a factory is misspelt', () => {
+it('suggests the likely option if a factory option is misspelt', () => {
   const { redrive, transport, inbox: store } = bench()
   expect(() => redrive({ credential: {} } as never)).toThrow('did you mean credentials?')
   expect(() => storePlace({ store, principle: 'a' } as never)).toThrow('did you mean principal?')

@@ -3,7 +3,7 @@ import { manualClock } from '@litebus/conformance'
 import { brokerPlace } from '../src/index.ts'
 import { bench, source } from './arrange.ts'
 
-it('does not take a stall of its own process for the end of a place', async () => {
+it('does not mistake a stall of its own process for the end of the queue', async () => {
   const manual = manualClock()
   let stalledMs = 0
   const clock = { ...manual, monotonic: () => manual.monotonic() + stalledMs }

@@ -8,7 +8,7 @@ import { credentials } from './arrange.ts'
 const count = 10_000
 const ratePerSecond = 500
 
-it('keeps its rate over 10 000 dead letters, and writes each of them down', async () => {
+it('keeps its rate over 10 000 dead letters, and audits each of them', async () => {
   const clock = manualClock()
   const inbox = memoryStorage({ clock }).inbox as unknown as MessageStore
   const body = Buffer.from('{}')
@@ -58,7 +58,7 @@ it('keeps its rate over 10 000 dead letters, and writes each of them down', asyn
     await lease()
   }
   expect(report.groups).toMatchObject([{ chosen: count, moved: count, completed: count, failedAgain: 0 }])
-  // A batch may go at once; from then on nothing is ahead of the rate.
+  // The first batch may be sent at once; after that the rate is never exceeded.
   expect(moved.filter(([atMs, sent]) => sent > (atMs / 1000) * ratePerSecond + 100)).toEqual([])
   expect(
     new Set(audit.records.filter(({ step }) => step === 'settled').map(({ letterId }) => letterId)).size,

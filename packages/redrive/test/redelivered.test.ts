@@ -3,12 +3,12 @@ import type { TransportConsumer } from '@litebus/core/adapter'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
 
-it('moves a letter once that comes again while it is held, and its twin as well', async () => {
+it('moves a dead letter once if it is redelivered while held, and also moves an identical one', async () => {
   const { transport, redrive, ready } = bench()
   const twin = { destination: source, messageId: 'a', body: Buffer.from('{}'), headers: {} }
   await transport.publisher.publish([twin, twin])
   let count = 0
-  // As on SQS, where each message has an id of the service and a visibility timeout may end.
+  // As on SQS, where each message has a service-assigned id and a visibility timeout may end.
   const consumer: TransportConsumer = {
     subscribe: (request, take) =>
       transport.consumer.subscribe(request, (delivery) => {

@@ -5,7 +5,7 @@ import { approval, bench, credentials, source } from './arrange.ts'
 
 const fast = { approval: approval(), watchMs: 50, ratePerSecond: 1e6 }
 
-/** Handles what is pending in a store: with success, or not. */
+/** Handles the pending messages of a store, with success or failure. */
 async function handle(inbox: MessageStore, succeeds: (id: string) => boolean): Promise<void> {
   const { envelopes } = await inbox.lease({ owner: 'w', limit: 1000, leaseMs: 60_000, maxAttempts: 9 })
   await inbox.settle(
@@ -17,7 +17,7 @@ async function handle(inbox: MessageStore, succeeds: (id: string) => boolean): P
   )
 }
 
-/** Takes messages of a queue, and answers them. */
+/** Consumes messages from a queue and returns them. */
 async function received(transport: Transport, queue: string): Promise<readonly unknown[]> {
   const seen: unknown[] = []
   const subscription = await transport.consumer.subscribe({ source: queue, maxInFlight: 100 }, (delivery) => {
@@ -41,7 +41,7 @@ function failEverything(transport: Transport) {
 }
 
 describe('a redrive', () => {
-  it('publishes to where messages were consumed, with new attempts and without what was said of the failure', async () => {
+  it('publishes to the origin of each message, with attempts reset and without failure headers', async () => {
     const { park, redrive, ready, transport, audit } = bench()
     const [id] = await park(1)
     const tool = redrive()
@@ -71,7 +71,7 @@ describe('a redrive', () => {
     )
   })
 
-  it('goes on in a group that works, and stops one that fails again after its first letter', async () => {
+  it('continues a group that succeeds, and stops one whose first message fails again', async () => {
     const { inbox, parkRows, redrive } = bench()
     const mended = new Set(await parkRows(30, 'MENDED'))
     await parkRows(30, 'BROKEN')
@@ -102,7 +102,7 @@ describe('a redrive', () => {
     expect((await inbox.statusCounts()).parked).toBe(30)
   })
 
-  it('stops where nobody handles what it brings back', async () => {
+  it('stops if the redriven messages are not handled', async () => {
     const { parkRows, redrive, inbox } = bench()
     await parkRows(5, 'MENDED')
     const tool = redrive()
@@ -111,19 +111,22 @@ describe('a redrive', () => {
     expect((await inbox.statusCounts()).parked).toBe(4)
   })
 
-  it('keeps what the broker does not take, and says why', async () => {
+  it('keeps dead letters whose copies the broker rejects, and reports why', async () => {
     const { park, redrive, ready } = bench()
     await park(3, { 'msg.origin-destination': 'gone' })
     const tool = redrive()
     const { groups } = await tool.execute(await tool.plan(), fast)
     expect(groups).toEqual([
-      expect.objectContaining({ moved: 0, stoppedBecause: 'none of the first could be moved' }),
+      expect.objectContaining({
+        moved: 0,
+        stoppedBecause: 'no dead letter of the first batch could be moved',
+      }),
     ])
     expect(Object.values(groups[0]?.kept ?? {})).toEqual([1])
     expect(ready(source)).toBe(3)
   })
 
-  it('does not plan what would come back, has no target, or was redriven too often', async () => {
+  it('does not plan dead letters that target their own place, have no target, or were redriven too often', async () => {
     const { park, redrive, transport } = bench()
     await park(1)
     await transport.publisher.publish([
@@ -160,7 +163,7 @@ describe('a redrive', () => {
     expect(await tool.plan({ places: [source], maxRedrives: 4 })).toMatchObject({ count: 1 })
   })
 
-  it('stops when its messages come back to the place, where no database tells', async () => {
+  it('stops when its messages are dead-lettered again, without a store to query', async () => {
     const { park, redrive, transport, ready } = bench()
     await park(20)
     const failing = await failEverything(transport)
@@ -221,7 +224,7 @@ describe('the guard', () => {
     expect([ready(source), ready('orders'), audit.records]).toEqual([2, 0, []])
   })
 
-  it('asks again for each batch: an approval that expires in the middle ends the redrive, which can be resumed', async () => {
+  it('is checked for each batch: an approval that expires midway ends the redrive, which can be resumed', async () => {
     const { park, redrive, ready } = bench()
     await park(12)
     const tool = redrive()
@@ -239,7 +242,7 @@ describe('the guard', () => {
     expect([report.redriveId, ready(source), ready('orders')]).toEqual([plan.redriveId, 0, 12])
   })
 
-  it('deletes by the same rules', async () => {
+  it('applies to purges too', async () => {
     const { park, parkRows, redrive, ready, inbox } = bench()
     await park(150)
     await parkRows(2, 'A')
@@ -252,7 +255,7 @@ describe('the guard', () => {
 it('resumes after the confirmation without publishing again', async () => {
   const { park, redrive, ready, transport, audit } = bench()
   await park(1)
-  // Killed before it could take the letter off its place.
+  // Killed before it could remove the dead letter.
   const dying: Transport = {
     ...transport,
     consumer: {
@@ -283,12 +286,12 @@ it('never deletes a letter that came back from the redrive that is resumed', asy
   const plan = await tool.plan({ places: [source], target: 'orders' })
   await tool.execute(plan, fast)
   await received(transport, 'orders')
-  // It failed again, and its broker parked it without a word.
+  // It failed again, and its broker parked it without adding headers.
   await publish(source, { 'msg.redrive-id': plan.redriveId })
   const rest = await tool.plan({ places: [source], target: 'orders', redriveId: plan.redriveId })
   expect(rest).toMatchObject({
     count: 0,
-    refused: [{ reason: 'it came back from this redrive: a new one takes it' }],
+    refused: [{ reason: 'it failed again after this redrive: start a new redrive for it' }],
   })
   expect(ready(source)).toBe(1)
 })
@@ -303,7 +306,7 @@ it('moves and deletes no more than were planned, however many have come since', 
   expect(ready(source)).toBe(5)
 })
 
-it('stops where letters are not held any more, instead of publishing the others as well', async () => {
+it('stops once dead letters are no longer held, instead of publishing the rest', async () => {
   const { park, redrive, ready, transport } = bench()
   await park(30)
   const losing: Transport = {
@@ -318,11 +321,11 @@ it('stops where letters are not held any more, instead of publishing the others 
   const places = [brokerPlace({ transport: losing, source, principal: 'operator', quietMs: 20 })]
   const tool = redrive({ places })
   const { groups } = await tool.execute(await tool.plan(), fast)
-  expect(groups[0]?.stoppedBecause).toContain('could not be taken off their place')
+  expect(groups[0]?.stoppedBecause).toContain('were published but could not be removed')
   expect([ready(source), ready('orders')]).toEqual([30, 1])
 })
 
-it('asks the inbox by the names that an ingress gives, and tells letters without ids apart', async () => {
+it('queries the inbox by the ids that an ingress derives, and distinguishes dead letters without ids', async () => {
   const { inbox, redrive, transport, ready } = bench()
   const anonymous = { destination: source, messageId: '', body: Buffer.from('ping'), headers: {} }
   await transport.publisher.publish([anonymous, anonymous])
@@ -338,7 +341,7 @@ it('asks the inbox by the names that an ingress gives, and tells letters without
   expect([ready(source), ready('orders')]).toEqual([0, 3])
 })
 
-it('says of rows that somebody else has requeued that they are gone', async () => {
+it('reports rows that another process has requeued as gone', async () => {
   const { inbox, parkRows, redrive } = bench()
   await parkRows(3, 'A')
   const tool = redrive()
@@ -349,7 +352,7 @@ it('says of rows that somebody else has requeued that they are gone', async () =
   expect((await inbox.statusCounts()).awaiting).toBe(3)
 })
 
-it('stops when letters without ids come back, whose copies have new ones', async () => {
+it('stops when dead letters without ids fail again under the new ids of their copies', async () => {
   const { redrive, transport } = bench()
   await transport.publisher.publish(
     ['a', 'b'].map((text) => ({ destination: source, messageId: '', body: Buffer.from(text), headers: {} })),

@@ -55,7 +55,7 @@ it('redrives more than fits in memory from a file, a window at a time, and write
   ])
 })
 
-it('writes a letter once that comes again after a lost connection', async () => {
+it('writes a dead letter once if it is redelivered after a lost connection', async () => {
   const { park, tool, ready } = spilling({}, ({ consumer }) => {
     const subscribe: TransportConsumer['subscribe'] = (request, take) =>
       consumer.subscribe(request, (delivery) => {
@@ -94,7 +94,7 @@ it('needs no room for the letters beyond its limit', async () => {
   expect([ready('orders'), ready(source)]).toEqual([3, 27])
 })
 
-it('keeps types in a file that has no name, shows nothing to others, and notices damage', () => {
+it('keeps types in an unlinked, encrypted file, and detects corruption', () => {
   jest.clearAllMocks()
   const message: InboundMessage = {
     destination: source,
@@ -120,7 +120,7 @@ it('keeps types in a file that has no name, shows nothing to others, and notices
   file.close()
 })
 
-it('hands a header of a class of the client back as it is, from memory and from the file', async () => {
+it('returns a header that is an instance of a client class unchanged, from memory and from the file', async () => {
   const when = new (class Described {
     readonly value = 7
   })() as unknown as string

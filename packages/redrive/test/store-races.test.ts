@@ -7,7 +7,7 @@ it.each([
   ['redrive', 'purge', [1]],
   ['purge', 'purge', [0, 1, 2]],
   ['redrive', 'requeue', [0, 1, 2]],
-] as const)('a %s does not audit as its own what another %s took just before', async (own, other, slots) => {
+] as const)('a %s does not audit rows that another %s took just before', async (own, other, slots) => {
   const { inbox, parkRows, redrive, audit } = bench()
   const ids = await parkRows(3, 'A')
   const taken = slots.map((slot) => ids[slot] ?? '')

@@ -9,8 +9,8 @@ const maxHoldMs = 1_200_000
 const approvalLasts = approval().expiresAt.getTime()
 
 /**
- * A place with a window of three parked letters. `onRead` hears the number of each reading before it begins; where it
- * answers `revoked`, so are all deliveries of that reading, and where `stalled`, only the first one arrives.
+ * A place with a window of three dead letters. `onRead` is called with the number of each read before it begins. If it
+ * returns `revoked`, all deliveries of that read are revoked; if `stalled`, only the first one arrives.
  */
 function windowed(onRead: (reading: number) => unknown = () => undefined, clock: Clock = systemClock) {
   const parts = bench()
@@ -31,7 +31,7 @@ function windowed(onRead: (reading: number) => unknown = () => undefined, clock:
     },
   }
   const capabilitiesOf = (name: string) => ({ ...transport.capabilitiesOf(name), maxHoldMs })
-  /** As on Kafka: what was handed out is revoked, and does not come again by itself. */
+  /** As on Kafka: deliveries are revoked, and are not redelivered without a new subscription. */
   const loseConnection = () => latest?.stop({ budgetMs: 0 })
   const options = { source, principal: 'operator', quietMs: 20, maxHeldBytes: 150, clock }
   const places = [brokerPlace({ transport: { ...transport, scanner, capabilitiesOf }, ...options })]
@@ -48,7 +48,7 @@ it('reads a place again for each window, which several groups share', async () =
   expect([ready('orders'), ready(source), readings()]).toEqual([8, 0, 4])
 })
 
-it('moves twins and letters that are larger than the window', async () => {
+it('moves identical dead letters, and those larger than the window', async () => {
   const { transport, tool, ready } = windowed()
   const twin = { destination: source, messageId: 'a', body: Buffer.alloc(200), headers: {} }
   await transport.publisher.publish([twin, twin, twin])
@@ -56,7 +56,7 @@ it('moves twins and letters that are larger than the window', async () => {
   expect([ready('orders'), ready(source)]).toEqual([3, 0])
 })
 
-it('goes on without a letter that somebody else took between two windows', async () => {
+it('continues without a dead letter that another consumer took between two windows', async () => {
   const { park, tool, transport, ready } = windowed(async (reading) => {
     if (reading === 3) await transport.consumer.subscribe({ source, maxInFlight: 1 }, () => undefined)
   })
@@ -67,7 +67,7 @@ it('goes on without a letter that somebody else took between two windows', async
   await transport.close()
 })
 
-it('asks the guard after a window was read, not before', async () => {
+it('checks the guard after a window was read, not before', async () => {
   const { park, redrive, places, ready, readings } = windowed()
   await park(6)
   const clock = { ...systemClock, now: () => (readings() < 3 ? systemClock.now() : approvalLasts + 1) }
@@ -91,7 +91,7 @@ it('stops a group whose letter comes back in a later window', async () => {
   expect(groups).toMatchObject([{ moved: 6, failedAgain: 1 }])
 })
 
-/** Time passes only while somebody waits; `onWait` runs before each wait ends. */
+/** Time advances only during waits; `onWait` runs before each wait ends. */
 function waitedClock(onWait: () => unknown): Clock {
   let nowMs = 0
   return {
@@ -126,7 +126,7 @@ it('stops waiting for a letter that is gone, although new ones keep coming', asy
   await transport.close()
 })
 
-it('reads a window again whose deliveries were revoked and do not come by themselves, as on Kafka', async () => {
+it('rereads a window whose deliveries were revoked and not redelivered, as on Kafka', async () => {
   const { park, tool, ready } = windowed((reading) => (reading === 3 ? 'revoked' : undefined))
   await park(6)
   const { groups } = await tool.execute(await tool.plan(), fast)
@@ -134,7 +134,7 @@ it('reads a window again whose deliveries were revoked and do not come by themse
   expect([ready('orders'), ready(source)]).toEqual([6, 0])
 })
 
-it('passes over letters that are gone in batches, not one by one', async () => {
+it('skips missing dead letters in batches, not one by one', async () => {
   const { park, tool, transport } = windowed(async (reading) => {
     if (reading === 3) await transport.consumer.subscribe({ source, maxInFlight: 20 }, () => undefined)
   })
@@ -158,16 +158,16 @@ it('reads a window again that a stall of the broker has cut short', async () => 
   expect([ready('orders'), ready(source)]).toEqual([9, 0])
 })
 
-it('stops, and calls no letter gone, where every reading loses its connection', async () => {
+it('stops without reporting dead letters as gone if every read loses its connection', async () => {
   const { park, tool, ready } = windowed((reading) => (reading >= 3 ? 'revoked' : undefined))
   await park(6)
   const { groups } = await tool.execute(await tool.plan(), fast)
   expect(groups.map(({ moved, kept }) => [moved, kept])).toEqual([[3, { LETTER_UNREAD: 1 }]])
-  expect(groups[0]?.stoppedBecause).toContain('go on with this redrive')
+  expect(groups[0]?.stoppedBecause).toContain('resume this redrive')
   expect(ready(source)).toBe(3)
 })
 
-it('counts the time that the broker allows anew for each window', async () => {
+it('restarts the hold limit for each window', async () => {
   // A window takes most of it.
   const clock = {
     ...systemClock,

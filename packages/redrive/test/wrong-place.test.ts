@@ -6,7 +6,7 @@ import { memoryTransport } from '@litebus/transport-memory'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
 
-it('redrives to the queue of another account that a letter came from, and not to its namesake here', async () => {
+it('redrives to the origin queue in another account, not to the local queue of the same name', async () => {
   const { broker, park, ready, redrive } = bench()
   const url = 'https://sqs.example/111122223333/orders'
   broker.declareQueue({ name: url })
@@ -16,12 +16,12 @@ it('redrives to the queue of another account that a letter came from, and not to
   expect([ready(url), ready('orders')]).toEqual([1, 0])
 })
 
-it('does not take a place for empty whose subscription failed while it was read', async () => {
+it('does not treat a place as empty if its subscription failed during the read', async () => {
   const { broker, park, redrive } = bench()
   await park(1)
   const memory = memoryTransport({ broker })
   const consumer: typeof memory.consumer = {
-    // As a record batch of Kafka does that the client has no codec for.
+    // As happens on a Kafka record batch whose codec the client lacks.
     subscribe(request) {
       systemClock.schedule(0, () => request.onFailure?.(new Error('expected a codec')))
       return memory.consumer.subscribe({ ...request, source: 'elsewhere' }, () => undefined)
@@ -32,7 +32,7 @@ it('does not take a place for empty whose subscription failed while it was read'
   await expect(tool.plan()).rejects.toThrow('expected a codec')
 })
 
-it('does not take a place for empty whose broker fell silent while it was read', async () => {
+it('does not treat a place as empty if its broker stopped responding during the read', async () => {
   const { park, redrive, transport } = bench()
   await park(1)
   const silent: typeof transport = {
@@ -45,7 +45,7 @@ it('does not take a place for empty whose broker fell silent while it was read',
   await expect(tool.plan()).rejects.toThrow('the broker does not answer')
 })
 
-it('ends where the broker never answers that a letter is taken off, as while Kafka takes no commit', async () => {
+it('ends if the broker never responds to an ack, as when Kafka accepts no commits', async () => {
   const clock = manualClock()
   const { park, redrive, transport } = bench(clock)
   await park(1)

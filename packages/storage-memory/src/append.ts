@@ -20,7 +20,7 @@ import { laneIdOf } from './lane.ts'
 import type { Row } from './row.ts'
 import type { OpenTransaction, Transactions } from './transaction.ts'
 
-/** What an append works with. */
+/** Dependencies of an append. */
 export interface AppendContext {
   readonly state: AxisState
   readonly transactions: Transactions
@@ -184,7 +184,7 @@ function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.byteLength === b.byteLength && Buffer.compare(a, b) === 0
 }
 
-/** Digest of a body, kept when retention takes the body itself. */
+/** Digest of a body, kept when retention deletes the body. */
 export function digestOf(body: Uint8Array): string {
   return createHash('sha256').update(body).digest('hex')
 }

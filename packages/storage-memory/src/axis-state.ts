@@ -26,7 +26,7 @@ export class AxisState {
     this.axis = axis
   }
 
-  /** The next sequence; grows with every write that was begun. */
+  /** The next sequence number; increases with every write, committed or not. */
   nextSequence(): number {
     return ++this.#sequence
   }
@@ -44,7 +44,7 @@ export class AxisState {
     this.enqueue(row)
   }
 
-  /** Makes a row wait. */
+  /** Adds a row to the queue. */
   enqueue(row: Row): void {
     row.place = 'queue'
     row.lease = undefined
@@ -85,7 +85,7 @@ export class AxisState {
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
   }
 
-  /** Forgets a row for good. */
+  /** Deletes a row permanently. */
   forget(row: Row): void {
     if (row.place === 'queue') this.dequeue(row, 'gone')
     this.unpark(row)
@@ -95,7 +95,7 @@ export class AxisState {
     if (key !== undefined) this.byKey.delete(key)
   }
 
-  /** Removes a letter from what blocks its key. */
+  /** Removes a dead letter from those that block its key. */
   unpark(row: Row): void {
     const id = laneIdOf(row.message)
     const lane = id === undefined ? undefined : this.lanes.get(id)
@@ -127,7 +127,7 @@ export function idempotencyScopeOf(message: StoredMessage): string | undefined {
     : `${message.tenantId ?? ''}\0${message.idempotencyKey}`
 }
 
-/** A failure with what operators may read about it. */
+/** A failure with its error text, for operators. */
 export interface FailureWithText extends Failure {
   /** Text of the error. */
   readonly text?: string

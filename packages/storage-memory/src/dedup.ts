@@ -12,7 +12,7 @@ import type { MemoryTransaction, OpenTransaction, Transactions } from './transac
 
 interface Entry {
   readonly generation: string
-  /** Until when it is held; absent once it is completed. */
+  /** When the claim expires; absent once the key is completed. */
   expiresAt?: number
   endedAt?: number
   /** The open transaction that completes it. */
@@ -30,7 +30,7 @@ export class DedupState {
   }
 }
 
-/** What the dedup store of a storage works with. */
+/** Dependencies of the dedup store of a storage. */
 export interface DedupParts {
   readonly state: DedupState
   readonly transactions: Transactions

@@ -20,7 +20,7 @@ export function laneIdOf(message: {
   return message.orderingKey === undefined ? undefined : `${message.tenantId ?? ''}\0${message.orderingKey}`
 }
 
-/** Puts a row where its sequence belongs: late commits and requeued letters come before what is there. */
+/** Inserts a row in sequence order: late commits and requeued dead letters may precede existing rows. */
 export function insertInOrder(rows: Row[], row: Row): void {
   let index = rows.length
   while (index > 0 && (rows[index - 1]?.sequence ?? 0) > row.sequence) index -= 1

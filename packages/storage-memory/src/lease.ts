@@ -79,7 +79,7 @@ function take({ state, request, now }: Pass, row: Row): LeasedEnvelope {
   }
 }
 
-/** Makes rows wait again whose lease has expired. */
+/** Requeues rows whose lease has expired. */
 function endLostLeases(state: AxisState, now: number): void {
   const leased = [state.leased, ...[...state.lanes.values()].map((lane) => lane.leased)]
   for (const rows of leased) {

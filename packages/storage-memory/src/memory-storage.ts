@@ -19,14 +19,13 @@ export interface MemoryStorage extends AsyncDisposable {
   begin(): MemoryTransaction
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
   transaction<T>(work: (transaction: MemoryTransaction) => Promise<T>): Promise<T>
-  /**
-   * A second storage on the same data, with a gate for suspects of its own, as another process would have it.
-   */
+  /** A second storage on the same data, with its own suspect gate; simulates another process. */
   another(): MemoryStorage
 }
 
 /**
- * Builds the reference storage: the meaning of every store operation, in one process, without durability.
+ * Builds the reference storage: it defines the semantics of every store operation, in one process and without
+ * durability.
  *
  * @throws OptionsError that names every fault of the options.
  */

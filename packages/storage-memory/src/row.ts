@@ -25,7 +25,7 @@ export interface Row {
   endedAt: number | undefined
 }
 
-/** The right of one owner to a row. */
+/** One owner's lease on a row. */
 interface RowLease {
   readonly owner: string
   readonly generation: string
@@ -37,7 +37,7 @@ export function tenantOf(row: Row): string {
   return row.message.tenantId ?? ''
 }
 
-/** Where a row stands, in the words of the port. */
+/** The state of a row, as the `MessageStore` interface names it. */
 export function stateOf(row: Row, now: number): MessageState {
   if (row.place === 'done') return 'succeeded'
   if (row.place === 'dead') return 'parked'
@@ -59,7 +59,7 @@ export function isSuspect(row: Row, maxAttempts: number): boolean {
   return row.losses > (maxAttempts > 2 ? 1 : 0)
 }
 
-/** Whether a waiting row has used its last attempt under a lease that it lost. */
+/** Whether a waiting row lost the lease of its last attempt. */
 export function isExhausted(row: Row, maxAttempts: number): boolean {
   return row.losses > 0 && row.attempts >= maxAttempts
 }

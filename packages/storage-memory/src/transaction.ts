@@ -8,7 +8,7 @@ export interface MemoryTransaction {
   readonly isOpen: boolean
   /** Makes everything visible that was appended. */
   commit(): void
-  /** Forgets everything that was appended; does nothing after the end. */
+  /** Discards everything that was appended; does nothing if the transaction has ended. */
   rollback(): void
 }
 
@@ -54,7 +54,7 @@ export class Transactions {
     return holder !== undefined && holder !== transaction
   }
 
-  /** Keeps an identity from others until the transaction ends. */
+  /** Reserves an identity until the transaction ends. */
   reserve(name: string, transaction: OpenTransaction): void {
     this.#reserved.set(name, transaction)
     transaction.reservations.add(name)
@@ -94,7 +94,7 @@ export class OpenTransaction implements MemoryTransaction {
   readonly pending: Pending[] = []
   readonly reservations: Set<string> = new Set<string>()
   readonly turns: Set<string> = new Set<string>()
-  /** Told whether it was committed. */
+  /** Callbacks that run when the transaction ends, with whether it committed. */
   readonly ends: ((committed: boolean) => void)[] = []
   readonly #end: (transaction: OpenTransaction, committed: boolean) => void
   #ended: 'committed' | 'rolledBack' | undefined

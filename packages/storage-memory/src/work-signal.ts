@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 
-/** The first wait after work has come, and by how much each one outlasts the one before. */
+/** The first wait after work has arrived, and the factor by which each later wait grows. */
 const firstWaitMs = 5
 const growth = 4
 
@@ -14,19 +14,19 @@ export class MemoryWorkSignal {
   #unseen = false
   #longestMs = Number.POSITIVE_INFINITY
 
-  /** Work may be there. */
+  /** Signals that work may be available. */
   raise(): void {
     this.#unseen = true
     this.#longestMs = firstWaitMs
     for (const wake of [...this.#waiters]) wake()
   }
 
-  /** A processor looks now. */
+  /** A processor is polling now. */
   seen(): void {
     this.#unseen = false
   }
 
-  /** Resolves when it is time to look, at the latest after `maxWaitMs`, or when the signal aborts. */
+  /** Resolves when it is time to poll, at the latest after `maxWaitMs`, or when the signal aborts. */
   wait(clock: Clock, signal: AbortSignal, maxWaitMs: number): Promise<void> {
     if (signal.aborted || this.#unseen) return Promise.resolve()
     const waitMs = Math.min(maxWaitMs, this.#longestMs)

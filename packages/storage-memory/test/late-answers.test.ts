@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { storeConformance, type StoreFixture, type StorePair } from '@litebus/conformance'
 import { memoryBinding } from './memory-fixture.ts'
 
-/** A sound storage whose lease calls answer later now and then than the leases of the checker last. */
+/** A correct storage whose lease calls sometimes take longer than the checker's leases last. */
 function answeringLate(fixture: StoreFixture): StoreFixture {
   let calls = 0
   const late = ({ inbox, outbox }: StorePair): StorePair => ({
@@ -11,7 +11,7 @@ function answeringLate(fixture: StoreFixture): StoreFixture {
       ...outbox,
       async lease(request) {
         const batch = await outbox.lease(request)
-        // In steps: the others go on meanwhile.
+        // Advance in steps, so that the other workers continue meanwhile.
         if ((calls += 1) % 5 === 0) for (let ms = 0; ms < 500; ms += 5) await fixture.pass(5)
         return batch
       },
@@ -20,7 +20,7 @@ function answeringLate(fixture: StoreFixture): StoreFixture {
   return { ...fixture, ...late(fixture), another: async () => late(await fixture.another()) }
 }
 
-it('the checker does not take a lease that was over when it came for one of two runs at once', async () => {
+it('the checker does not count a lease that had expired on arrival as a concurrent run', async () => {
   const { cases } = storeConformance(
     { ...memoryBinding, open: async (scope) => answeringLate(await memoryBinding.open(scope)) },
     { checkerMs: 60_000, seed: 1 },

@@ -8,7 +8,7 @@ import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '../sr
 
 const capabilities = { callersTransactions: true, separateClock: false }
 
-/** What both suites ask of a storage besides its stores. */
+/** What both suites need from a storage besides its stores. */
 function transactionsOf(storage: MemoryStorage): {
   readonly begin: () => Promise<CallersTransaction<MemoryTransaction>>
   readonly withoutTransaction: () => Promise<MemoryTransaction>

@@ -3,9 +3,9 @@ import type { PostgresPool } from './database/postgres-client.ts'
 /** Where PostgreSQL is: a connection string, or the configuration object that `pg` takes. */
 export type PostgresConnection = string | Readonly<Record<string, unknown>>
 
-/** What tells where to connect. */
+/** Options that name the connection target. */
 const places = ['connectionString', 'host', 'port', 'database', 'user']
-/** What `pg` takes besides, so that the rest comes from the `PG…` variables of the environment. */
+/** Other `pg` options. With only these, the target comes from the `PG…` environment variables. */
 const others =
   /^(?:password|ssl|sslnegotiation|options|types|stream|binary|replication|max|min|maxUses|maxLifetimeSeconds|keepAlive\w*|allowExitOnIdle|Client|Promise|client_encoding|\w*application_name|\w+_timeout|\w+Millis|enableChannelBinding)$/u
 
@@ -20,7 +20,7 @@ export function connectionFault(option: string, connection: unknown): string | u
   }
   const config = connection as Readonly<Record<string, unknown>>
   if (places.some((name) => config[name] !== undefined && config[name] !== '')) return undefined
-  // Given and empty, as by a variable that is not set; or misspelt.
+  // Remaining keys are empty target options, as from an unset variable, or are misspelt.
   const wrong = Object.keys(config).filter((name) => !others.test(name))
   return wrong.length === 0 ? undefined : `${expected}, found no value of them, and ${wrong.join(', ')}`
 }
@@ -32,7 +32,7 @@ export function clientConfig(connection: PostgresConnection): Readonly<Record<st
   return password === undefined ? connection : { ...connection, password }
 }
 
-/** The configuration of a pool of `pg`, for a connection beside it. */
+/** The configuration of a `pg` pool, for opening a separate connection. */
 export function connectionOf(pool: PostgresPool): PostgresConnection | undefined {
   const { options } = pool as { readonly options?: PostgresConnection }
   return options

@@ -41,7 +41,7 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly outbox: MessageStore<PostgresTransaction>
   /** Deduplication for consumers without an inbox. */
   readonly dedup: DedupStore<PostgresTransaction>
-  /** What redrives have done; `@litebus/redrive` writes it. */
+  /** The redrive audit, written by `@litebus/redrive`. */
   readonly redriveAudit: RedriveAudit
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
@@ -69,7 +69,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   const schema: SchemaManager = {
     ...manager,
     async migrate(given: MigrateOptions | null = null) {
-      // As a callback, such as that of `then`, it is handed anything: only `wait` is read of it.
+      // Used as a callback, as in `then(migrate)`, it may receive any value, so only `wait` is read.
       const { wait } = readOptions('migrate', { wait: given?.wait ?? false }, { shape: { wait: 'boolean?' } })
       if (!wait) return manager.migrate()
       return absenceOf(pool, resolved).retry(() => manager.migrate(), {
@@ -235,10 +235,10 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   }
 }
 
-/** Rows of sleepers expire by themselves, and listening ends with the process. */
+/** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
 const longestTidyingMs = 1000
 
-/** Whether something ended in time; it goes on if not. */
+/** Whether the work finished in time; if not, it keeps running. */
 async function within(
   work: Promise<unknown>,
   { clock, limitMs }: { readonly clock: Clock; readonly limitMs: number },
@@ -276,7 +276,7 @@ function openPool(connection: PostgresConnection, resolved: ResolvedOptions): pg
   return new pg.Pool({ application_name: 'litebus', ...watched(resolved), ...clientConfig(connection) })
 }
 
-/** Connections that are never made, or die in silence, are given up by the driver. */
+/** Connect timeout and TCP keepalive, so that the driver drops connections that hang or die silently. */
 function watched({ connectTimeoutMs }: ResolvedOptions): pg.ClientConfig {
   return { connectionTimeoutMillis: connectTimeoutMs, keepAlive: true }
 }

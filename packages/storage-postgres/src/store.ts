@@ -41,7 +41,7 @@ import { settle } from './settle/settle.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
 import type { AxisSignal } from './signal/work-signal.ts'
 
-/** What a store is made of. */
+/** Dependencies of a store. */
 export interface StoreParts {
   readonly options: ResolvedOptions
   readonly database: Database
@@ -49,15 +49,15 @@ export interface StoreParts {
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly axis: AxisNames
-  /** Table of what instances tell each other for a short time. */
+  /** Table for short-lived state that instances share. */
   readonly sleeper: string
   readonly gate: SuspectGate
   readonly signal: AxisSignal
-  /** Tells others that the owners of leases live. */
+  /** Shows other processes that the lease owners of this one are alive. */
   readonly ownerSession: Pick<OwnerSession, 'leases'>
   readonly lateCalls: LateCalls
   readonly schema: SchemaManager
-  /** Refuses a schema that this package does not know; asks the database only until it was found to be right. */
+  /** Rejects if this package does not support the schema; queries only until the check has passed. */
   readonly ready: (run: Run) => Promise<void>
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
@@ -163,7 +163,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       }
       return batch
     },
-    // Processors ask for it after a settle without an answer, when other connections of the pool may be dead too.
+    // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
+    // may be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
     async requeue(filter, requeueOptions) {

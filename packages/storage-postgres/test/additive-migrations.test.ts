@@ -41,7 +41,7 @@ afterEach(async () => {
 })
 
 describe('an additive migration', () => {
-  it('leaves instances of the package before it at work, and lets them start', async () => {
+  it('lets instances of the previous package keep running, and start', async () => {
     await storage.schema.migrate()
     await storage.inbox.append([message()])
     const next = managerWith(additive)
@@ -109,7 +109,7 @@ describe('an additive migration', () => {
     }
   })
 
-  it('ends with one that older packages cannot work with', async () => {
+  it('is followed by a breaking one, which older packages refuse', async () => {
     await managerWith(additive, breaking).migrate()
     await expect(storage.inbox.probe()).rejects.toMatchObject({
       code: 'STORE_UNAVAILABLE',

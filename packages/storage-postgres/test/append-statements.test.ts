@@ -61,14 +61,14 @@ it('writes a batch in which one message is known in a transaction, and nothing o
   ])
 })
 
-it('asks once whether a message that is written alone is known', async () => {
+it('checks a single message for a duplicate only once', async () => {
   statements.length = 0
   const [result] = await storage.inbox.append([message('first')])
   expect(result?.status).toBe('existing')
   expect(statements.filter((statement) => statement.includes('append_one'))).toHaveLength(1)
 })
 
-it('looks for no other message with a new id in the transaction of a caller, and for that of a given one', async () => {
+it("skips the duplicate check in a caller's transaction for a new id, but not for a given one", async () => {
   const client = await pool.connect()
   await client.query('begin')
   statements.length = 0

@@ -40,7 +40,7 @@ if (isLong) {
       afterAll(async () => {
         await node?.[Symbol.asyncDispose]()
       })
-      it('which it is', async () => {
+      it('runs against that server version', async () => {
         expect(await versionOf(node?.url ?? '')).toBe(version)
       })
       const binding = postgresBinding(`postgres ${String(version)}`, () => ({ owner: node?.url ?? '' }))

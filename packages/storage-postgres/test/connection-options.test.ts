@@ -10,14 +10,14 @@ describe('the connection of a storage', () => {
     ['a misspelt name', { conectionString: 'postgres://db' }],
     ['a variable that is not set', { connectionString: undefined }],
     ['an empty variable', { host: '', max: 5 }],
-  ])('is refused when it is %s, instead of being that of this machine', (_, connection) => {
+  ])('is refused when it is %s, instead of defaulting to localhost', (_, connection) => {
     for (const options of [{ connection }, { connection: 'postgres://127.0.0.1/a', listen: connection }]) {
       expect(() => postgresStorage(options as never)).toThrow(/connection string or an object with/)
     }
   })
 
   it.each<object>([{}, { max: 5, statement_timeout: 1000 }, { host: '127.0.0.1', anything: 1 }])(
-    'may leave the place to the environment, and have options that are not known here: %j',
+    'may take its target from the environment, and have options that this package does not know: %j',
     (connection) => {
       expect(() => postgresStorage({ connection: connection as never })).not.toThrow()
     },

@@ -32,14 +32,16 @@ const manyKeyed = (scope: string): NewMessage[] =>
   Array.from({ length: 1200 }, (_, number) => keyed(scope, number))
 
 interface Caller extends AsyncDisposable {
-  /** Appends in the open transaction, and answers the status of the first message or the code of the failure. */
+  /** Appends in the open transaction, and returns the status of the first message or the code of the failure. */
   readonly write: (...messages: readonly NewMessage[]) => Promise<string | undefined>
   readonly commit: () => Promise<unknown>
   /** Advisory locks that its session holds. */
   readonly locks: () => Promise<number | undefined>
 }
 
-/** An application with an open transaction. A statement that waits for another one fails, and takes the transaction along. */
+/**
+ * An application with an open transaction. A statement that waits for another one fails, and aborts the transaction.
+ */
 async function openCaller(): Promise<Caller> {
   const client = new pg.Client({ connectionString: databaseUrl(), statement_timeout: 5000 })
   await client.connect()
@@ -94,7 +96,7 @@ it('refuses a large batch at once while one of its keys is being written, by a s
   expect(await other.write(...manyKeyed('d'))).toBe('inserted')
 })
 
-it('aborts neither transaction where single writes and large batches want what the other one holds', async () => {
+it("aborts neither transaction if single writes and large batches contend for each other's keys", async () => {
   await using small = await openCaller()
   await using large = await openCaller()
   expect(await small.write(keyed('e', 1100))).toBe('inserted')

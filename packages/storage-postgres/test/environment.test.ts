@@ -16,7 +16,7 @@ const message = (over: Partial<NewMessage> = {}): NewMessage => ({
 })
 const request = { owner: 'w', limit: 100, leaseMs: 60_000, maxAttempts: 3 }
 
-/** Answers the number of rows. */
+/** Returns the number of rows. */
 async function sql(text: string): Promise<number | null> {
   const client = new pg.Client({ connectionString: databaseUrl() })
   await client.connect()
@@ -40,7 +40,7 @@ afterAll(async () => {
   await sql(`drop role ${role}`)
 })
 
-/** Takes a few messages, ordered and not, through everything a processor does; answers how many are left to purge. */
+/** Takes a few messages, ordered and not, through everything a processor does; returns how many are left to purge. */
 async function workThrough(options: string, user = 'postgres'): Promise<number> {
   const pool = new pg.Pool({ connectionString: databaseUrl(), user, options, max: 4 })
   await using storage = postgresStorage({ pool, schema, listen: false })
@@ -151,7 +151,7 @@ describe('faults of the database', () => {
     const closed = await sql(
       `select pg_terminate_backend(pid) from pg_stat_activity where application_name = '${schema}'`,
     )
-    // Each closed connection can fail one call, where the pool has not heard of it yet.
+    // Each closed connection can fail one call, if the pool has not noticed it yet.
     for (let call = 0; call < (closed ?? 0); call += 1) {
       await storage.inbox.append([message()]).catch(() => undefined)
     }
@@ -202,7 +202,7 @@ describe("the caller's transaction", () => {
     await client.end()
   })
 
-  it('stays usable, and holds what was answered, when parallel writes meet a large batch that is open', async () => {
+  it('stays usable, and keeps its successful writes, when parallel writes meet an open large batch', async () => {
     await using storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
     await storage.outbox.probe()
     const keyed = (): NewMessage => message({ idempotency: { key: uuidV7() } })
@@ -218,7 +218,7 @@ describe("the caller's transaction", () => {
     const results = await Promise.allSettled(
       batch.map((one) => storage.outbox.append([one], { transaction: parallel })),
     )
-    // One after another they are written; beside others the first one cannot know its transaction again.
+    // Sequential writes succeed; with parallel writes, the first one cannot identify its transaction again.
     expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled'])
     expect(results[0]).toMatchObject({ reason: { code: 'DUPLICATE_IN_FLIGHT' } })
     for (const one of batch) await storage.outbox.append([one], { transaction: parallel })

@@ -72,7 +72,7 @@ afterAll(async () => {
 })
 
 describe('a lease call whose later statement fails', () => {
-  it('hands out what the earlier ones have leased', async () => {
+  it('returns the rows that the earlier statements leased', async () => {
     await storage.inbox.append([message(), message({ orderingKey: 'k' })])
     for (const step of [/lease_lanes/, /lease_ready/]) {
       failOn = step
@@ -83,7 +83,7 @@ describe('a lease call whose later statement fails', () => {
     }
   })
 
-  it('gives back what it has leased and cannot read', async () => {
+  it('releases the rows that it leased and cannot read', async () => {
     await storage.inbox.append([message({ body: Buffer.from([0xff, 0xfe]) }), message()])
     failOn = /encode\(m\.body/
     await expect(storage.inbox.lease(request)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
@@ -94,7 +94,7 @@ describe('a lease call whose later statement fails', () => {
 
 describe('a settle of successes and failures', () => {
   it.each([/settle_failed/, /settle_succeeded/, /^commit$/])(
-    'records nothing when %s fails, so that telling it again applies to all',
+    'records nothing when %s fails, so that a retry applies to all',
     async (step) => {
       await storage.inbox.append([message(), message()])
       const [first, second] = (await storage.inbox.lease(request)).envelopes

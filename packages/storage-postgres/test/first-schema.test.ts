@@ -103,12 +103,12 @@ describe('a database of the first version', () => {
   })
 
   it('refuses packages of the first version', async () => {
-    // They take the highest version for the only one that they may meet.
+    // They accept the schema only if its highest version is their own.
     const { rows } = await pool.query(`select max(version)::int as version from "${schema}".migration`)
     expect(rows).toEqual([{ version: 2 }])
   })
 
-  it('gives what is new to the roles that had the old', async () => {
+  it('grants the new objects to the roles that had the old ones', async () => {
     const { rows } = await pool.query(
       `select has_table_privilege($1, '"${schema}".owner', 'select, insert, update, delete') as may,
         (select bool_and(has_function_privilege($1, p.oid, 'execute')) from pg_proc p
@@ -118,7 +118,7 @@ describe('a database of the first version', () => {
     expect(rows).toEqual([{ may: true, calls: true }])
   })
 
-  it('knows its keys and identities', async () => {
+  it('keeps its idempotency keys and ids', async () => {
     const again = (name: Name) => ({
       id: uuidV7(),
       contractName: name,
@@ -134,7 +134,7 @@ describe('a database of the first version', () => {
     ])
   })
 
-  it('hands out what is due, and what had lost its lease', async () => {
+  it('leases due messages, and those whose lease was lost', async () => {
     const done = new Map<string, boolean>()
     const request = { owner: 'w', limit: 100, leaseMs: 60_000, maxAttempts: 5 }
     const held = { id: ids.leased, owner: 'old', generation: '7' }

@@ -15,7 +15,7 @@ class DrizzleTransaction {
 }
 Object.defineProperty(DrizzleTransaction, Symbol.for('drizzle:entityKind'), { value: 'PgTransaction' })
 
-/** What the objects of these libraries have, as their sources say. */
+/** The members of these libraries' objects, according to their sources. */
 const handles: readonly (readonly [string, unknown, string])[] = [
   [
     'an EntityManager of TypeORM',
@@ -80,7 +80,7 @@ it.each(handles)(
   },
 )
 
-it('refuses a client that answers in another form before anything is written', async () => {
+it('refuses a client with another result format before anything is written', async () => {
   await using storage = postgresStorage({ connection: databaseUrl(), listen: false })
   const texts: string[] = []
   const query = ({ text }: { readonly text: string }): Promise<unknown> => {

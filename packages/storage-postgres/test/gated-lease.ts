@@ -8,7 +8,7 @@ import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const gate = 4_242_424
 
-/** Where a leasing function stands still: before the first place that matches. */
+/** Where a leasing function is paused: before the first match in its source. */
 interface GatePlace {
   readonly leasing: 'lease_lanes' | 'lease_suspect'
   readonly before: RegExp
@@ -19,7 +19,7 @@ export interface GatedStore extends AsyncDisposable {
   readonly schema: string
   readonly storage: PostgresStorage
   readonly operator: pg.Client
-  /** Starts a lease of `slow`, does something else while it stands at its gate, and answers what it leased then. */
+  /** Starts a lease call of `slow`, runs other work while it is paused at its gate, and returns what it then leases. */
   readonly during: <T>(
     place: GatePlace,
     slow: () => Promise<T>,

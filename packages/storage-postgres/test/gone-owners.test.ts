@@ -34,7 +34,7 @@ const missLongAgo = (owner: string): Promise<unknown> =>
     [owner],
   )
 
-/** Leases what comes before a condition is met. */
+/** Keeps leasing until a condition is met. */
 async function leaseUntil(store: PostgresStorage, count: number): Promise<readonly LeasedEnvelope[]> {
   const leased: LeasedEnvelope[] = []
   await eventually(
@@ -62,7 +62,7 @@ afterEach(async () => {
 })
 
 describe('an owner that is gone', () => {
-  it('has no leases any more, with and without keys, whether or not they had failed before', async () => {
+  it('loses its leases, with and without keys, whether or not they had failed before', async () => {
     await storage.inbox.append([...messagesOf(undefined, 4), ...messagesOf('key', 1)])
     const failed = (await storage.inbox.lease({ ...request, limit: 2 })).envelopes
     await storage.inbox.settle(
@@ -77,14 +77,14 @@ describe('an owner that is gone', () => {
     expect(new Set(late)).toEqual(new Set(['leaseLost']))
   })
 
-  it('has them again when it comes back before anybody has taken them', async () => {
+  it('regains its leases if it returns before another owner has taken them', async () => {
     await storage.inbox.append(messagesOf(undefined, 1))
     const [envelope] = (await storage.inbox.lease(request)).envelopes
     await missLongAgo('first')
     const lease = envelope?.lease
     expect(lease && (await storage.inbox.renew([lease], hour))).toEqual(['renewed'])
     expect(await owners()).toEqual([])
-    // Another worker finds what is over, and so would have found this one.
+    // Another worker finds the ended leases, so it would have found this one too.
     const [over] = messagesOf(undefined, 1)
     await storage.inbox.append(over === undefined ? [] : [over])
     await eventually(
@@ -100,7 +100,7 @@ describe('an owner that is gone', () => {
 })
 
 describe('an owner with a direct connection', () => {
-  it('is known by it, also when the server has closed it, until the storage is closed', async () => {
+  it('stays registered until the storage is closed, also if the server closes the connection', async () => {
     const listening = postgresStorage({ pool, schema, listen: databaseUrl() })
     await storage.inbox.append(messagesOf(undefined, 1))
     await listening.inbox.lease(request)
@@ -125,11 +125,11 @@ describe('an owner with a direct connection', () => {
     expect(await owners()).toEqual([])
   })
 
-  it('is not taken for dead when others miss a connection that it still believes open', async () => {
+  it('is not presumed dead when its connection was closed without it noticing', async () => {
     const clock = manualClock()
     await using listening = postgresStorage({ pool, schema, listen: databaseUrl(), clock })
     await storage.inbox.append(messagesOf(undefined, 1))
-    // It is idle when that happens: what it leases next must not be over at once.
+    // It is idle when that happens: its next leases must not end immediately.
     const { envelopes } = await listening.inbox.lease(request)
     await listening.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
     await eventually(

@@ -43,8 +43,8 @@ afterAll(async () => {
   await pool.end()
 })
 
-it('looks for the next run of a key from the latest one on, so that an old snapshot leaves little to step over', async () => {
-  // Whoever writes elsewhere in the cluster holds a position back until they end.
+it('scans a key from its latest run, so that an old snapshot leaves few dead entries to skip', async () => {
+  // Any open write transaction in the cluster holds a position back until it ends.
   await eventually(
     async () => {
       await append()

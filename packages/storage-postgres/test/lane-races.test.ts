@@ -31,14 +31,17 @@ async function aKeyThatWentOn(): Promise<readonly string[]> {
     if (next === undefined) throw new Error('expected a lease')
     await inbox.settle([{ kind: 'succeeded', lease: next.lease }])
   }
-  // Where a server does not run anything else, which nothing here can tell, it stands there by itself.
+  // On an otherwise idle server the position would get there by itself, but the test cannot rely on that.
   await store.operator.query(
     `update "${store.schema}".inbox_lane set safe_from = run_from, pending_from = run_to + 1`,
   )
   return messages.map(({ id }) => id)
 }
 
-/** Requeues the first message of the key while a slow lease stands between its steps, and answers what that leases. */
+/**
+ * Requeues the first message of the key while a slow lease call is paused between steps, and returns what that call
+ * leases.
+ */
 async function requeueMeanwhile(meanwhile: () => Promise<unknown>): Promise<readonly string[]> {
   const place = { leasing: 'lease_lanes', before: /select array_agg\(u\.lane order by u\.n\)/u } as const
   const leased = await store.during(
@@ -71,7 +74,7 @@ describe('a message that is requeued between the steps of a lease', () => {
   })
 })
 
-it('a message that somebody has locked ends the run of its key, and of no other', async () => {
+it('a locked message ends the run of its key, and of no other key', async () => {
   const { inbox } = store.storage
   const [locked, free] = [messagesOf('locked', 4), messagesOf('free', 3)]
   await inbox.append([...locked, ...free])
@@ -90,7 +93,7 @@ it('a message that somebody has locked ends the run of its key, and of no other'
   expect(idsOf((await inbox.lease(request)).envelopes)).toEqual(locked.slice(2).map(({ id }) => id))
 })
 
-it('a key whose first message somebody has locked leaves the lease to the others, however many wait in it', async () => {
+it('a key whose first message is locked does not block other keys, however long its backlog', async () => {
   const { inbox } = store.storage
   const [locked, free] = [messagesOf('a', 5), messagesOf('b', 3)]
   await inbox.append([...locked, ...free])

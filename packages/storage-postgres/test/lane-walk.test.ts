@@ -33,18 +33,18 @@ describe('the lanes that a lease is asked to mark', () => {
     expect(walk.toMark).toEqual(['b'])
   })
 
-  it('leave out none of a thousand that come in turn, in whatever portions', () => {
+  it('include all of a thousand lanes leased in turn, in any batch size', () => {
     const { walk, marked, lease } = arrange()
     const all = lanes(1000)
     for (const portion of [13, 250, 13, 250, 13, 250]) {
       for (let from = 0; from < all.length; from += portion) lease(...all.slice(from, from + portion))
-      // Walks that meet nothing say nothing about those who are asked for.
+      // Empty walks say nothing about the lanes that are to be marked.
       for (let idle = 0; idle < 10; idle++) walk.cameAround()
     }
     expect(marked.size).toBe(1000)
   })
 
-  it.each([200, 1000, 9000])('are not kept from it by %i lanes that came once', (count) => {
+  it.each([200, 1000, 9000])('are not crowded out by %i lanes that were leased only once', (count) => {
     const { walk, marked, lease } = arrange()
     for (let from = 0; from < count; from += 200) lease(...lanes(200, `once-${String(from)}`))
     for (let turn = 0; turn < 200; turn++) {
@@ -54,7 +54,7 @@ describe('the lanes that a lease is asked to mark', () => {
     expect([...marked].toSorted()).toEqual(['hot', 'other'])
   })
 
-  it('are asked for again when retention has forgotten their rows', () => {
+  it('are marked again after their lane rows were deleted', () => {
     const { walk, marked, lease, wait } = arrange()
     for (let turn = 0; turn < 2; turn++) lease('daily')
     expect([...marked]).toEqual(['daily'])
@@ -64,7 +64,7 @@ describe('the lanes that a lease is asked to mark', () => {
     expect(walk.toMark).toEqual(['daily'])
   })
 
-  it('are forgotten with the lanes that were not leased for longest', () => {
+  it('are evicted with the least recently leased lanes', () => {
     const { walk, lease } = arrange()
     lease('old')
     for (let turn = 0; turn < 51; turn++) lease(...lanes(200, `later-${String(turn)}`))

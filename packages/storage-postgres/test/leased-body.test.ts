@@ -23,7 +23,7 @@ describe('the body of a leased message', () => {
     expect(message).toEqual({ ...fields, body: Buffer.from('žluť 🐎') })
   })
 
-  it('is bytes alone where a driver brings bytes, or nothing is left of it', () => {
+  it('is only bytes if the driver returns bytes, or the body was deleted', () => {
     expect(withBody(fields, Uint8Array.of(1, 255))).toEqual({ ...fields, body: Buffer.of(1, 255) })
     expect(withBody(fields, null)).toEqual({ ...fields, body: Buffer.alloc(0) })
   })

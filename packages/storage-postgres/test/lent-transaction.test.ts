@@ -48,7 +48,7 @@ async function effects(): Promise<readonly unknown[]> {
   return rows.map(({ name }) => name)
 }
 
-describe('a transactional handler that goes on behind its end', () => {
+describe('a transactional handler whose work outlives it', () => {
   it('writes nothing once a part of it has failed', async () => {
     const failed = Promise.withResolvers<undefined>()
     let slow: Promise<unknown> = Promise.resolve()
@@ -64,10 +64,10 @@ describe('a transactional handler that goes on behind its end', () => {
     failed.resolve(undefined)
     await expect(slow).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
     expect(await effects()).toEqual([])
-    expect(warnings).toEqual([expect.stringContaining('await all that a handler starts')])
+    expect(warnings).toEqual([expect.stringContaining('await everything that a handler starts')])
   })
 
-  it('finishes with what it has forgotten to await before the commit', async () => {
+  it('completes its unawaited statements before the commit', async () => {
     let forgotten: Promise<unknown> = Promise.resolve()
     const completed = await storage.inbox.completeInTransaction(await leaseOne(), (client) => {
       forgotten = (async () => {
@@ -81,7 +81,7 @@ describe('a transactional handler that goes on behind its end', () => {
     expect(await effects()).toEqual(['first', 'second'])
   })
 
-  it('refuses statements with a callback, and those that run themselves, in their own way', async () => {
+  it('refuses callback and submittable statements through their own error paths', async () => {
     let kept: PostgresTransaction | undefined
     await storage.inbox.completeInTransaction(await leaseOne(), async (client) => {
       kept = client

@@ -51,7 +51,7 @@ describe('a dead letter that comes between the steps of a lease', () => {
     expect(idsOf(envelopes)).toEqual([])
   })
 
-  it('blocks its key for a lease of what may have ended its process', async () => {
+  it('blocks its key for the lease of a suspect', async () => {
     await store.storage.inbox.append(messagesOf('key', 2))
     const { operator, schema } = store
     await operator.query(`update "${schema}".inbox_queue set losses = 2`)
@@ -59,7 +59,7 @@ describe('a dead letter that comes between the steps of a lease', () => {
     try {
       const [first] = (await other.inbox.lease(request('fast'))).envelopes
       if (first === undefined) throw new Error('expected a lease')
-      // A lease looks at the head of the key last, whatever it has found out about its letters before.
+      // A lease call reads the head of the key last, after its checks for dead letters.
       const slow = await store.during(
         { leasing: 'lease_suspect', before: /select q\.seq into v_head/u },
         async () => {

@@ -4,7 +4,7 @@ import { Listener, type ListenerClient } from '../src/signal/listener.ts'
 
 const never = (): Promise<never> => Promise.withResolvers<never>().promise
 
-/** A clock whose timers never ring. */
+/** A clock whose timers never fire. */
 function stoppedClock() {
   const timers = new Set<() => void>()
   const clock: Clock = {
@@ -18,7 +18,7 @@ function stoppedClock() {
   return { clock, timers }
 }
 
-/** A listener that was started on what `open` makes. */
+/** A started listener whose clients come from `open`. */
 async function arrange(open: () => ListenerClient, notify: (payload: string) => Promise<unknown> = never) {
   const { clock, timers } = stoppedClock()
   const onWork = (): void => undefined
@@ -46,7 +46,7 @@ describe('the listener of the work signal', () => {
       name: 'waits for its first answer',
       client: { connect: () => Promise.resolve(), end: () => Promise.resolve() },
     },
-    { name: 'connects to what never ends', client: { connect: never, end: never } },
+    { name: 'connects with a client that never ends', client: { connect: never, end: never } },
     {
       name: 'connects, and its end fails',
       client: { connect: never, end: () => Promise.reject(new Error('refused')) },

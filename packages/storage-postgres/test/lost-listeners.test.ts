@@ -7,7 +7,7 @@ const client = new pg.Client({ connectionString: databaseUrl() })
 let timer: NodeJS.Timeout | undefined
 let closed = 0
 
-/** Closes each listening connection as soon as it holds the lock that stands for the life of its owners. */
+/** Closes each listening connection as soon as it holds its owners' liveness lock. */
 async function closeListeners(): Promise<void> {
   const { rowCount } = await client.query(
     `select pg_terminate_backend(pid) from pg_stat_activity
@@ -26,12 +26,12 @@ afterAll(async () => {
   await client.end()
 })
 
-// Longer than owners without a connection may be silent.
+// Longer than the lock of an owner may be missing.
 const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 10_000
 const suite = storeConformance(postgresBinding('postgres that closes listening connections'), { checkerMs })
 const cases = suite.cases.filter(({ title }) => title.startsWith('randomized checker: holds with few keys'))
 registerSuite({ ...suite, cases }, { describe, it })
 
-it('has closed some', () => {
+it('has closed at least one listening connection', () => {
   expect([cases.length, closed > 5]).toEqual([1, true])
 })

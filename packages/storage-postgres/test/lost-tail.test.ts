@@ -14,7 +14,7 @@ afterAll(async () => {
   await pool.end()
 })
 
-it('finds messages again whose end was lost in a failover, in the process that had handled them', async () => {
+it('finds messages again whose completion was lost in a failover, in the process that had handled them', async () => {
   let isPromoted = false
   const failingOver = poolWith(pool, (statement, send) =>
     send({
@@ -43,10 +43,10 @@ it('finds messages again whose end was lost in a failover, in the process that h
     )
     expect(await handleAll()).toBe(50)
   }
-  // What a standby has that did not receive the ends of the first messages.
+  // The state of a standby that did not receive the completions of the first messages.
   await pool.query(`with d as (delete from "${schema}".inbox_done where seq <= 40 returning seq)
     insert into "${schema}".inbox_queue (seq) select seq from d`)
   isPromoted = true
-  // The first lease finds that the server is another one.
+  // The first lease detects that the server has changed.
   expect((await handleAll()) + (await handleAll())).toBe(40)
 })

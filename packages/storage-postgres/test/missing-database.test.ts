@@ -21,7 +21,7 @@ it.each([null, 'ready', [[]], { rowCount: 1 }])('migrates as a callback that is 
   await expect(Promise.resolve(value).then(migrate)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
 })
 
-it('refuses a wait that is no boolean', async () => {
+it('refuses a wait option that is not a boolean', async () => {
   await using storage = withoutDatabase()
   await expect(storage.schema.migrate({ wait: 'yes' as never })).rejects.toThrow('wait')
 })

@@ -12,7 +12,7 @@ afterAll(async () => {
   await storage.close()
 })
 
-it('does not take a lease for the last one because a sweep has moved what it found', async () => {
+it('does not report the queue as drained when a sweep has moved the rows that it found', async () => {
   await storage.schema.migrate()
   const client = new pg.Client({ connectionString: databaseUrl() })
   await client.connect()
@@ -22,7 +22,7 @@ it('does not take a lease for the last one because a sweep has moved what it fou
     [`"${schema}"`],
   )
   const definition = String(rows[0]?.definition)
-  // A wait between what the statement sees and its first lock, as a busy server has it by itself.
+  // A delay between the statement's snapshot and its first lock, as happens on a busy server.
   const beforeLocks = /and q\.due_at <= v_now\s+and q\.lease_expires_at is null and q\.losses <= v_trusted/u
   expect(definition).toMatch(beforeLocks)
   await client.query(
@@ -67,7 +67,7 @@ it.each([20, 1])(
   },
 )
 
-it('takes a message that has failed without those behind it, which would have to be given back', async () => {
+it('leases a failed message without those behind it, which might have to be released again', async () => {
   await storage.schema.migrate()
   await storage.inbox.append(messagesOf('k', 30))
   const request = { owner: 'w', limit: 20, leaseMs: 60_000, maxAttempts: 5 }

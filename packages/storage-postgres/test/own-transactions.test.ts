@@ -25,7 +25,7 @@ afterAll(async () => {
   await storage.close()
 })
 
-/** A pool whose only client never gets a statement through from the first on that matches, and whose end is not heard of. */
+/** A pool whose only client drops all statements from the first match on, without the server noticing a disconnect. */
 function vanishingPool(client: pg.Client, last: RegExp): NonNullable<PostgresStorageOptions['pool']> {
   let hasVanished = false
   const query = (statement: { readonly text: string }): Promise<unknown> => {
@@ -112,7 +112,7 @@ it('refuses the id of a message for another topic, for as long as it knows the t
   expect(await outbox.append([first])).toMatchObject([{ status: 'existing' }])
 })
 
-it('leaves the time between the statements of a handler to the handler', async () => {
+it('sets no idle timeout between the statements of a handler', async () => {
   await inbox.append([message()])
   const [leased] = (await inbox.lease(request)).envelopes
   if (leased === undefined) throw new Error('expected a message')
@@ -152,7 +152,7 @@ it('renews leases, leases and settles while more handlers want a transaction tha
   await pool.end()
 })
 
-it('gives the place of a handler that was given up to the next one, also when it never ends', async () => {
+it('passes the slot of an aborted handler to the next one, even if it never ends', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const small = postgresStorage({ pool, schema, listen: false })
   await inbox.append([message(), message(), message()])
@@ -193,7 +193,7 @@ it('gives the place of a handler that was given up to the next one, also when it
   await pool.end()
 })
 
-it('waits no longer for a place among the handlers than for a connection', async () => {
+it('waits no longer for a handler slot than for a connection', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 2000 })
   await inbox.append([message(), message()])
@@ -253,7 +253,7 @@ it('finds a message that is due at a time although its writer was held up beyond
   const at = new Date(Date.now() + 100)
   const held = message({ contractName: 'held', visibility: { at } })
   const writing = inbox.append([held])
-  // Several sweeps after the message would have been due: all that looks for due messages has passed it.
+  // Several sweeps after the message would have been due: every scan for due messages has passed it.
   for (const passedMs = at.getTime() + 900; Date.now() < passedMs;) await round()
   await operator.query('select pg_advisory_unlock(4242)')
   await writing

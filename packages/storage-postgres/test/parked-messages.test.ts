@@ -32,7 +32,7 @@ afterAll(async () => {
 })
 
 it.each([{}, { orderingKey: 'k' }])(
-  'parks a row that is no message, names it, and hands out the others (%j)',
+  'parks and reports an unreadable row, and leases the others (%j)',
   async (over) => {
     await using storage = postgresStorage({ pool, schema, listen: false })
     const { inbox } = storage
@@ -51,7 +51,7 @@ it.each([{}, { orderingKey: 'k' }])(
   },
 )
 
-it('reads a message whose trace is none, without it', async () => {
+it('reads a message with an invalid trace, and omits the trace', async () => {
   await using storage = postgresStorage({ pool, schema, listen: false })
   const written = message()
   await storage.inbox.append([written])
@@ -61,19 +61,22 @@ it('reads a message whose trace is none, without it', async () => {
   expect(envelope?.message.trace).toBeUndefined()
 })
 
-it.each([{}, { orderingKey: 'k' }])('names what it parks for leases that ran out (%j)', async (over) => {
-  await using storage = postgresStorage({ pool, schema, listen: false })
-  const { inbox } = storage
-  const written = message(over)
-  await inbox.append([written])
-  await inbox.lease({ ...request, owner: 'dead', leaseMs: 20 })
-  await eventually(
-    async () => {
-      expect(await inbox.lease({ ...request, maxAttempts: 1 })).toMatchObject({
-        parked: 1,
-        parkedMessages: [{ id: written.id, contractName: 'a', code: 'LEASE_EXPIRED' }],
-      })
-    },
-    { expectation: 'the lease to run out', timeoutMs: 10_000 },
-  )
-})
+it.each([{}, { orderingKey: 'k' }])(
+  'reports the messages that it parks for expired leases (%j)',
+  async (over) => {
+    await using storage = postgresStorage({ pool, schema, listen: false })
+    const { inbox } = storage
+    const written = message(over)
+    await inbox.append([written])
+    await inbox.lease({ ...request, owner: 'dead', leaseMs: 20 })
+    await eventually(
+      async () => {
+        expect(await inbox.lease({ ...request, maxAttempts: 1 })).toMatchObject({
+          parked: 1,
+          parkedMessages: [{ id: written.id, contractName: 'a', code: 'LEASE_EXPIRED' }],
+        })
+      },
+      { expectation: 'the lease to run out', timeoutMs: 10_000 },
+    )
+  },
+)

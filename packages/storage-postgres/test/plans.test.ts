@@ -17,7 +17,7 @@ const held = `update ${queue} set owner = 'worker', generation = 1, lease_expire
 const gone = `insert into "${schema}".owner (owner, session, missed_at) values ('worker', 1, now() - interval '1 min')`
 const leases = `array(select generate_series(${from} + 1, ${from} + 10)), array_fill(1::bigint, '{10}'), 'worker'`
 
-/** Calls that concern ten rows, each after something that is not counted. */
+/** Calls that affect ten rows, each after a setup that is not counted. */
 const calls = [
   ['a lease with few keys', '', `lease_lanes('', 20, 10, 10, 'worker', 60000, 5, 'block', '{}', null, null)`],
   [
@@ -95,12 +95,12 @@ beforeAll(async () => {
   await client.query(`delete from ${queue}`)
   await client.query(`vacuum ${queue}`)
   for (const [, given, call] of calls) await rowsReadBy(given, call)
-  // What reads rows of keys is planned by the first one.
+  // The statements that read keyed rows are planned on their first call.
   await storage.inbox.append(messagesOf('a', 300))
   for (const [, given, call] of calls) await rowsReadBy(given, call)
   await client.query(`delete from ${queue}`)
   for (const key of ['a', 'b', 'c']) await storage.inbox.append(messagesOf(key, 1000))
-  // Each key has a run behind it, and so a row that knows where it is.
+  // Each key has had a run, so it has a lane row with its position.
   const run = { owner: 'worker', limit: 600, leaseMs: 60_000, maxAttempts: 5, maxPerKey: 10 }
   const { envelopes } = await storage.inbox.lease(run)
   await storage.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
@@ -124,7 +124,7 @@ describe.each([
   ['was drained when they were planned', 'select 1'],
   ['was analysed since', `analyze ${queue}, "${schema}".inbox_lane`],
   ['was cleaned up since', `vacuum analyze ${queue}, "${schema}".inbox_lane`],
-])('statements for ten of some thousand rows read few, where the queue %s', (_, statement) => {
+])('statements for ten of several thousand rows read few rows, if the queue %s', (_, statement) => {
   beforeAll(async () => {
     await client.query(statement)
   })

@@ -6,7 +6,7 @@ import { databaseUrl, postgresBinding } from './postgres-fixture.ts'
 const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(u\.lane\) & \d+\)/u
 const locking = /where q\.ctid = any \(array\(select pick\.tid from pick\)\)/u
 
-/** Replaces each place; what does not find its place must not pass for a fault that was noticed. */
+/** Applies each replacement; one that matches nothing must not pass for a detected fault. */
 function replaced(definition: string, place: RegExp, replacement: string): string {
   if (definition.search(place) === -1) throw new Error(`nothing to plant: found no ${String(place)}`)
   return definition.replaceAll(new RegExp(place, 'gu'), replacement)
@@ -38,15 +38,15 @@ function caseWith(titlePart: string, plant: (definition: string) => string): Bou
   return found
 }
 
-it('the checker notices a lease of ordering keys that looks and locks under one snapshot', async () => {
-  // Without the mutex, and with a moment between look and lock that busy servers have by themselves.
+it('the checker notices a lease of ordering keys that reads and locks under one snapshot', async () => {
+  // Without the mutex, and with a delay between read and lock, as happens on busy servers.
   const checker = caseWith('holds with few keys, late commits', (definition) =>
     replaced(replaced(definition, lanes, 'true'), locking, '$& and (select pg_sleep(0.002) is not null)'),
   )
   await expect(checker.run()).rejects.toThrow(/has a run while|before/u)
 }, 300_000)
 
-it('the suite notices a position in an ordering key that does not wait for those who write below it', async () => {
+it('the suite notices a lane position that does not wait for transactions that write below it', async () => {
   const lateCommit = caseWith('does not skip what commits late', (definition) =>
     replaced(replaced(definition, /t\.pending_xid <= v_xmin/u, 'true'), /t\.pending_xid > v_xmin/u, 'false'),
   )

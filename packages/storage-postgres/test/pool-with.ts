@@ -6,7 +6,7 @@ export interface SentStatement {
   readonly text: string
 }
 
-/** The pool, with a function that stands between the store and each client. */
+/** Wraps the pool with a function that intercepts the statements of each client. */
 export function poolWith(
   pool: pg.Pool,
   between: (

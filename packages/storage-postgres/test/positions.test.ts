@@ -2,18 +2,18 @@ import { describe, expect, it } from '@jest/globals'
 import { SafeMark, ScanPositions } from '../src/lease/positions.ts'
 
 describe('the positions of a scan', () => {
-  it('start where an earlier scan came to, after a scan that began when all writers of that time had ended', () => {
+  it('advance to where an earlier scan ended, after a scan that began once all writers of that time had ended', () => {
     const positions = new ScanPositions()
     positions.end(positions.begin(), { value: 100, leased: 100, xid: 10, xmin: 10 })
     expect(positions.start).toBe(0)
-    // The next scan has transaction 12: whoever could write below 100 has a smaller id.
+    // The next scan has transaction 12: any transaction that could write below 100 has a smaller id.
     positions.end(positions.begin(), { value: 200, leased: 100, xid: 12, xmin: 12 })
     expect(positions.start).toBe(0)
     positions.end(positions.begin(), { value: 300, leased: 100, xid: 14, xmin: 14 })
     expect(positions.start).toBe(100)
   })
 
-  it('stay below what a running transaction may still write, and look once more when it has ended', () => {
+  it('stay below what a running transaction may still write, and rescan once it has ended', () => {
     const positions = new ScanPositions()
     for (let scan = 1; scan <= 10; scan += 1) {
       positions.end(positions.begin(), { value: scan * 100, leased: 100, xid: 10 + scan, xmin: 5 })
@@ -45,7 +45,7 @@ describe('the positions of a scan', () => {
     expect(positions.start).toBeLessThan(100_000)
   })
 
-  it('are not taken over from a scan that began before another one came so far', () => {
+  it('are not advanced by a scan that began before another one reached that point', () => {
     const positions = new ScanPositions()
     const slow = positions.begin()
     positions.end(positions.begin(), { value: 500, leased: 500, xid: 20, xmin: 20 })
@@ -56,8 +56,8 @@ describe('the positions of a scan', () => {
   })
 })
 
-describe('a mark of what may live lowest', () => {
-  it('takes the lower of two looks, the second of which saw what late commits left', () => {
+describe('the lower bound on live rows', () => {
+  it('takes the lower of two scans, the second of which saw the rows of late commits', () => {
     const mark = new SafeMark(0)
     mark.advance({ value: 100, xid: 10 }, 5)
     expect(mark.value).toBe(0)

@@ -26,7 +26,7 @@ export async function dropSchema(schema: string, url: string = databaseUrl()): P
   await client.end()
 }
 
-/** What both suites ask of a storage besides its stores. */
+/** What both suites need from a storage besides its stores. */
 interface Opened {
   readonly storage: PostgresStorage
   /** Another storage on the same schema, by the clock of another machine if one is given. */
@@ -38,13 +38,13 @@ interface Opened {
 
 const capabilities = { callersTransactions: true, separateClock: true }
 
-/** Where a storage and the application work, and where its owner does. */
+/** The connections of the storage and the application, and of the schema's owner. */
 export interface Access {
-  /** Of the owner, who migrates; notifications come there. */
+  /** The connection of the owner, who migrates; also used for notifications. */
   readonly owner: string
-  /** Of those who only work. @defaultValue the same */
+  /** The connection of the workers. @defaultValue the same */
   readonly worker?: string
-  /** Lets a worker work with what the owner has made. */
+  /** Grants a worker access to the owner's objects. */
   readonly grant?: (client: pg.Client, schema: string) => Promise<unknown>
 }
 
@@ -94,7 +94,7 @@ function skewedBy(offsetMs: number): Clock {
   return { ...systemClock, now: () => systemClock.now() + offsetMs }
 }
 
-/** The PostgreSQL store, in a fresh schema a fixture. */
+/** The PostgreSQL store, in a fresh schema per fixture. */
 export const postgresBinding = (
   adapter: string,
   accessOf: () => Access = () => ({ owner: databaseUrl() }),

@@ -16,7 +16,7 @@ const message = (orderingKey?: string) => ({
   body: Buffer.from('{}'),
   ...(orderingKey === undefined ? {} : { orderingKey }),
 })
-/** Has the next call count, as it would after ten seconds. */
+/** Expires the cached statistics, as happens after ten seconds. */
 const expire = () => pool.query(`update "${schema}".sleeper set expires_at = now() - interval '1 s'`)
 
 beforeEach(async () => {
@@ -51,7 +51,7 @@ describe('the statistics of a queue', () => {
     expect(told).toBeGreaterThanOrEqual(age)
   })
 
-  it('are asked for by one instance at a time, and last for a while', async () => {
+  it('are computed by one instance at a time, and cached for a while', async () => {
     await using other = another()
     await storage.inbox.append([message()])
     expect(await storage.inbox.queueStatistics?.()).toMatchObject({ awaiting: 1 })
@@ -63,7 +63,7 @@ describe('the statistics of a queue', () => {
     expect(await storage.outbox.queueStatistics?.()).toMatchObject({ awaiting: 0 })
   })
 
-  it('tell the age of what waits behind more than 10 000 delayed messages', async () => {
+  it('report the age of a message behind more than 10 000 delayed messages', async () => {
     await pool.query(
       `insert into "${schema}".inbox_queue (seq, due_at)
        select nextval('"${schema}".inbox_sequence'), now() + interval '1 day' from generate_series(1, 10100)`,

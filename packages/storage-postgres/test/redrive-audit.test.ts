@@ -36,7 +36,7 @@ async function all(records: AsyncIterable<RedriveRecord>): Promise<readonly Redr
   return read
 }
 
-it('gives back what redrives wrote down, in its order and by place and redrive', async () => {
+it('returns the records of redrives in write order, filtered by place and redrive', async () => {
   const many = Array.from({ length: 2300 }, (_, index) => record(index))
   const other = record(1, { redriveId: 'r2', place: 'inbox', outcome: 'ABSORBED', target: 'orders' })
   await storage.redriveAudit.append(many)
@@ -76,7 +76,7 @@ it('finds messages and counts redrives by index, however long it is', async () =
   await client.end()
 })
 
-it('forgets what is old, and nothing else', async () => {
+it('deletes only old records', async () => {
   const place = 'old'
   const old = Array.from({ length: 5200 }, (_, index) => record(index, { place, at: new Date(1000 + index) }))
   const young = record(1, { place })

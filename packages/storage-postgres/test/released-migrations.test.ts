@@ -4,8 +4,8 @@ import { migrations } from '../src/schema/migrations.ts'
 import { namesOf } from '../src/schema/names.ts'
 
 /**
- * Checksums of the statements of every migration that was released. They are installed: a change to one of them reaches
- * nobody who has it, and belongs into the next migration. Add a line with each release that brings one; never edit one.
+ * Checksums of the statements of every released migration. Existing installations never see an edit to one, so changes
+ * belong in the next migration. Add a line for each newly released migration; never edit a line.
  */
 const released: Readonly<Record<number, string>> = {
   1: '149cff95b2d32a756e4a570f0c1de192ff03eaa5cd075c26bbc08e88f01f28ce',

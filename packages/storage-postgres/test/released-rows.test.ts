@@ -37,7 +37,7 @@ afterAll(async () => {
   await dropSchema(schema)
 })
 
-it.each(Object.entries(ids))('absorbs what is delivered again of a message that was %s', async (_, id) => {
+it.each(Object.entries(ids))('deduplicates a redelivery of a message that was %s', async (_, id) => {
   const place = Object.values(ids).indexOf(id) + 1
   const message: NewMessage = {
     id,

@@ -20,7 +20,7 @@ afterAll(async () => {
   await dropSchema(schema)
 })
 
-it('runs in one place at a time, and nobody waits for it', async () => {
+it('runs on one instance at a time, and the others do not wait', async () => {
   const ids = [uuidV7(), uuidV7()]
   await inbox.append(
     ids.map((id) => ({ id, contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })),
@@ -45,7 +45,7 @@ it('runs in one place at a time, and nobody waits for it', async () => {
   expect(await inbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
 })
 
-it('does not read what is too young', async () => {
+it('does not read rows that are still within retention', async () => {
   await using scope = new AsyncDisposableStack()
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (own) => own.end())
   const { outbox, dedup } = scope.use(postgresStorage({ pool, schema, listen: false }))

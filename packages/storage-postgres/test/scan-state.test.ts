@@ -3,7 +3,7 @@ import type { LeasedEnvelope } from '@litebus/core/adapter'
 import type { DecodedLease } from '../src/lease/decode-leased.ts'
 import { ScanState } from '../src/lease/scan-state.ts'
 
-/** A lease of 100 rows up to a sequence, by a database whose clock is as far, with nobody else writing. */
+/** A lease of 100 rows up to a sequence, with the database clock at the same value and no other writers. */
 function leased(sequence: number): DecodedLease {
   return {
     envelopes: Array.from({ length: 100 }, () => ({}) as LeasedEnvelope),
@@ -23,7 +23,7 @@ function leased(sequence: number): DecodedLease {
   }
 }
 
-/** Scans that have come far. */
+/** A state whose scan positions are far advanced. */
 function afterScans(): ScanState {
   const state = new ScanState()
   for (let sequence = 100; sequence <= 1000; sequence += 100) state.learn(state.begin(100), leased(sequence))
@@ -31,11 +31,11 @@ function afterScans(): ScanState {
   return state
 }
 
-describe('what scans have passed', () => {
+describe('the range that scans have passed', () => {
   it.each([
     { name: 'a sequence that has gone back, as after a failover', header: { sequence: 900, now: 2000 } },
     { name: 'a clock that was set back', header: { sequence: 2000, now: 900 } },
-  ])('is walked over again after $name', ({ header }) => {
+  ])('is rescanned after $name', ({ header }) => {
     const state = afterScans()
     const lease = leased(2000)
     state.learn(state.begin(100), { ...lease, header: { ...lease.header, ...header } })
@@ -43,13 +43,13 @@ describe('what scans have passed', () => {
     expect([ready.start, due.start]).toEqual([0, 0])
   })
 
-  it('is walked over again on another server, whose clock and sequence may be ahead', () => {
+  it('is rescanned on another server, whose clock and sequence may be ahead', () => {
     const state = afterScans()
     state.learn(state.begin(100), { ...leased(2000), server: 'another' })
     expect([state.begin(100).ready.start, state.passed.low.value]).toEqual([0, 0])
   })
 
-  it('is not taken over from a scan that began before that', () => {
+  it('is not restored by a scan that began before the reset', () => {
     const state = afterScans()
     const before = state.begin(100)
     state.learn(state.begin(100), leased(10))
@@ -58,7 +58,7 @@ describe('what scans have passed', () => {
     expect(state.begin(100).ready.start).toBe(0)
   })
 
-  it('stands when scans that ran side by side answer in another order', () => {
+  it('is kept when concurrent scans return out of order', () => {
     const state = afterScans()
     const [first, second] = [state.begin(100), state.begin(100)]
     state.learn(second, leased(1200))
@@ -66,7 +66,7 @@ describe('what scans have passed', () => {
     expect(state.begin(100).ready.start).toBeGreaterThan(500)
   })
 
-  it('ends before the first due row that was left, since suspects were looked for only so far', () => {
+  it('ends before the first due row that was left, since the search for suspects stopped there', () => {
     const state = afterScans()
     const lease = leased(1100)
     const header = { ...lease.header, dueTo: 700 }

@@ -106,7 +106,7 @@ describe('the schema manager', () => {
     }
   })
 
-  it('refuses tables of its names that are not its own', async () => {
+  it('refuses foreign tables that have the names of its own', async () => {
     const { schema, storage } = open()
     await sql(`create schema "${schema}"; create table "${schema}".inbox_queue (id int)`)
     await expect(storage.schema.migrate()).rejects.toMatchObject({

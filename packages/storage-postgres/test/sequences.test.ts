@@ -61,7 +61,7 @@ describe('sequences that a switch-over has left behind', () => {
     expect(await storage.inbox.append([message()])).toMatchObject([{ status: 'inserted' }])
   })
 
-  it('include that of the audit of redrives', async () => {
+  it('include the sequence of the redrive audit', async () => {
     const record = { redriveId: 'r', at: new Date(), approver: 'a', reason: 'b', place: 'inbox' }
     const write = (): Promise<void> =>
       storage.redriveAudit.append([
@@ -93,7 +93,7 @@ describe('sequences that a switch-over has left behind', () => {
     }
   })
 
-  it("are explained to a caller's transaction, and spoil no further one", async () => {
+  it("are reported in a caller's transaction, and abort no later one", async () => {
     await reset()
     const client = await pool.connect()
     try {
@@ -115,7 +115,7 @@ describe('sequences that a switch-over has left behind', () => {
     }
   })
 
-  it('are no matter for writers at work while a probe looks', async () => {
+  it('are not falsely reported by a probe during concurrent writes', async () => {
     let isWriting = true
     const writers = Array.from({ length: 2 }, async () => {
       while (isWriting) await storage.outbox.append([message(), message()])

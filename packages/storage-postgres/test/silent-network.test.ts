@@ -42,7 +42,7 @@ async function openLine(max = 2): Promise<Line> {
   return { proxy, pool, storage, [Symbol.asyncDispose]: () => scope.disposeAsync() }
 }
 
-describe('a network that drops packets in silence', () => {
+describe('a network that silently drops packets', () => {
   it('fails every operation of the store as unavailable, the probe too, instead of holding it for ever', async () => {
     await using line = await openLine()
     const { inbox } = line.storage
@@ -60,7 +60,7 @@ describe('a network that drops packets in silence', () => {
     line.proxy.cut()
   })
 
-  it('fails the look at one message as soon as the settle that it follows', async () => {
+  it('times out the lookup of one message as quickly as the settle before it', async () => {
     await using line = await openLine()
     line.proxy.stall()
     await expect(line.storage.inbox.get(uuidV7())).rejects.toThrow(
@@ -70,7 +70,7 @@ describe('a network that drops packets in silence', () => {
     line.proxy.cut()
   })
 
-  it('is got over on a new connection while the dead one stays dead', async () => {
+  it('is recovered from on a new connection while the old one stays dead', async () => {
     await using line = await openLine(1)
     const { inbox } = line.storage
     line.proxy.stallOpen()
@@ -91,7 +91,7 @@ describe('a network that drops packets in silence', () => {
     expect(result).toBe('applied')
   })
 
-  it('lets go of the connection of a transaction that is given up', async () => {
+  it('closes the connection of an aborted transaction', async () => {
     await using line = await openLine(1)
     const { inbox } = line.storage
     await inbox.append([message()])
@@ -120,7 +120,7 @@ describe('a network that drops packets in silence', () => {
 })
 
 describe('a connection that dies between the pool and the store', () => {
-  it('ends no process: somebody listens from the first moment on', async () => {
+  it('does not crash the process: an error listener is attached at checkout', async () => {
     const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
     const unheard: unknown[] = []
     pool.on('acquire', (client) => {
@@ -138,7 +138,7 @@ describe('a connection that dies between the pool and the store', () => {
     expect(unheard).toEqual([])
   })
 
-  it('ends no process either when it dies idle in the pool of the application', async () => {
+  it('does not crash the process when it dies idle in the pool of the application', async () => {
     const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
     await using storage = postgresStorage({ pool, schema, listen: false })
     await storage.inbox.probe()
@@ -148,7 +148,7 @@ describe('a connection that dies between the pool and the store', () => {
 })
 
 describe('transactions', () => {
-  it('keep their connection when what the handler throws is not of the database', async () => {
+  it('keep their connection if the handler throws an error that is not a database error', async () => {
     const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
     await using storage = postgresStorage({ pool, schema, listen: false })
     await storage.inbox.append([message()])

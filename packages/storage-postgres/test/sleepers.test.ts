@@ -30,7 +30,7 @@ afterAll(async () => {
   await listener.end()
 })
 
-/** A process of a role that only works, and looks for one contract. */
+/** A process with a runtime role that polls for one contract. */
 function sleeperFor(contract: string): Sleeper {
   const database = createDatabase({
     pool: workers,
@@ -57,13 +57,13 @@ async function notificationsFor(...contracts: readonly string[]): Promise<number
     await storage.inbox.append([message(contract)])
     await storage.inbox.append([message(contract), message(contract)])
   }
-  // The server sends what was notified before the answer.
+  // The server sends pending notifications before the query's response.
   await listener.query('select 1')
   listener.off('notification', onNotification)
   return count
 }
 
-it('notifies those who sleep of what they look for, and nobody of anything else', async () => {
+it('notifies idle processes only of the messages that they poll for', async () => {
   const one = sleeperFor('one')
   const other = sleeperFor('other')
   expect(await notificationsFor('one', 'other')).toBe(0)

@@ -5,7 +5,7 @@ import { describeWithServices } from '../../../integration-tests/services/descri
 import { postgresStorage } from '../src/index.ts'
 
 await describeWithServices('a writer that has become a standby', ['startPostgresNode'], (services) => {
-  it('is an outage for whatever a processor asks, and keeps no connection of the pool', async () => {
+  it('is an outage for every processor call, and keeps no connection of the pool', async () => {
     await using scope = new AsyncDisposableStack()
     const node = scope.use(await services.startPostgresNode())
     const pool = scope.adopt(new pg.Pool({ connectionString: node.url }), (one) => one.end())

@@ -20,7 +20,7 @@ afterEach(async () => {
 const request = { owner: 'worker', limit: 10, leaseMs: 600_000, maxAttempts: 2 } as const
 const aMessage = () => ({ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })
 
-it('waits for held leases and keeps others waiting for as long as its patience says', async () => {
+it('waits for held leases, and blocks other leases for at most suspectPatienceMs', async () => {
   const clock = manualClock()
   storage = postgresStorage({
     connection: databaseUrl(),
@@ -37,7 +37,7 @@ it('waits for held leases and keeps others waiting for as long as its patience s
   await inbox.append([aMessage()])
   await inbox.lease({ ...request, leaseMs: 1 })
   await outbox.append([aMessage()])
-  // The lease ends by the clock of the database, and is looked for now and then.
+  // The lease expires by the database's clock, and is checked periodically.
   while ((await inbox.lease(request)).withheld !== true) await clock.advance(100)
   await clock.advance(29_999)
   expect(await look(inbox)).toBe(0)
@@ -58,7 +58,7 @@ it.each([
     [undefined, undefined],
     [true, false],
   ],
-])('knows the last suspect of %j', async (keys, more) => {
+])('detects the last suspect of %j', async (keys, more) => {
   storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
   await storage.schema.migrate()
   const { inbox } = storage

@@ -46,7 +46,7 @@ describe('a lease that is over', () => {
     const [own] = messagesOf(undefined, 1)
     const foreign = messagesOf(undefined, 1).map((message) => ({ ...message, contractName: 'b' }))
     await first.inbox.append([...foreign, ...(own === undefined ? [] : [own])])
-    // Both get a due time, that of the foreign one first.
+    // Both get a due time, and the other processor's message is due first.
     for (const { lease } of (await first.inbox.lease(request)).envelopes) await first.inbox.release([lease])
     const filtered = { ...request, contracts: ['a'] }
     expect(idsOf((await first.inbox.lease(filtered)).envelopes)).toEqual([own?.id])

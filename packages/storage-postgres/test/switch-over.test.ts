@@ -36,13 +36,13 @@ describe('a process that runs through a switch-over, after retention has freed t
     await dropSchema(schema)
   })
 
-  it('refuses writes once it has looked for work there', async () => {
+  it('refuses writes once it has polled the new server', async () => {
     await storage.inbox.lease(request)
     await storage.inbox.lease(request).catch(() => undefined)
     await expect(storage.outbox.append(messagesOf('key', 1))).rejects.toThrow('schema.migrate()')
   })
 
-  it('has what it wrote before that found after the migration', async () => {
+  it('has its earlier writes leased after the migration', async () => {
     const written = messagesOf('key', 1)
     await storage.inbox.append(written)
     await storage.schema.migrate()

@@ -28,7 +28,7 @@ afterAll(async () => {
   await storage.close()
 })
 
-/** Waits until the server has nothing to do for a statement any more that its caller has given up. */
+/** Waits until the server has finished a statement that its caller has abandoned. */
 async function untilServerEnded(part: string): Promise<void> {
   await eventually(
     async () => {
@@ -43,7 +43,7 @@ async function untilServerEnded(part: string): Promise<void> {
   )
 }
 
-/** Locks a table, lets the call be given up, and unlocks the table. */
+/** Locks a table, lets the call time out, and unlocks the table. */
 async function givenUpAtLock(table: string, call: () => Promise<unknown>): Promise<void> {
   const locker = await admin.connect()
   await locker.query(`begin; lock table "${schema}".${table} in access exclusive mode`)
@@ -55,14 +55,14 @@ async function givenUpAtLock(table: string, call: () => Promise<unknown>): Promi
   }
 }
 
-it('leases nothing for a call that was given up while it waited for a lock', async () => {
+it('leases nothing for a call that timed out while it waited for a lock', async () => {
   await using impatient = postgresStorage({
     connection: databaseUrl(),
     schema,
     listen: false,
     statementTimeoutMs: 1500,
   })
-  // The first lease sweeps before it takes anything, and would wait for the lock with that.
+  // The first lease call sweeps first, and that sweep would be the one to wait for the lock.
   await impatient.inbox.lease(request)
   await storage.inbox.append([message(), message({ orderingKey: 'k' })])
   await givenUpAtLock('inbox_queue', () => impatient.inbox.lease(request))
@@ -71,7 +71,7 @@ it('leases nothing for a call that was given up while it waited for a lock', asy
   expect(rows).toEqual([])
 })
 
-it('claims no key for a call that was given up while it waited for a lock', async () => {
+it('claims no key for a call that timed out while it waited for a lock', async () => {
   await using impatient = postgresStorage({
     connection: databaseUrl(),
     schema,
@@ -87,7 +87,7 @@ it('claims no key for a call that was given up while it waited for a lock', asyn
 it.each([
   { name: 'lease_ready', over: {} },
   { name: 'lease_lanes', over: { orderingKey: 'k' } },
-])('gives back what $name leased when its answer was lost, and takes it again', async ({ name, over }) => {
+])('releases what $name leased when its response was lost, and leases it again', async ({ name, over }) => {
   let loses = false
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const losing = poolWith(pool, async (statement, send) => {

@@ -36,8 +36,8 @@ describe('faults of the database', () => {
   })
 })
 
-describe('a network that drops packets in silence', () => {
-  it('is told once, within five seconds of the start', async () => {
+describe('a network that silently drops packets', () => {
+  it('is logged once, within five seconds of the start', async () => {
     const clock = manualClock()
     const told: string[] = []
     const logger = { ...silentLogger, warn: (text: string) => told.push(text) }
@@ -51,7 +51,7 @@ describe('a network that drops packets in silence', () => {
     expect(told).toHaveLength(1)
   })
 
-  it('is waited for by a migration with `wait`, which says so once and ends with the storage', async () => {
+  it('is waited for by a migration with `wait`, which logs once and ends when the storage is closed', async () => {
     const clock = manualClock()
     const told: string[] = []
     const logger = { ...silentLogger, warn: (text: string) => told.push(text) }

@@ -51,7 +51,7 @@ it('closes a connection that has become read-only since', async () => {
 })
 
 it.each(['54000', '25P03', '25P04', '57P01', '57P05', '08006', '53300', '55P03', '58030'])(
-  'takes SQLSTATE %s for an outage',
+  'treats SQLSTATE %s as an outage',
   async (state) => {
     await using storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
     await storage.outbox.probe()
@@ -74,8 +74,8 @@ class OlderClient extends pg.Client {}
 Object.assign(OlderClient.prototype, { getTransactionStatus: undefined })
 
 describe.each([
-  ['tells its status', pg.Client],
-  ['does not tell its status', OlderClient],
+  ['exposes its status', pg.Client],
+  ['does not expose its status', OlderClient],
 ])('a connection that the application released within a transaction, and that %s,', (_, Client) => {
   const forget: readonly (readonly [string, (client: pg.PoolClient) => Promise<unknown>])[] = [
     ['an open one', (client) => client.query('begin; insert into orders values (1)')],
@@ -88,7 +88,7 @@ describe.each([
       },
     ],
   ]
-  it.each(forget)('is closed with %s, and swallows nothing', async (_, leave) => {
+  it.each(forget)('is closed with %s, and no write is lost in it', async (_, leave) => {
     const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1, Client })
     const warnings: string[] = []
     const logger = { ...silentLogger, warn: (text: string) => warnings.push(text) }

@@ -4,7 +4,7 @@ import pg from 'pg'
 import { postgresStorage } from '../src/index.ts'
 import { databaseUrl, freshSchema } from './postgres-fixture.ts'
 
-it('lets whoever waits for its connection go on outside of its trace', async () => {
+it('runs the next waiter for its connection outside its trace', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
   await using storage = postgresStorage({ pool, schema: freshSchema(), listen: false })
   const traces = new AsyncLocalStorage<string>()

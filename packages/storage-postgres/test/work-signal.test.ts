@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import { Wakers } from '../src/signal/wakers.ts'
 
-/** How long a wait lasts, by the clock that it moves on. */
+/** The duration of a wait, measured by advancing the clock. */
 async function lengthOf(wakers: Wakers, clock: ManualClock, maxWaitMs: number): Promise<number> {
   const startedMs = clock.monotonic()
   const state = { isOver: false }
@@ -13,7 +13,7 @@ async function lengthOf(wakers: Wakers, clock: ManualClock, maxWaitMs: number): 
   return clock.monotonic() - startedMs
 }
 
-it('lets a processor look again soon when work came during its look, and another one looked afterwards', async () => {
+it('makes a processor poll again soon if work arrived during its poll and another one polled afterwards', async () => {
   const clock = manualClock()
   const wakers = new Wakers(clock)
   wakers.seen()
@@ -22,7 +22,7 @@ it('lets a processor look again soon when work came during its look, and another
   expect(await lengthOf(wakers, clock, 10_000)).toBeLessThan(10)
 })
 
-it('lets everybody sleep for as long as they want to once nothing has come for a while', async () => {
+it('lets all processors wait their full interval once no work has arrived for a while', async () => {
   const clock = manualClock()
   const wakers = new Wakers(clock)
   wakers.raise()

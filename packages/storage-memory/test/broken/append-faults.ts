@@ -22,14 +22,14 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ['append: gives back every field of the metadata'],
   },
   {
-    name: 'answers receipts in any order',
+    name: 'returns receipts in any order',
     damage: (store) => ({
       append: async (messages, options) => (await store.append(messages, options)).toReversed(),
     }),
     foundBy: ['append: answers the receipt of each slot in order'],
   },
   {
-    name: 'does not know that an id names a send',
+    name: 'ignores the idNamesSend flag',
     damage: (store) => ({
       append: (messages, options) =>
         store.append(
@@ -89,7 +89,7 @@ export const appendFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'knows ids of the other axis',
+    name: 'shares ids with the other axis',
     damage(store, shared) {
       const seen = notedMap<AppendResult>(shared, 'seen')
       return {
@@ -121,7 +121,7 @@ export const appendFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'takes no empty batch',
+    name: 'rejects an empty batch',
     damage: (store) => ({
       append: (messages, options) =>
         messages.length === 0 ? Promise.reject(new Error('empty')) : store.append(messages, options),
@@ -129,7 +129,7 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ['append: answers nothing for an empty batch'],
   },
   {
-    name: 'believes that an id is new each time',
+    name: 'assumes that every id is new',
     damage: (store) => ({
       append: (messages, options) =>
         store.append(
@@ -204,7 +204,7 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ["caller's transaction: sees what it has written itself"],
   },
   {
-    name: 'takes one contract for another',
+    name: 'confuses contracts',
     damage: (store) => ({
       append: (messages, options) =>
         store.append(

@@ -12,7 +12,7 @@ export interface Shared {
   readonly notes: Map<string, unknown>
   /** Envelopes that were leased and not settled, in every store of the fixture. */
   readonly leased: Map<string, LeasedEnvelope>
-  /** Opens another pair, unbroken, on the same data. */
+  /** Opens another pair of stores, without the fault, on the same data. */
   another(): Promise<StorePair>
 }
 
@@ -83,7 +83,7 @@ export function changingRequests(change: (request: LeaseRequest) => LeaseRequest
   return (store) => ({ lease: (request) => store.lease(change(request)) })
 }
 
-/** Gives back what a fault does not want, as if it had not been leased. */
+/** Releases the envelopes that a fault filters out, as if they had not been leased. */
 export function keepingOnly(
   choose: (envelopes: readonly LeasedEnvelope[], shared: Shared) => readonly LeasedEnvelope[],
 ): BrokenStore['damage'] {

@@ -17,10 +17,10 @@ export function damagedDedup(fixture: DedupFixture, { damage }: BrokenDedup): De
   return { ...fixture, store: wrap(fixture.store), another: async () => wrap(await fixture.another()) }
 }
 
-/** Every one of them. */
+/** All faulty dedup stores. */
 export const dedupFaults: readonly BrokenDedup[] = [
   {
-    name: 'gives every key to everybody',
+    name: 'grants every claim',
     damage: (store) => ({
       claim: async (key, leaseMs) => ({ ...(await store.claim(key, leaseMs)), state: 'claimed' }),
     }),
@@ -52,7 +52,7 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'counts all generations as one',
+    name: 'ignores generations',
     damage: (store, seen) => ({
       async claim(key, leaseMs) {
         const claim = await store.claim(key, leaseMs)
@@ -70,7 +70,7 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'gives nothing back',
+    name: 'never releases a claim',
     damage: () => ({ release: () => Promise.resolve() }),
     foundBy: [
       'claims: frees a key at once that is given back, under a new generation',
@@ -78,7 +78,7 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'takes any key and lease',
+    name: 'accepts any key and lease time',
     damage: (store) => ({
       claim: (key, leaseMs) =>
         key === '' || !(leaseMs > 0)
@@ -116,7 +116,7 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'refuses a completion that comes again',
+    name: 'refuses a repeated completion',
     damage: (store, seen) => ({
       async complete(key, generation, options) {
         if (seen.has(`${key}/${generation}`)) return 'leaseLost'
@@ -140,7 +140,7 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'waits for work that was given up',
+    name: 'waits for aborted work',
     damage: (store) => ({
       completeInTransaction: (held, work) => store.completeInTransaction(held, work),
     }),
@@ -149,14 +149,14 @@ export const dedupFaults: readonly BrokenDedup[] = [
     ],
   },
   {
-    name: 'forgets everything at a retention',
+    name: 'deletes every key during retention',
     damage: (store) => ({
       runRetention: (request) => store.runRetention({ ...request, dedupRetentionMs: 0 }),
     }),
     foundBy: ['retention: forgets what was completed long enough ago, and nothing younger'],
   },
   {
-    name: 'never forgets anything',
+    name: 'never deletes a key',
     damage: () => ({ runRetention: () => Promise.resolve(0) }),
     foundBy: [
       'retention: forgets claims that nobody has taken up, and none that is held',

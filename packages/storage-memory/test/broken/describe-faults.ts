@@ -8,18 +8,18 @@ interface Broken {
   readonly foundBy: readonly string[]
 }
 
-/** A suite with what is broken on purpose, to show that each of its cases can fail. */
+/** A suite with deliberately broken implementations, to show that each of its cases can fail. */
 export interface FaultySuite<B extends Broken> {
   /** What the suite is for. */
   readonly subject: string
   readonly faults: readonly B[]
-  /** The suite on something sound. */
+  /** The suite on a correct implementation. */
   readonly sound: BoundSuite
-  /** The suite on something with a fault. */
+  /** The suite on a faulty implementation. */
   readonly broken: (fault: B) => BoundSuite
 }
 
-/** Tests that every fault is found by the cases that are named for it, and that no case cannot fail. */
+/** Tests that every fault is detected by the cases listed for it, and that every case can fail. */
 export function describeFaults<B extends Broken>({ subject, faults, sound, broken }: FaultySuite<B>): void {
   describe(`a ${subject} with one fault`, () => {
     it.each(faults.flatMap((fault) => fault.foundBy.map((title) => ({ name: fault.name, title, fault }))))(
@@ -39,7 +39,7 @@ export function describeFaults<B extends Broken>({ subject, faults, sound, broke
       expect(sound.cases.map(({ title }) => title).filter((title) => !found.has(title))).toEqual([])
     })
 
-    it('lists what the memory store cannot be asked', () => {
+    it('lists the cases that do not apply to the memory store', () => {
       expect(new Set(sound.ruledOut.map(({ capability }) => capability))).toEqual(new Set(['separateClock']))
     })
   })

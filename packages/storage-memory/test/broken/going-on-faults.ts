@@ -1,10 +1,10 @@
 import { boundedDelayMs, type SettleOutcome } from '@litebus/core/adapter'
 import { noted, without, type BrokenStore } from './broken-store.ts'
 
-/** Stores that stop, or keep quiet, where they should go on. */
+/** Stores that stall, or fail to report what they did. */
 export const goingOnFaults: readonly BrokenStore[] = [
   {
-    name: 'keeps the turn of a producer that gave up',
+    name: 'keeps the key lock of a producer that aborted',
     damage: (store, shared) => ({
       append(messages, options) {
         const isLost = noted<string>(shared, 'turn')
@@ -18,7 +18,7 @@ export const goingOnFaults: readonly BrokenStore[] = [
     foundBy: ['ordering: keeps no key for a producer that rolled back while it waited for its turn'],
   },
   {
-    name: 'never comes to a delay that is no number',
+    name: 'never makes a message due whose delay is not a number',
     damage: (store) => ({
       settle: (outcomes, options) =>
         store.settle(
@@ -33,7 +33,7 @@ export const goingOnFaults: readonly BrokenStore[] = [
     foundBy: ['settle: takes a delay that is no number for none, and goes on leasing'],
   },
   {
-    name: 'parks in silence',
+    name: 'parks without reporting it',
     damage: (store) => ({ lease: async (request) => ({ ...(await store.lease(request)), parked: 0 }) }),
     foundBy: ['suspects: tells of what a lease call parked also when it goes on to a suspect'],
   },
@@ -45,7 +45,7 @@ export const goingOnFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'takes null for nothing',
+    name: 'treats null options as absent',
     damage: (store) => ({ requeue: (filter, options) => store.requeue(filter, options ?? undefined) }),
     foundBy: ['administration: refuses arguments that are missing, and lists of nothing'],
   },

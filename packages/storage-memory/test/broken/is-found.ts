@@ -1,6 +1,6 @@
 import type { BoundCase } from '@litebus/conformance'
 
-/** A case that neither passes nor fails in time waits for something that never comes, which is a failure too. */
+/** A case that hangs until the timeout counts as failed too. */
 export async function isFound(entry: BoundCase): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<boolean>((resolve) => {

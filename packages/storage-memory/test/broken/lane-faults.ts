@@ -67,12 +67,12 @@ export const laneFaults: readonly BrokenStore[] = [
     foundBy: ['ordering: scopes keys to their tenant'],
   },
   {
-    name: 'gives runs in any order',
+    name: 'returns runs in any order',
     damage: changingLeases((envelopes) => envelopes.toReversed()),
     foundBy: ['ordering: keeps the order of commits where producers of a key take turns'],
   },
   {
-    name: 'knows one policy for dead letters of a key',
+    name: 'supports only one policy for dead letters of a key',
     damage: changingRequests((request) => without(request, 'onKeyDeadLetter')),
     foundBy: [
       'ordering: parks what waits behind a dead letter where the policy says so',
@@ -80,7 +80,7 @@ export const laneFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'looks at the same keys again and again',
+    name: 'rescans the same keys repeatedly',
     damage: (store) => ({
       async lease(request) {
         const { retryScheduled } = await store.statusCounts()
@@ -90,7 +90,7 @@ export const laneFaults: readonly BrokenStore[] = [
     foundBy: ['turns of keys: does not starve 50 healthy keys behind 300 that retry'],
   },
   {
-    name: 'stays with the key it began with',
+    name: 'never moves past its first key',
     damage: keepingOnly((envelopes, shared) => {
       const first = noted<string>(shared, 'first')
       if (first.size === 0) first.add(envelopes[0]?.message.orderingKey ?? '')
@@ -100,7 +100,7 @@ export const laneFaults: readonly BrokenStore[] = [
     foundBy: ['turns of keys: gives every key its turn while one has a long backlog'],
   },
   {
-    name: 'gives up the search for a key that can go on',
+    name: 'stops searching before it finds an available key',
     damage: (store) => ({
       async lease(request) {
         const { awaiting } = await store.statusCounts()
@@ -113,7 +113,7 @@ export const laneFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'leaves to their leases what stands behind a dead letter',
+    name: 'waits for lease expiry of rows behind a dead letter',
     damage: (store) => ({
       async lease(request) {
         const { parked } = await store.statusCounts()
@@ -123,7 +123,7 @@ export const laneFaults: readonly BrokenStore[] = [
     foundBy: ['ordering: parks what a dead process held behind a dead letter, too'],
   },
   {
-    name: 'goes on where it stood, whatever was written since',
+    name: 'resumes at its cursor and misses later writes behind it',
     damage(store, shared) {
       const looked = noted<string>(shared, 'looked')
       return {

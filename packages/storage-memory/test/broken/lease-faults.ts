@@ -20,7 +20,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     foundBy: ['lease: gives at most the limit, oldest first, and tells that there is more'],
   },
   {
-    name: 'gives what another worker holds',
+    name: 'leases messages that another worker holds',
     damage(store, shared) {
       return {
         async lease(request) {
@@ -101,7 +101,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     foundBy: ['lease: takes only the contracts that were asked for, and leaves the rest to others'],
   },
   {
-    name: 'answers any request',
+    name: 'accepts invalid requests',
     damage: (store) => ({
       async lease(request) {
         try {
@@ -115,7 +115,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     foundBy: ['lease: refuses a request that makes no sense'],
   },
   {
-    name: 'prefers what has failed',
+    name: 'prefers failed messages',
     damage: keepingOnly((envelopes) => {
       const retries = envelopes.filter(({ attempt }) => attempt > 1)
       return retries.length > 0 ? retries : envelopes
@@ -184,7 +184,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'takes a released suspect for harmless',
+    name: 'clears the suspect state on release',
     damage: changingLeases((envelopes) => envelopes.map((envelope) => ({ ...envelope, suspect: false }))),
     foundBy: [
       'suspects: keeps a released suspect apart, because it has not run to an end',
@@ -192,7 +192,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'never parks what ends its process',
+    name: 'never parks a message that crashes its process',
     damage: changingRequests((request) => ({
       ...request,
       maxAttempts: Math.max(request.maxAttempts, 0) * 1000,
@@ -222,7 +222,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'asks again and again for a suspect that cannot run',
+    name: 'keeps polling for a suspect that cannot run',
     damage: (store) => ({
       async lease(request) {
         const batch = await store.lease(request)

@@ -7,7 +7,7 @@ import { without, type BrokenStore, type Store } from './broken-store.ts'
 /** Stores that settle or administer wrongly. */
 export const otherFaults: readonly BrokenStore[] = [
   {
-    name: 'waits for work that was given up',
+    name: 'waits for aborted work',
     damage: (store) => ({
       completeInTransaction: (lease, work) => store.completeInTransaction(lease, work),
     }),
@@ -54,7 +54,7 @@ export const otherFaults: readonly BrokenStore[] = [
     foundBy: ['settle: never leases again what has succeeded or is parked'],
   },
   {
-    name: 'gives leases back as failures',
+    name: 'counts releases as failures',
     damage: (store) => ({
       async release(leases) {
         await store.settle(
@@ -86,12 +86,12 @@ export const otherFaults: readonly BrokenStore[] = [
     foundBy: ['requeue: touches only what the filter names and the limit allows'],
   },
   {
-    name: 'begins every page at the beginning',
+    name: 'ignores the page cursor',
     damage: (store) => ({ query: (query) => store.query(without(query, 'after')) }),
     foundBy: ['query: pages through everything in the order of the writes, each message once'],
   },
   {
-    name: 'finds whatever was asked for',
+    name: 'ignores query filters',
     damage: (store) => ({
       query: () => store.query({}),
       get: async () => (await store.get(uuidV7())) ?? aRecord(store),
@@ -99,7 +99,7 @@ export const otherFaults: readonly BrokenStore[] = [
     foundBy: ['query: narrows by every field of the filter', 'query: knows no message under an unknown id'],
   },
   {
-    name: 'takes everything for waiting',
+    name: 'counts every message as awaiting',
     damage: (store) => ({
       async query(query) {
         const page = await store.query(query)
@@ -109,7 +109,7 @@ export const otherFaults: readonly BrokenStore[] = [
     foundBy: ['query: tells where each message stands'],
   },
   {
-    name: 'purges everything without a question',
+    name: 'purges everything without confirmation',
     damage: (store) => ({ purge: () => store.purge({}, { all: true }) }),
     foundBy: [
       'purge: asks for a confirmation before it deletes everything',
@@ -117,7 +117,7 @@ export const otherFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'reads over what it does not understand',
+    name: 'ignores invalid filters and arguments',
     damage: (store) => ({
       query: (query) => store.query(query).catch(() => store.query({})),
       get: (id) => store.get(id).catch(() => undefined),
@@ -129,14 +129,14 @@ export const otherFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'takes a missing value of a filter for everybody',
+    name: 'treats an undefined filter value as matching everything',
     damage: (store) => ({
       purge: (filter, options) => store.purge(definedOptions(filter), definedOptions(options ?? {})),
     }),
     foundBy: ['administration: moves and deletes nothing by a filter whose value turned out missing'],
   },
   {
-    name: 'knows ids in lower case only',
+    name: 'finds only lower-case ids',
     damage: (store) => ({
       get: (id) => (id === id.toLowerCase() ? store.get(id) : Promise.resolve(undefined)),
     }),
@@ -161,7 +161,7 @@ export const otherFaults: readonly BrokenStore[] = [
     foundBy: ['schema: has the schema that it expects, and can be used'],
   },
   {
-    name: 'sleeps for as long as it was told',
+    name: 'always waits for the full timeout',
     damage: () => ({ waitForWork: () => new Promise(() => undefined) }),
     foundBy: [
       'work signal: ends a wait at once when the signal aborts',

@@ -6,7 +6,7 @@ import { filterSql, where } from './filter-sql.ts'
 /** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000
 
-/** Deletes messages that are not leased, in portions of one transaction each. */
+/** Deletes messages that are not leased, in batches of one transaction each. */
 export async function purge(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },

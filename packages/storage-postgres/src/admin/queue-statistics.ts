@@ -35,7 +35,7 @@ export async function queueStatistics(
   if (isDue !== 'true') return known == null ? undefined : (JSON.parse(known) as StatusCounts)
   const counts = await count(database, axis)
   await database.run(
-    'keep the queue statistics',
+    'store the queue statistics',
     `update ${sleeper} set contracts = array[$2] where id = $1`,
     [id, JSON.stringify(counts)],
   )
@@ -95,8 +95,8 @@ function someBlockedKeys(dead: string): string {
 }
 
 /**
- * Estimates the oldest ready row where the head of the queue has none, as behind many delayed messages. No index has only
- * ready rows, so short ranges are sampled, each a quarter further from the end of the queue than the one before.
+ * Estimates the oldest ready row where the head of the queue has none, as behind many delayed messages. No index has
+ * only ready rows, so short ranges are sampled, each a quarter further from the end of the queue than the one before.
  */
 function sampledFirst(queue: string): string {
   return `(select min(r.seq)

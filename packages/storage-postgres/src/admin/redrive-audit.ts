@@ -25,7 +25,7 @@ export function createRedriveAudit(
   { redrive }: Names,
   ready: (run: Run) => Promise<void>,
 ): RedriveAudit {
-  const doing = 'write down a redrive'
+  const doing = 'record a redrive'
   const readSchema: Run = (text, values) => database.read('read the schema', text, values)
   return {
     async append(records) {
@@ -60,7 +60,7 @@ export function createRedriveAudit(
         values.push(value)
         conditions.push(condition.replace('?', `$${String(values.length)}`))
       }
-      // Only what was asked for, so that an index can serve it.
+      // Add only the given conditions, so that an index can serve the query.
       add('redrive_id = ?::text', redriveId)
       add('place = ?::text', place)
       add('message_id = any (?::text[])', messageIds === undefined ? undefined : textArray(messageIds))
@@ -95,7 +95,7 @@ export function createRedriveAudit(
       for (;;) {
         // Ids follow write order, so the oldest rows come first, apart from clock skew between writers.
         const rows = await database.run(
-          'forget old redrives',
+          'delete old redrive records',
           `delete from ${redrive} where id in (
             select o.id from (select id, at from ${redrive} order by id limit ${String(portion)}) o
             where o.at < $1::timestamptz)

@@ -3,7 +3,7 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { isLeased } from './filter-sql.ts'
 
-/** Counts by state, from the narrow tables only; what succeeded is history and not counted. */
+/** Counts by state, from the narrow tables only; succeeded messages are not counted. */
 export async function statusCounts(database: Database, axis: AxisNames): Promise<StatusCounts> {
   const [row] = await database.read(
     'count messages',

@@ -7,7 +7,7 @@ import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
 /** Maximum identities locked individually; more would crowd the server's lock table. */
 const lockLimit = 1000
 
-/** Bodies travel as one value, which the protocol bounds. */
+/** All bodies are sent as one value, whose size the protocol limits. */
 const batchBytes = 512 * 1024 * 1024
 
 /** A call of one of the functions that append. */
@@ -109,7 +109,10 @@ export function locksOf(message: NewMessage): number {
   return (isGiven(message) ? 1 : 0) + (message.idempotency === undefined ? 0 : 1)
 }
 
-/** An id that the writer has just made does not repeat; derived and given ones do by design, whatever their version. */
+/**
+ * Whether an id may repeat. Freshly generated ids do not; derived and caller-supplied ones may, whatever their UUID
+ * version.
+ */
 function isGiven({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true
 }

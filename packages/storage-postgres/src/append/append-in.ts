@@ -18,7 +18,7 @@ import type { PendingLimit } from './pending-limit.ts'
 /** Where messages are written. */
 export interface AppendTarget extends CheckedServer {
   readonly database: Database
-  /** Refuses a schema that this package does not know, through the given connection. */
+  /** Checks the schema on the given connection, and rejects if this package does not support it. */
   readonly ready: (run: Run) => Promise<void>
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
@@ -137,7 +137,7 @@ function contextWithin(
   }
 }
 
-/** Takes back what an append has written, if the condition holds. */
+/** SQL that deletes the rows of an append, if the condition holds. */
 function undoSql(axis: AxisNames, condition: string, furtherColumns = ''): string {
   return `with m as (
     delete from ${axis.message} m where m.id = any ($1::uuid[]) and ${condition} returning m.seq

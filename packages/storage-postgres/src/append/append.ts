@@ -19,13 +19,13 @@ import { refuseSequenceBehind, SequenceBehindError } from '../schema/sequences.t
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
 import { keyScopeOf, meet, readKnown, type KnownMessages } from './known-messages.ts'
 
-/** Evaluates an expression that writes, and answers its text. */
+/** Evaluates a SQL expression that writes, and returns its value as text. */
 export type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
 
-/** What an append works with. */
+/** Dependencies of an append. */
 export interface AppendContext {
   readonly axis: AxisNames
-  /** Reads. */
+  /** Runs a read-only statement. */
   readonly run: Run
   /** Evaluates an expression that writes; see {@link WriteHow}. */
   readonly write: Write
@@ -36,7 +36,7 @@ export interface AppendContext {
   readonly undo: (ids: readonly string[]) => Promise<void>
 }
 
-/** How a batch is best written where it has a transaction of its own. */
+/** Chooses how to write a batch that has its own transaction. */
 export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneStatementIfNew' | 'steps' {
   if (messages.length <= 1) return 'oneStatement'
   return isLarge(messages) ? 'steps' : 'oneStatementIfNew'
@@ -82,7 +82,7 @@ export async function append(
   return results.filter((result) => result !== undefined)
 }
 
-/** Writes or decides some slots, and adds the ids of what it writes to `written`. */
+/** Inserts the given slots or resolves them as duplicates, and adds the inserted ids to `written`. */
 async function writeSlots(progress: Progress, slots: readonly number[], written: string[]): Promise<void> {
   const { context, messages, results } = progress
   let open = slots
@@ -103,8 +103,8 @@ async function writeSlots(progress: Progress, slots: readonly number[], written:
 }
 
 /**
- * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate by its
- * key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
+ * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate
+ * by its key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
  */
 function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
   let run: number[] = []
@@ -165,7 +165,7 @@ interface Progress {
   readonly results: (AppendResult | undefined)[]
 }
 
-/** Writes what is new among some slots, and answers the ids. */
+/** Inserts the new messages among the given slots, and returns their ids. */
 async function insert({ context, messages, results }: Progress, slots: readonly number[]): Promise<string[]> {
   const { axis, write } = context
   const batch = slots.map((slot) => messages[slot]).filter((message) => message !== undefined)
@@ -194,7 +194,7 @@ function call(write: Write, axis: AxisNames, { name, values }: AppendCall): Prom
   return write(`${axis.fn(name)}(${placeholders[values.length] ?? ''})`, values, { marks })
 }
 
-/** `$1, $2, …` by their number: no function takes more. */
+/** Placeholder lists (`$1, $2, …`) indexed by argument count; no function takes more. */
 const placeholders: readonly string[] = Array.from({ length: 20 }, (_, count) =>
   Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
 )

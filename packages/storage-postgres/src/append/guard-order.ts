@@ -5,7 +5,7 @@ import type { Write } from './append.ts'
 /** What is known about the server that is written to. */
 export interface CheckedServer {
   readonly axis: AxisNames
-  /** For each axis, the start time of the server on which its sequence was last found in order. */
+  /** For each axis, the start time of the server on which its sequence was last verified. */
   readonly checkedServers: Record<Axis, string>
 }
 

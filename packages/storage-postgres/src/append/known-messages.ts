@@ -4,7 +4,7 @@ import type { Run } from '../database/database.ts'
 import { decodeMetadataIfAny, decodeTrace } from '../database/metadata.ts'
 import type { AxisNames } from '../schema/names.ts'
 
-/** What the ids and keys of some messages point at. */
+/** The stored messages that have the ids or keys of a batch. */
 export interface KnownMessages {
   readonly byId: ReadonlyMap<string, Known>
   /** By {@link keyScopeOf}. */

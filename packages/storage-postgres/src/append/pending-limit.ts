@@ -2,7 +2,7 @@ import { assertRoom } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 
-/** The count is asked for again after this. */
+/** How long a row count is cached. */
 const freshMs = 1000
 
 /** Refuses writes while too many rows wait. */
@@ -18,7 +18,7 @@ export interface PendingLimit {
   admit(run: Run, count: number): Promise<void> | undefined
 }
 
-/** Builds the limit of an axis: the rows counted last, and what this process has written since. */
+/** Creates the limit of an axis. It checks the last row count plus this process's writes since then. */
 export function createPendingLimit(
   parts: { readonly axis: AxisNames; readonly monotonic: () => number },
   limit: number,

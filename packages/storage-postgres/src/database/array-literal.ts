@@ -1,4 +1,4 @@
-/** An array of numbers, truths or ids as PostgreSQL reads it: they need no quotes. */
+/** Formats a PostgreSQL array literal of numbers, booleans or ids, which need no quotes. */
 export function plainArray(values: readonly (string | number | boolean)[]): string {
   return `{${values.join(',')}}`
 }

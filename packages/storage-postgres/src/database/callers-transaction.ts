@@ -10,7 +10,7 @@ import { sqlStateOf, translateError } from './translate-error.ts'
 
 const refusal =
   'expected a client with an open transaction (run BEGIN on it first), found one without: the message would be ' +
-  'stored whatever becomes of the rest'
+  'stored even if the other writes fail'
 
 /**
  * The caller's transaction as of the start of a call. A caller that does not await the call may end the transaction
@@ -20,14 +20,15 @@ export interface HeldTransaction {
   /**
    * Runs a statement that writes nothing.
    *
-   * @throws HeldTransactionEnded when a library takes no statement in the transaction any more.
+   * @throws HeldTransactionEnded when a library no longer accepts statements in the transaction.
    */
   readonly run: Run
   /**
-   * Runs a statement that writes, and answers its value.
+   * Runs a statement that writes, and returns its value.
    *
    * @throws HeldTransactionEnded when the transaction has ended; nothing was written then.
-   * @throws HeldTransactionUnknown when an earlier write has not kept the id and the client is busy; likewise.
+   * @throws HeldTransactionUnknown when the client is busy and no earlier write recorded the transaction id; nothing
+   * was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** Has to be called at the end of the call. */
@@ -35,8 +36,8 @@ export interface HeldTransaction {
 }
 
 /**
- * Builds a statement of one row that writes only if a condition holds. Its first column is null where it does not, else text;
- * further columns come behind it.
+ * Builds a one-row statement that writes only if a condition holds. Its first column is text, or null if the condition
+ * is false; `furtherColumns` follow it.
  */
 export type GuardedText = (condition: string, furtherColumns: string) => string
 
@@ -48,7 +49,7 @@ export function evaluate(expression: string): GuardedText {
       : `select case when ${condition} then ${expression} end${furtherColumns}`
 }
 
-/** What else belongs to a write. */
+/** Options of a write. */
 export interface WriteHow {
   /**
    * Marks the transaction so that a later write can recognize it, whatever else the client is doing by then. Adds about
@@ -57,14 +58,14 @@ export interface WriteHow {
   readonly marks?: boolean
 }
 
-/** The held transaction is no longer there; never seen outside. */
+/** The held transaction has ended. Internal only. */
 export class HeldTransactionEnded extends Error {
   /** The transaction id; undefined if a commit would not prove that this call's part was committed too. */
   readonly transactionId: string | undefined
-  /** It is being ended now: the server may need a moment to know how. */
+  /** The commit or rollback is in progress, so the server may not know the outcome yet. */
   readonly isEnding: boolean
 
-  /** Keeps the id, by which the server knows what became of it. */
+  /** Stores the transaction id, with which the outcome can be queried. */
   constructor(transactionId: string | undefined, { isEnding = false }: { readonly isEnding?: boolean } = {}) {
     super('the transaction has ended')
     this.transactionId = transactionId
@@ -77,7 +78,7 @@ export class HeldTransactionUnknown extends Error {}
 
 /** How a transaction is held. */
 export interface HoldOptions {
-  /** What is done in it, for errors. */
+  /** Description of the operation, for error messages. */
   readonly doing: string
   /** The first statement is a write that is sent before anything is awaited. */
   readonly atOnce: boolean
@@ -134,7 +135,7 @@ export function holdTransaction(
     hasMark = true
     return newMark()
   }
-  // Libraries refuse late statements, or run them outside of the transaction that they say is open.
+  // Libraries reject late statements, or run them outside the transaction that they report as open.
   const isWhole = !(client instanceof LibraryClient) || client.isCommittedWhole()
   const watch = client instanceof LibraryClient ? client.watchSavepoints() : undefined
   const isRolledBack = (): boolean => watch?.isRolledBack() === true
@@ -178,7 +179,7 @@ export function holdTransaction(
       const { condition, fate, transactionId } = known
       const [row] = await send(textOf(condition, `, ${fate}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // Where the session cannot be asked any more, the commit decides, as it does behind a pooler.
+          // If the session can no longer be queried, the transaction's outcome decides, as it does behind a pooler.
           return error.readAfterwards(`select null, ${fate}`).then((row) => [row ?? [null, 'shared']])
         throw endedIfRefused(error, known)
       })
@@ -197,10 +198,10 @@ export function holdTransaction(
   }
 }
 
-/** What a call leaves in its transaction. */
+/** A marker that a call sets in its transaction. */
 interface Mark {
   readonly text: string
-  /** SQL of columns that leave it there; the first two tell transaction and session. */
+  /** SQL columns that set the marker; the first two are the transaction id and the backend pid. */
   readonly columns: string
 }
 
@@ -219,7 +220,7 @@ function newMark(): Mark {
 function guardOf({ text }: Mark, [id, session]: readonly unknown[] = []): Guard {
   if (!isNumber(id) || !isNumber(session)) {
     throw new InvalidOperationError(
-      'expected a client of pg as transaction, found one that answers rows in another form; nothing was written',
+      'expected a client of pg as transaction, found one that returns rows in another format; nothing was written',
     )
   }
   const isSame = `coalesce(pg_current_xact_id_if_assigned()::text = '${id}', false)`

@@ -5,15 +5,15 @@ import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
 
 /** How a client is taken from a pool. */
 export interface CheckOutOptions {
-  /** What it is for, for the error. */
+  /** Description of the operation, for error messages. */
   readonly doing: string
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Receives a warning when the first connection is slow. */
   readonly logger: Logger
   /** Milliseconds to wait for a free client and for its connection. */
   readonly limitMs: number
-  /** Hears of the loss of the connection, from the first moment on. */
+  /** Called if the connection is lost; attached as soon as the client is checked out. */
   readonly onError: (error: Error) => void
 }
 
@@ -21,7 +21,7 @@ export interface CheckOutOptions {
  * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
  * promise: a connection lost in between would emit an unhandled error and crash the process.
  *
- * @throws StoreUnavailableError when there is none in time; a client that comes late goes back at once.
+ * @throws StoreUnavailableError on timeout; a client that arrives later is released at once.
  */
 export function checkOut(
   pool: PostgresPool,
@@ -45,7 +45,7 @@ export function checkOut(
       timer.cancel()
       silence?.cancel()
       if (client !== undefined) connected.add(pool)
-      if (client === undefined) reject(error ?? new Error('the pool answered no client'))
+      if (client === undefined) reject(error ?? new Error('the pool returned no client'))
       else if (late) giveBack(client)
       else {
         client.on('error', onError)
@@ -56,7 +56,7 @@ export function checkOut(
 }
 
 const silent = 'PostgreSQL does not answer yet: check its address, the network, and the size of the pool'
-/** Pools that have given a client. */
+/** Pools that have connected at least once. */
 const connected = new WeakSet<PostgresPool>()
 
 const outside = AsyncLocalStorage.snapshot()

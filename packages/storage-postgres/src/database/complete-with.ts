@@ -3,12 +3,12 @@ import { isMarked, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
-/** Ends a transaction whose lease was lost; never seen outside. */
+/** Rolls back a transaction whose lease was lost. Internal only. */
 class LeaseLost extends Error {}
 
 /** Work of the application that is completed in its own transaction. */
 export interface CompletedWork {
-  /** For messages of errors. */
+  /** Description of the operation, for error messages. */
   readonly doing: string
   /** The work. */
   readonly work: (transaction: PostgresTransaction) => Promise<void>
@@ -17,19 +17,19 @@ export interface CompletedWork {
    * transaction, the completion would commit independently of the handler's work.
    */
   readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
-  /** Gives the work up. */
+  /** Aborts the work. */
   readonly signal?: AbortSignal | undefined
 }
 
 /**
  * Runs work and completion in one transaction. The fenced completion comes last, so that the row is not locked while
- * the work runs and a lost lease takes everything back.
+ * the work runs and a lost lease rolls everything back.
  */
 export async function completeWith(
   database: Database,
   { doing, work, complete, signal }: CompletedWork,
 ): Promise<'applied' | 'leaseLost'> {
-  // What the work throws is the handler's own; only what the store does itself is translated.
+  // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
   let whatAborted = (error: unknown): unknown => error
   try {
@@ -70,7 +70,9 @@ async function isOpen(run: Run): Promise<boolean> {
   }
 }
 
-/** True if a statement failed because an earlier error aborted the transaction. That earlier error decides on a retry. */
+/**
+ * True if a statement failed because an earlier error aborted the transaction. That earlier error decides on a retry.
+ */
 function isOfAborted(error: unknown): boolean {
   return sqlStateOf(error) === '25P02' || sqlStateOf(causeOf(error)) === '25P02'
 }

@@ -25,7 +25,7 @@ export interface Database {
     work: (run: Run, lent: LentTransaction) => Promise<T>,
     signal?: AbortSignal,
   ): Promise<T>
-  /** Runs one statement with whatever isolation level is the default: reads that decide nothing. */
+  /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /**
    * SQL that is true until the caller's timeout and raises an error after it. `run` times out only on the client, so a
@@ -37,22 +37,22 @@ export interface Database {
    * that the server ends the transaction of a vanished client, whose lock would keep others from leasing the message.
    */
   readonly endsWhenIdle: string
-  /** The default isolation level of sessions was found to be another one. */
+  /** Records that the default isolation level of sessions is not READ COMMITTED. */
   expectOtherIsolation(): void
 }
 
 const begin = 'begin isolation level read committed'
 /** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
 const longestIdleMs = 10_000
-/* Ends with the transaction: work of the application may end it and begin another one, and this one is not that. */
+/* A transaction-local marker: application work may end the transaction and begin another, which will not have it. */
 const beginMarked = `${begin}; set local litebus.work = 'open'`
 
 /** Whether the transaction in which a statement runs is the one that {@link Database.transactionOf} has begun. */
 export const isMarked = "current_setting('litebus.work', true) = 'open'"
 
-/** Builds the access to a pool. */
+/** Creates the {@link Database} of a pool. */
 export function createDatabase(source: ConnectionSource): Database {
-  // Whether single statements find READ COMMITTED by default; otherwise each needs BEGIN and COMMIT around it.
+  // Whether the default isolation level is READ COMMITTED; otherwise each statement needs BEGIN and COMMIT around it.
   let readCommitted = true
   const limitMs = Math.ceil(source.statementTimeoutMs)
   const idleMs = String(Math.min(limitMs, longestIdleMs))
@@ -75,7 +75,7 @@ export function createDatabase(source: ConnectionSource): Database {
     transactionOf(doing, work, signal) {
       if (places.takesAll) {
         warn(
-          'pool of one connection: a transactional handler keeps it from leases, renewals and its own other writes; raise max',
+          'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
       }
       const inConnection = (connection: OwnConnection): ReturnType<typeof work> => {
@@ -85,7 +85,9 @@ export function createDatabase(source: ConnectionSource): Database {
         if (signal?.aborted === true) onAbort()
         signal?.addEventListener('abort', onAbort, { once: true })
         const lent = lendTransaction(connection.client, () => {
-          warn('statement of a handler refused: its transaction had ended; await all that a handler starts')
+          warn(
+            'statement of a handler refused: its transaction had ended; await everything that a handler starts',
+          )
         })
         return inTransaction(connection, beginMarked, (run) => work(run, lent)).finally(() => {
           lent.settled()

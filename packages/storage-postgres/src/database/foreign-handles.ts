@@ -1,16 +1,16 @@
-/** A value of which nothing is known. */
+/** An object of unknown type. */
 type Handle = Readonly<Record<PropertyKey, unknown>>
 
 /** A library whose transactions are no clients of `pg`. */
 interface Library {
   readonly name: string
-  /** Told by what its objects have, not by `instanceof`: there may be several copies of it. */
+  /** Detects its objects by their members, not by `instanceof`: several copies of the library may be loaded. */
   readonly isOf: (handle: Handle) => boolean
-  /** What is to be passed. */
+  /** What to pass instead, for the error message. */
   readonly instead: string
 }
 
-/** The stores that take what a library calls a transaction. */
+/** Advice that names the stores for a library's transactions. */
 const storesOf = (name: string, entry: string): string =>
   `its transaction to the stores of ${name}(storage), from @litebus/storage-postgres/${entry}`
 
@@ -76,8 +76,8 @@ const libraries: readonly Library[] = [
 ]
 
 /**
- * Says why a handle is no client of `pg`, and what to pass instead. Many libraries have a `query` too, which would write
- * the message and then fail over the form of the answer.
+ * Explains why a handle is not a `pg` client, and what to pass instead. Many libraries also have a `query` method,
+ * which would write the message and then fail on the result format.
  */
 export function handleFault(handle: unknown): string | undefined {
   if ((typeof handle !== 'object' && typeof handle !== 'function') || handle === null) {
@@ -94,7 +94,7 @@ export function handleFault(handle: unknown): string | undefined {
     : 'expected a client of pg as transaction, found another value: pass the client on which BEGIN was run'
 }
 
-/** Told by what clients of `pg` have and others have not. */
+/** Detects a `pg` client by members that other clients lack. */
 export function isClientOfPg(handle: object): boolean {
   const known = handle as Handle
   return typeof known['readyForQuery'] === 'boolean' && has(known, 'query')

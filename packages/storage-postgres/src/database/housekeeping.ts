@@ -4,9 +4,11 @@ import type { Database } from './database.ts'
 
 /** The storage's background queries, which `pg` instrumentation should not record. */
 export interface Housekeeping {
-  /** Where it is measured. */
+  /** The telemetry in use. */
   readonly telemetry: Telemetry
-  /** The access to the pool for it; {@link Database.transactionOf} is work of the application, and recorded. */
+  /**
+   * Database access for background queries. {@link Database.transactionOf} runs application work and is still recorded.
+   */
   readonly database: Database
   /** Starts long-running work on a dedicated connection, unrecorded. */
   apart<T>(work: () => T): T
@@ -14,7 +16,7 @@ export interface Housekeeping {
   recordedBy(telemetry: Telemetry): void
 }
 
-/** Starts with the telemetry that the storage was given. */
+/** Creates the housekeeping, initially with the storage's own telemetry. */
 export function createHousekeeping(database: Database, given: Telemetry): Housekeeping {
   let telemetry = given
   return {

@@ -6,15 +6,15 @@ import { outcomeOfTransaction } from './transaction-outcome.ts'
 
 /** A call that came too late for its transaction. */
 interface LateCall<T> {
-  /** For messages of errors. */
+  /** Description of the operation, for error messages. */
   readonly doing: string
-  /** Does it all in a transaction of the store's own. */
+  /** Repeats the whole call in a transaction of the store's own. */
   readonly again: () => Promise<T>
-  /** What is dropped with a transaction that was rolled back. */
+  /** What to report as dropped if the transaction was rolled back. */
   readonly dropped: Pick<GivenUpMessage, 'messageId' | 'place' | 'count'>
 }
 
-/** Decides what becomes of calls whose caller has ended the transaction without waiting for them. */
+/** Handles calls whose caller ended the transaction without awaiting them. */
 export interface LateCalls {
   /**
    * Runs the call late if its transaction committed, and drops it if the transaction rolled back.
@@ -26,7 +26,7 @@ export interface LateCalls {
   isCommitted(ended: HeldTransactionEnded, doing: string, fields: LogFields): Promise<boolean>
 }
 
-/** What these decisions are made with. */
+/** Dependencies of {@link createLateCalls}. */
 export interface LateCallParts {
   readonly database: Database
   readonly clock: Clock

@@ -3,15 +3,17 @@ import type { PostgresTransaction } from './postgres-client.ts'
 import { statement, type Row } from './statement.ts'
 import { sqlStateOf } from './translate-error.ts'
 
-/** A statement that came after the end of the handler whose transaction it was meant for. */
+/** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {
-  /** Reads in the session of the transaction, once that was committed or rolled back; undefined where that cannot be read any more. */
+  /**
+   * Runs a query in the transaction's session after its commit or rollback; undefined if that is no longer possible.
+   */
   readonly readAfterwards: (text: string) => Promise<Row | undefined>
 
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor(readAfterwards: (text: string) => Promise<Row | undefined>) {
     super(
-      'expected a statement before the end of the handler that was given this transaction, found one after it: await all that a handler starts, also where a part of it fails (Promise.allSettled). Nothing was run',
+      'expected a statement before the end of the handler that was given this transaction, found one after it: await everything that a handler starts, even if part of it fails (Promise.allSettled). Nothing was run',
     )
     this.readAfterwards = readAfterwards
   }
@@ -19,9 +21,9 @@ export class LentTransactionOver extends InvalidOperationError {
 
 /** The client of one of the store's own transactions, for as long as a handler runs. */
 export interface LentTransaction {
-  /** What the handler gets: the client, until it is taken back. */
+  /** The client given to the handler; usable until `takeBack`. */
   readonly client: PostgresTransaction
-  /** The last error of a statement other than that an earlier one had aborted the transaction. */
+  /** The last statement error, ignoring "transaction is aborted" errors (25P02). */
   readonly failure: () => unknown
   /**
    * Revokes the client after waiting for its running statements. If the handler succeeded, statements chained to those
@@ -92,7 +94,7 @@ export function lendTransaction(client: PostgresTransaction, onLate: () => void)
   }
 }
 
-/** Answers in the way of the call: a promise, a callback, or an object that runs as a statement itself. */
+/** Reports the error in the style of the call: by promise, by callback, or to a submittable such as a cursor. */
 function refuse(values: readonly unknown[], error: Error): unknown {
   const [first] = values
   const callback = values.find((value) => typeof value === 'function')
@@ -109,7 +111,7 @@ function refuse(values: readonly unknown[], error: Error): unknown {
   return Promise.reject(error)
 }
 
-/** Not by instanceof: a client can be given another implementation. */
+/** Avoids `instanceof`: a client can be configured with another Promise implementation. */
 function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as { readonly then?: unknown } | undefined)?.then === 'function'
 }
@@ -118,7 +120,7 @@ interface Submittable {
   handleError(error: Error, connection: undefined): void
 }
 
-/** Such as those of `pg-cursor` and `pg-query-stream`. */
+/** Whether a query object submits itself, like those of `pg-cursor` and `pg-query-stream`. */
 function isSubmittable(value: unknown): value is Submittable {
   const { submit, handleError } = (value ?? {}) as {
     readonly submit?: unknown

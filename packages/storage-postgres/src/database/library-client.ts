@@ -2,24 +2,24 @@ import { textArray } from './array-literal.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from './postgres-client.ts'
 import type { SavepointWatch } from './savepoint-watch.ts'
 
-/** The library takes no statement in this transaction any more, or not yet. Never seen outside. */
+/** The library no longer accepts statements in this transaction, or does not yet. Internal only. */
 export class LibraryTransactionOver extends Error {
-  /** Keeps what the library said. */
+  /** Wraps the library's error. */
   constructor(cause: unknown) {
     super('the library refuses a statement in this transaction', { cause })
   }
 }
 
-/** Sends one statement in the transaction of a library, before it returns, and answers rows with a property a column. */
+/** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
 
 /**
- * The open transaction of a library as the storage uses it. Each column of what is sent has a name of its own and is
- * text, since libraries give rows as objects and parse what they know.
+ * Adapts a library's open transaction for the storage. Every selected column must be text with a unique name, since
+ * libraries return rows as objects and parse the types they know.
  */
 export class LibraryClient implements PostgresTransaction {
   readonly #run: RunInLibrary
-  /** Whether the commit of the transaction will say that what is written by this handle now was committed. */
+  /** Whether a commit of the transaction proves that what this handle writes now was committed. */
   readonly isCommittedWhole: () => boolean
   /** Follows the savepoints for a call that begins now, where the library needs that. */
   readonly watchSavepoints: () => SavepointWatch | undefined
@@ -56,7 +56,7 @@ export class LibraryClient implements PostgresTransaction {
   }
 }
 
-/** Arrays travel as text: each library has its own idea of them. */
+/** Arrays are sent as text literals, since each library encodes them differently. */
 function valueOf(value: unknown): unknown {
   if (value === undefined) return null
   return Array.isArray(value) ? textArray(value as readonly (string | null)[]) : value
@@ -68,7 +68,7 @@ function textOf(value: unknown): unknown {
 
 const mostErrors = 20
 
-/** The answer of the server within an error of a library, which keeps it in one of several places. */
+/** Extracts the server's error from a library's error; libraries nest it under different properties. */
 function serverErrorOf(error: unknown): unknown {
   const errors = [error]
   for (const found of errors) {
@@ -76,7 +76,7 @@ function serverErrorOf(error: unknown): unknown {
     const { code, severity, originalCode, cause, original, parent, meta, driverAdapterError } =
       found as Readonly<Record<string, unknown>>
     if (typeof severity === 'string' && typeof code === 'string') return found
-    // Prisma keeps no more than the state: here, or as the code of what its engine says.
+    // Prisma keeps only the SQLSTATE: in `originalCode`, or in `meta.code` for errors of its engine.
     const { code: engineCode } = (meta ?? {}) as { readonly code?: unknown }
     const state = [originalCode, engineCode].find(
       (one) => typeof one === 'string' && /^[0-9A-Z]{5}$/.test(one),

@@ -1,7 +1,7 @@
 import type { TraceContext } from '@litebus/core'
 import type { MessageMetadata } from '@litebus/core/adapter'
 
-/** What is stored as one text because nothing selects by it. */
+/** Fields stored in one text column, because no query filters on them. */
 type Metadata = Pick<
   MessageMetadata,
   'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
@@ -27,9 +27,9 @@ export function encodeMetadata(message: MessageMetadata): string | null {
 }
 
 /**
- * Reads it back.
+ * Parses stored metadata.
  *
- * @throws SyntaxError when it is none.
+ * @throws SyntaxError when the text is not a JSON object.
  */
 export function decodeMetadata(text: string): Metadata {
   const metadata: unknown = JSON.parse(text)
@@ -46,13 +46,13 @@ export function decodeMetadataIfAny(text: string): Metadata {
   }
 }
 
-/** Reads what many messages in a row have in common only once. */
+/** Creates a parser that reuses its result for consecutive messages with the same metadata. */
 export function createMetadataReader(): (text: string) => Metadata {
   let last: { readonly text: string; readonly metadata: Metadata } | undefined
   return (text) => {
     if (last?.text === text) return last.metadata
     const metadata = decodeMetadata(text)
-    // Headers are an object of their own, which the code of a handler could change.
+    // Do not share metadata with headers: a handler could mutate that object.
     last = metadata.headers === undefined ? { text, metadata } : undefined
     return metadata
   }
@@ -63,7 +63,7 @@ export function encodeTrace({ trace }: MessageMetadata): string | null {
   return trace === undefined ? null : JSON.stringify(trace)
 }
 
-/** Reads it back. A message is worth more than its trace: one that cannot be read is left out. */
+/** Parses a stored trace context. An unreadable one is omitted, so that the message can still be read. */
 export function decodeTrace(text: string | null | undefined): TraceContext | undefined {
   if (text == null) return undefined
   try {

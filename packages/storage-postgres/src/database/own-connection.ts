@@ -10,21 +10,21 @@ import { endsConnection, sqlStateOf, translateError } from './translate-error.ts
 export interface ConnectionSource {
   /** The pool. */
   readonly pool: PostgresPool
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
   /** Milliseconds to wait for a connection. */
   readonly connectTimeoutMs: number
   /** Milliseconds to wait for the answer to one statement of the store's own. */
   readonly statementTimeoutMs: number
-  /** Hears of connections that do not come, or that the application left in a state of no use. */
+  /** Logs slow connections, and connections that the application released in an unusable state. */
   readonly logger: Logger
 }
 
 /** One connection of the pool while the store uses it. */
 export interface OwnConnection {
-  /** For statements of the application, which nothing here bounds. */
+  /** The raw client, for application statements; they have no timeout. */
   readonly client: PostgresTransaction
-  /** Runs one statement of the store's own, bounded in time. */
+  /** Runs one statement of the store's own, with a timeout. */
   readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
   /** Closes the connection at once, whatever runs on it; the server rolls back what was open. */
   breakOff(reason: Error): void
@@ -67,7 +67,7 @@ async function checkOutIdle(
 
 /**
  * Takes a connection for `work` and gives it back. One that broke, or did not answer in time, is closed instead: its
- * statement may still run, and a network that drops packets would swallow the next one too.
+ * statement may still run, and a network that drops packets would lose the next one too.
  */
 export async function withConnection<T>(
   source: ConnectionSource,
@@ -77,7 +77,7 @@ export async function withConnection<T>(
   const { clock, statementTimeoutMs } = source
   let broken: Error | undefined
   let isOut = true
-  // The loss of the connection is an answer to the running statement too.
+  // Only recorded here: a lost connection also rejects the running statement.
   const onError = (error: Error): void => {
     broken = error
   }
@@ -96,7 +96,7 @@ export async function withConnection<T>(
   }
   const onLate = (): Error => {
     const error = new StoreUnavailableError(
-      `expected to ${doing}, found no answer of PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed`,
+      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed`,
     )
     breakOff(error)
     return error

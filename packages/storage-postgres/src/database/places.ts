@@ -6,27 +6,27 @@ export interface Places {
   /** Whether such work leaves no connection to the rest. */
   readonly takesAll: boolean
   /**
-   * Runs work as soon as there is a place, in the order of the calls.
+   * Runs work as soon as a slot is free, in the order of the calls.
    *
-   * @throws StoreUnavailableError when there is none in time.
+   * @throws StoreUnavailableError when no slot is free in time.
    */
   within<T>(doing: string, work: () => Promise<T>): Promise<T>
 }
 
-/** How many places there are, and how long one is waited for. */
+/** Options of {@link createPlaces}. */
 export interface PlacesOptions {
-  /** The pool whose connections they stand for. */
+  /** The pool, whose size determines the number of slots. */
   readonly pool: PostgresPool
-  /** Time. */
+  /** The clock. */
   readonly clock: Clock
-  /** Milliseconds to wait for a place. */
+  /** Milliseconds to wait for a slot. */
   readonly limitMs: number
 }
 
 /** Connections that handlers leave to the store, whose own statements take milliseconds and can share one. */
 const leftFree = 1
 
-/** Starts with all of them free. */
+/** Creates the semaphore with all slots free. */
 export function createPlaces({ pool, clock, limitMs }: PlacesOptions): Places {
   let free = placesOf(pool)
   const takesAll = free === 1 && sizeOf(pool) === 1
@@ -71,7 +71,9 @@ export function createPlaces({ pool, clock, limitMs }: PlacesOptions): Places {
   }
 }
 
-/** No limit if the pool does not report its size. `pg` also accepts a numeric string, as from an environment variable. */
+/**
+ * No limit if the pool does not report its size. `pg` also accepts a numeric string, as from an environment variable.
+ */
 function placesOf(pool: PostgresPool): number {
   const size = sizeOf(pool)
   return size > 0 ? Math.max(1, size - leftFree) : Infinity

@@ -6,13 +6,13 @@ export interface PostgresQuery {
   values: unknown[]
   /** Rows come as arrays. */
   rowMode: 'array'
-  /** Leaves values as the protocol brought them, whatever parsers the application has set. */
+  /** Returns values unparsed, whatever parsers the application has set. */
   types: { getTypeParser(id: number, format?: string): (value: unknown) => unknown }
   /** Result columns in binary format. */
   binary?: boolean
 }
 
-/** What a statement brought. */
+/** The result of a statement. */
 export interface PostgresResult {
   /** The rows. */
   rows: unknown[][]
@@ -32,7 +32,7 @@ export interface PostgresTransaction {
   ): Promise<{ rows: Record<string, unknown>[]; rowCount: number | null }>
   /** Runs one statement of this package. */
   query(query: PostgresQuery): Promise<PostgresResult>
-  /** `I` idle, `T` in a transaction, `E` in a failed one; asked where present, to spare a round trip. */
+  /** `I` idle, `T` in a transaction, `E` in a failed one; used if present, to save a round trip. */
   getTransactionStatus?(): string | null
 }
 
@@ -49,12 +49,12 @@ export interface PostgresPoolClient extends PostgresTransaction {
 /** A pool of connections; `pg.Pool` is one. */
 export interface PostgresPool {
   /**
-   * Checks a client out. With a callback and not a promise, so that the loss of the connection is listened for from
-   * the first moment on.
+   * Checks a client out. Takes a callback instead of returning a promise, so that an error listener can be attached
+   * before the connection can fail.
    */
   connect(callback: (error: Error | undefined, client: PostgresPoolClient | undefined) => void): void
   /** Listens for the loss of idle connections, which would otherwise end the process. */
   on?(event: 'error', listener: (error: Error) => void): unknown
-  /** How many listen already. */
+  /** Number of registered listeners. */
   listenerCount?(event: 'error'): number
 }

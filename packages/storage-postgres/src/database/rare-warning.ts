@@ -1,6 +1,6 @@
 import type { Clock, LogFields, Logger } from '@litebus/core'
 
-/** Logs a warning about code of the application that may run at every message. */
+/** Logs a rate-limited warning about application code that may run for every message. */
 export type RareWarning = (text: string, fields?: LogFields) => void
 
 const pauseMs = 60_000

@@ -1,4 +1,4 @@
-/** Follows the savepoints of a transaction for one call, where the mark of the call cannot tell what became of them. */
+/** Tracks a transaction's savepoints during one call, for cases where the call's marker cannot reveal a rollback. */
 export interface SavepointWatch {
   /** Whether a savepoint that was open when the call began has been rolled back. */
   isRolledBack(): boolean
@@ -9,7 +9,7 @@ export interface SavepointWatch {
 /** Listeners of the calls that are under way, by transaction. */
 const listeners = new Map<unknown, Set<(event: string) => void>>()
 
-/** Tells the watches of a transaction what its library does in it. */
+/** Passes a library's event or statement to the watches of its transaction. */
 export function notifyWatches(transaction: unknown, event: unknown): void {
   if (typeof event !== 'string') return
   for (const listener of listeners.get(transaction) ?? []) listener(event)

@@ -3,10 +3,10 @@ import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
 /** One row; every value is text or null. Bodies are text too, see {@link statement}. */
 export type Row = readonly (string | null)[]
 
-/** Runs a statement and answers its rows. */
+/** Runs a statement and returns its rows. */
 export type Run = (text: string, values: readonly unknown[]) => Promise<readonly Row[]>
 
-/** What a statement brought. */
+/** The result of a statement. */
 export interface StatementResult {
   /** The rows. */
   readonly rows: readonly Row[]
@@ -16,7 +16,10 @@ export interface StatementResult {
 
 const asReceived = { getTypeParser: () => (value: unknown) => value }
 
-/** Runs one statement on a client, or several without values, of which the last one answers. Values are never parsed by the driver: applications change its parsers. */
+/**
+ * Runs one statement on a client, or several without values, in which case the last result is returned. Values are
+ * never parsed by the driver: applications change its parsers.
+ */
 export async function statement(
   client: PostgresTransaction,
   text: string,

@@ -2,21 +2,21 @@ import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { Database } from './database.ts'
 
-/** How long a transaction that is being ended is asked for, and how often. */
+/** How long to poll a transaction that is ending, and at which interval. */
 const longestEndMs = 5000
 const pauseMs = 50
 
-/** A transaction of somebody else. */
+/** An application's transaction, identified by its id. */
 export interface NamedTransaction {
   /** Its id. */
   readonly transactionId: string
-  /** Whether its end is under way, and worth waiting for. */
+  /** Whether its commit or rollback is in progress, so that the outcome is worth waiting for. */
   readonly isEnding: boolean
-  /** What it is for, for errors. */
+  /** Description of the operation, for error messages. */
   readonly doing: string
 }
 
-/** Asks the server what became of a transaction: `committed`, `aborted`, `in progress`, or null when it is forgotten. */
+/** Queries a transaction's status: `committed`, `aborted`, `in progress`, or null if the server no longer knows it. */
 export async function outcomeOfTransaction(
   { database, clock }: { readonly database: Pick<Database, 'read'>; readonly clock: Clock },
   { transactionId, isEnding, doing }: NamedTransaction,

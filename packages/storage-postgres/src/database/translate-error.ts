@@ -9,26 +9,27 @@ import { asAfterSwitchOver, SequenceBehindError } from '../schema/sequences.ts'
 
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
-/** Codes and classes under which the database cannot work now, with what they mean. */
+/** SQLSTATE codes and classes that mean that the database is unavailable, with their descriptions. */
 const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['08', 'the connection failed'],
   // A standby refuses a statement that names an unlogged table before it notices that the statement writes.
-  ['0A000', 'the server does not support the statement, as a read-only standby does not'],
+  ['0A000', 'the server does not support the statement; it may be a read-only standby'],
   ['28', 'the database refused the login'],
   ['3D000', 'the database does not exist'],
   ['3F000', `the schema does not exist: ${migrateFirst}`],
   ['25006', 'the database is read-only'],
   ['25P03', 'the transaction was idle too long'],
-  ['25P04', 'the transaction took longer than transaction_timeout of the server lets it'],
+  ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
   ['40', 'the transaction was rolled back because of a conflict'],
-  ['42501', 'the role lacks a right'],
+  ['42501', 'the role lacks a privilege'],
   ['42P01', `a table of the schema is missing: ${migrateFirst}`],
   ['42703', `a column of the schema is missing: ${migrateFirst}`],
   ['42883', `a function of the schema is missing: ${migrateFirst}`],
   ['42804', 'the schema is of another version'],
   ['53', 'the database has run out of a resource'],
-  // Such as a server that accepts no writes to avoid wraparound. What a value could reach is refused before it is sent.
-  ['54000', 'the database has reached a limit of its own'],
+  // Such as a server that accepts no writes to avoid wraparound. Values that could exceed a limit are rejected before
+  // they are sent.
+  ['54000', 'the database has reached an internal limit'],
   ['55006', 'an object is in use'],
   ['55P03', 'a lock was not available in time'],
   ['57P05', 'the session was idle for too long'],
@@ -40,8 +41,8 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
 ]
 
 /**
- * Whether a connection is of no use after an error of the server: it has been ended, or it leads to a server that is
- * read-only, as the old one is after a failover.
+ * Whether a server error makes its connection unusable: it was terminated, or the server is read-only, like the old
+ * primary after a failover.
  */
 export function endsConnection(state: string): boolean {
   return /^(?:08...|0A000|25006|25P0[34]|57P0[1-5])$/.test(state)
@@ -55,8 +56,8 @@ export function sqlStateOf(error: unknown): string | undefined {
 }
 
 /**
- * Turns what the driver or the server threw into what the port promises. Anything that is not an answer of the
- * server is a matter of the connection.
+ * Translates driver and server errors into the store's documented errors. An error without a SQLSTATE counts as a
+ * connection failure.
  */
 export function translateError(error: unknown, doing: string): unknown {
   if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
@@ -95,9 +96,9 @@ export function translateError(error: unknown, doing: string): unknown {
   return error
 }
 
-/** Such as `ECONNREFUSED` with the address that refused. */
+/** The system error code and address, such as `ECONNREFUSED` with the address that refused. */
 function systemCode(error: object): string {
-  // Of several addresses of one name each has an error of its own.
+  // A host name with several addresses yields one error per address.
   const { errors } = error as { readonly errors?: unknown }
   const first: unknown = Array.isArray(errors) ? errors[0] : undefined
   const { code, address, port, hostname } = (
@@ -109,7 +110,9 @@ function systemCode(error: object): string {
   return ` (${code} ${place}${typeof port === 'number' ? `:${String(port)}` : ''})`
 }
 
-/** Explains what no caller can have caused: a position that is taken, or an id that was said to be new. */
+/**
+ * Translates unique violations that are not the caller's fault: a sequence number in use, or a collision of a new id.
+ */
 function takenBy(error: object): unknown {
   const { constraint } = error as { readonly constraint?: unknown }
   if (typeof constraint !== 'string') return undefined

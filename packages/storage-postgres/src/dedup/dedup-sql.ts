@@ -26,15 +26,15 @@ union all select case when d.ended_at is null then 'inProgress' else 'completed'
   from ${names.dedup} d where d.key = $1::text and not exists (select from taken) and not exists (select from made)`
 }
 
-/** Records that the work of a claim is done, now or before. */
+/** Marks a claim as completed; idempotent. */
 export function completeSql(names: Names): string {
   return `update ${names.dedup} d set expires_at = null, ended_at = coalesce(d.ended_at, clock_timestamp())
   where d.key = $1::text and d.generation = $2::bigint returning 1::text`
 }
 
 /**
- * The same in a transaction that may have ended meanwhile: answers `*` when it was recorded, `-` when the claim was lost, and
- * null without writing anything where the condition, which tells that it is still that transaction, does not hold.
+ * Completes a claim in a transaction that may have ended. Returns `*` if recorded and `-` if the claim was lost.
+ * Returns null and writes nothing if `condition`, which identifies the transaction, is false.
  */
 export function completeWithinSql(names: Names, condition: string, furtherColumns = ''): string {
   return `with c as (
@@ -43,12 +43,12 @@ export function completeWithinSql(names: Names, condition: string, furtherColumn
 ) select case when ${condition} then case when exists (select from c) then '*' else '-' end end${furtherColumns}`
 }
 
-/** Gives a claim back that was not completed. */
+/** Releases a claim that was not completed. */
 export function releaseSql(names: Names): string {
   return `delete from ${names.dedup} d where d.key = $1::text and d.generation = $2::bigint and d.ended_at is null`
 }
 
-/** Forgets what ended long ago, oldest first: what is being used is skipped. */
+/** Deletes keys past their retention, oldest first; locked rows are skipped. */
 export function retentionSql(names: Names): string {
   return `with f as (
   delete from ${names.dedup} d where d.key = any (array(

@@ -13,13 +13,13 @@ import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { Names } from '../schema/names.ts'
 import { claimSql, completeSql, completeWithinSql, releaseSql, retentionSql } from './dedup-sql.ts'
 
-/** What the dedup store is made of. */
+/** Dependencies of the dedup store. */
 export interface DedupParts {
   readonly database: Database
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly names: Names
-  /** Refuses a schema that this package does not know; asks the database only until it was found to be right. */
+  /** Rejects if this package does not support the schema; queries only until the check has passed. */
   readonly ready: (run: Run) => Promise<void>
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
@@ -28,7 +28,7 @@ export interface DedupParts {
   readonly check: (run: Run) => Promise<void>
 }
 
-/** Builds the dedup store. Each operation is one statement, and the clock of the database decides. */
+/** Builds the dedup store. Each operation is one statement, and uses the database's clock. */
 export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransaction> {
   const { database, maintenance, names } = parts
   const readSchema: Run = (text, values) => database.read('read the schema', text, values)

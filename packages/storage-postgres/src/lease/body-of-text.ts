@@ -1,13 +1,13 @@
 import type { StoredMessage } from '@litebus/core'
 import type { Mutable } from '@litebus/core/adapter'
 
-/** When the bytes of a body are made that came as text. */
+/** When a body received as text is converted to bytes. */
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 
 /**
  * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created lazily,
- * since creating them costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids the
- * getter's cost.
+ * since creating them costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids
+ * the getter's cost.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,
@@ -19,7 +19,8 @@ export function withBody(
   }
   if (bodies === 'madeAtOnce') {
     const { id, contractName, contractVersion, createdAt } = fields
-    // Without the text: both of them would be held, and moved by the garbage collector, until the message is settled.
+    // Omit the text, or both forms would be retained, and copied by the garbage collector, until the message is
+    // settled.
     return { id, contractName, contractVersion, createdAt, body: Buffer.from(received, 'utf8') }
   }
   const message = { ...fields, text: received }

@@ -5,7 +5,7 @@ import { createMetadataReader, decodeMetadata, decodeTrace } from '../database/m
 import type { UnreadableRow } from './parked-messages.ts'
 import { withBody, type BodiesAre } from './body-of-text.ts'
 
-/** Header of a lease call, as the functions write it; fields that a function does not know are absent. */
+/** Header of a lease call, as the functions write it; each function sets only some of the fields. */
 interface LeaseHeader {
   readonly generation: number
   readonly sequence?: number
@@ -33,7 +33,7 @@ interface LeaseHeader {
   readonly filledBy?: string | null
 }
 
-/** Leased rows and the header that closes them. */
+/** The decoded result of a lease call: its rows and the trailing header. */
 export interface DecodedLease {
   readonly envelopes: LeasedEnvelope[]
   /** Rows that were found by due time. */
@@ -43,13 +43,13 @@ export interface DecodedLease {
   /** Highest sequence among the others. */
   readonly readyMax: number
   readonly header: LeaseHeader
-  /** Leased rows that are no messages: written by something else, or in the format of a newer version. */
+  /** Leased rows that cannot be decoded: written by another program, or in the format of a newer version. */
   readonly unreadable: readonly UnreadableRow[]
-  /** Tells the server from others, by its start. */
+  /** Identifies the server by its start time. */
   readonly server: string
 }
 
-/** Bytes that the driver could not give back are fetched again in another format. */
+/** Refetches, in another format, bodies that the driver could not decode losslessly. */
 export type RefetchBodies = (sequences: readonly string[]) => Promise<ReadonlyMap<string, Buffer>>
 
 /** Splits off the header and builds the envelopes. */
@@ -104,8 +104,8 @@ export async function decodeLeased(
 }
 
 /**
- * Builds a message from columns `id, created, tenant, contract, version, ordering key, key, metadata, trace, body` at an
- * offset.
+ * Builds a message from columns `id, created, tenant, contract, version, ordering key, key, metadata, trace, body` at
+ * an offset.
  */
 export function decodeMessage(
   row: Row,
@@ -144,8 +144,8 @@ export function decodeMessage(
 }
 
 /**
- * The driver reads every binary value as UTF-8 text. That is exact for bytes that are valid UTF-8, which JSON is,
- * and spares both sides the hexadecimal form; anything else shows as U+FFFD. A driver that answers bytes is exact.
+ * The driver decodes every binary value as UTF-8. That is lossless for valid UTF-8 such as JSON, and avoids hex
+ * encoding; invalid bytes become U+FFFD. A driver that returns bytes loses nothing.
  */
 function isDamaged(value: string | null | undefined): boolean {
   return typeof value === 'string' && value.includes('\uFFFD')

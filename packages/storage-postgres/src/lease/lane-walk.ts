@@ -1,29 +1,29 @@
 import { idleLaneMs } from '../schema/v1/lease-lanes.ts'
 
-/** Lanes that are remembered as busy; more are forgotten, the oldest first. */
+/** Limit on lanes tracked as busy; the oldest are evicted first. */
 const rememberedLanes = 10_000
-/** Lanes that one lease is asked to mark. */
+/** Maximum lanes passed to one lease call, to mark or to search for suspects. */
 const mostAsked = 200
 
-/** A look at all lanes that takes several calls. */
+/** A scan of all lanes that spans several calls. */
 export interface LaneSearch {
-  /** Where it began: it is over when it has come around to it. */
+  /** The starting cursor; the scan ends when it has wrapped around to it. */
   readonly start: string
-  /** The lane that it goes on after. */
+  /** The lane after which the scan continues. */
   readonly cursor: string
-  /** Portions that it has looked at. */
+  /** Batches of lanes scanned so far. */
   readonly rounds: number
-  /** Whether it has come to the last lane since. */
+  /** Whether the scan has passed the last lane. */
   readonly wrapped: boolean
   /** When its last call ended. */
   readonly seenMs: number
 }
 
-/** Where the walk over lanes is, and what it has learned about them. */
+/** The cursor of the round-robin walk over lanes, and statistics about recently leased lanes. */
 export class LaneWalk {
-  /** The walk goes on after this lane. */
+  /** The walk continues after this lane. */
   cursor = ''
-  /** A search that has found nothing yet, and has not come around. */
+  /** An unfinished scan that has found nothing yet. */
   search: LaneSearch | undefined
   /** Until this time, rows without an ordering key are leased before lanes. */
   restUntilMs: number = Number.NEGATIVE_INFINITY
@@ -50,12 +50,12 @@ export class LaneWalk {
     return [...this.#suspects].slice(0, mostAsked)
   }
 
-  /** A walk met lanes whose head was a suspect. */
+  /** Records lanes whose head is a suspect. */
   sawSuspects(lanes: readonly string[]): void {
     for (const lane of lanes) if (this.#suspects.size < rememberedLanes) this.#suspects.add(lane)
   }
 
-  /** A lease has tried lanes in this order, up to the one that it took a suspect of, if any. */
+  /** Removes the lanes that a suspect lease has tried, in order, up to the one that it leased from, if any. */
   triedSuspects(lanes: readonly string[], taken: { readonly lane: string; readonly goesOn: boolean }): void {
     for (const lane of lanes) {
       if (lane !== taken.lane || !taken.goesOn) this.#suspects.delete(lane)
@@ -63,7 +63,7 @@ export class LaneWalk {
     }
   }
 
-  /** How many lanes to look at for that many rows. */
+  /** How many lanes to scan to lease `limit` rows. */
   lanesFor(limit: number, round: number): number {
     const needed = Math.ceil((limit / this.#rowsPerLane) * 1.1) * 2 ** round
     return Math.min(Math.max(needed, 4), 1000)
@@ -77,19 +77,19 @@ export class LaneWalk {
     return [...this.#toMark.keys()].slice(0, mostAsked)
   }
 
-  /** True when lanes were leased lately: the end of a run may open one. */
+  /** True if lanes were leased recently, so that the end of a run may unblock one. */
   get isActive(): boolean {
     return this.#leased.size > 0
   }
 
-  /** The walk has come around. */
+  /** Resets the cursor after the last lane. */
   cameAround(): void {
     this.cursor = ''
     if (this.#metAny) this.#walks += 1
     this.#metAny = false
   }
 
-  /** Learns which lanes were leased, with their rows, and which of them the lease was asked to mark. */
+  /** Records the leased lanes with their row counts, and which lanes the lease call was asked to mark. */
   learn(
     rowsByLane: ReadonlyMap<string, number>,
     { asked, nowMs }: { readonly asked: readonly string[]; readonly nowMs: number },
@@ -103,7 +103,7 @@ export class LaneWalk {
       const leasedAt = this.#leased.get(lane)
       if (leasedAt === undefined || nowMs - leasedAt >= idleLaneMs) this.#toMark.set(lane, undefined)
       else if (wasAsked.has(lane)) this.#toMark.delete(lane)
-      // Its place is at the end.
+      // Delete first, so that the entry moves to the end of the map.
       this.#leased.delete(lane)
       this.#leased.set(lane, nowMs)
     }

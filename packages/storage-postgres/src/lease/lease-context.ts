@@ -7,17 +7,17 @@ import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-le
 import type { ParkedMessages } from './parked-messages.ts'
 import type { UnheardLeases } from './unheard-leases.ts'
 
-/** What the leasing operations work with. */
+/** Dependencies of the leasing operations. */
 export interface LeaseContext {
   readonly database: Database
   readonly axis: AxisNames
   /** Monotonic milliseconds. */
   readonly monotonic: () => number
-  /** Calls whose answer was lost. */
+  /** Tracks lease calls whose response was lost. */
   readonly unheard: UnheardLeases
-  /** Names what lease calls park. */
+  /** Identifies the messages that lease calls park. */
   readonly parked: ParkedMessages
-  /** Has schema and sequences checked again before the next call. */
+  /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
 }
 
@@ -51,7 +51,7 @@ export async function callLease(
   try {
     const bodies = axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'
     const leased = await decodeLeased(rows, { owner, suspect, bodies, refetch: refetchBodies(context) })
-    // The driver's answer outlives its use until the whole heap is collected; its texts must not be carried along.
+    // The driver's result lives until a full garbage collection; clear it so that its strings can be freed.
     ;(rows as Row[]).length = 0
     const { unreadable, header } = leased
     if (unreadable.length > 0) await context.parked.park(context, unreadable)
@@ -77,7 +77,7 @@ async function giveBack(context: LeaseContext, rows: readonly Row[], owner: stri
     generation: String(generation),
     owner,
   }))
-  // Where that fails too the leases run out.
+  // If the release fails too, the leases expire.
   if (leases.length > 0) await release(context, leases, 0).catch(() => undefined)
 }
 

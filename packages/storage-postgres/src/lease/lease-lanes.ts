@@ -5,19 +5,19 @@ import type { LaneWalk } from './lane-walk.ts'
 import { orNothing } from './or-nothing.ts'
 import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
 
-/** One call looks at this many portions of lanes, and this long, before it answers with what it has. */
+/** Limits of one call, in batches of lanes and in time; it then returns what it has leased. */
 const maxRounds = 8
 const maxWalkMs = 100
-/** A search goes on with the next call only if that comes at once. */
+/** The next call resumes an unfinished scan only if it starts within this time. */
 const resumedWithinMs = 50
 
-/** What a walk over lanes brought. */
+/** The result of a walk over lanes. */
 export interface LeasedLanes {
   readonly envelopes: readonly LeasedEnvelope[]
   readonly parked: number
-  /** True when there may be more: for the limit, or because the walk has not come around yet. */
+  /** True if there may be more: the limit was reached, or the walk has not covered all lanes yet. */
   readonly more: boolean
-  /** True when rows with ordering key wait or run. */
+  /** True if any rows with an ordering key are waiting or leased. */
   readonly any: boolean
   readonly nextDueInMs: number | undefined
 }
@@ -78,7 +78,7 @@ export async function leaseLanes(
   return { envelopes, parked, more: !cameAround, any, nextDueInMs }
 }
 
-/** What one call looks at. */
+/** The arguments for scanning one batch of lanes. */
 interface LanesPortion {
   readonly request: LeaseRequest
   readonly cursor: string
@@ -124,13 +124,13 @@ function rowsByLane(envelopes: readonly LeasedEnvelope[]): ReadonlyMap<string, n
   return rows
 }
 
-/** The lane of a message; that of one without a key is empty. */
+/** The lane of a message; empty if it has no ordering key. */
 export function laneOf(envelope: LeasedEnvelope | undefined): string {
   const { tenantId, orderingKey } = envelope?.message ?? {}
   return orderingKey === undefined ? '' : laneIdOf(tenantId, orderingKey)
 }
 
-/** In the order of the database, which is that of the bytes. */
+/** Compares bytewise, as the database does. */
 function isAtOrPast(lane: string, other: string): boolean {
   return Buffer.compare(Buffer.from(lane), Buffer.from(other)) >= 0
 }

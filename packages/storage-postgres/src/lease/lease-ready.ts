@@ -6,7 +6,7 @@ import type { ScanState } from './scan-state.ts'
 /** Rows that idle scans may rescan before one of them spends a transaction id on advancing the position. */
 const idleLead = 1000
 
-/** Whether a lease also tells if there are rows with ordering key: never, when it leaves room, or in any case. */
+/** When a lease call also checks for rows with an ordering key: never, only if its batch is not full, or always. */
 export type LaneLook = 'never' | 'withRoom' | 'always'
 
 /** What was leased, and whether others are left. */

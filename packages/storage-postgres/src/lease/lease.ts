@@ -7,13 +7,13 @@ import { orNothing } from './or-nothing.ts'
 import type { ScanState, ScanStates } from './scan-state.ts'
 import { sweepIntervalMs, sweepWhenDue } from './sweep.ts'
 
-/** Lanes are not looked for again within this time while other rows fill the limit and there were none. */
+/** After finding no lanes, skip the check for this long while rows without a key fill the batch. */
 const emptyLanesRestMs = 20
 
 /** After an empty lane walk, rows without a key go first for this multiple of the walk's duration. */
 const vainLookRest = 3
 
-/** What the leasing of one store remembers. */
+/** The leasing state of one store. */
 export interface Leasing {
   readonly context: LeaseContext
   readonly states: ScanStates
@@ -22,7 +22,7 @@ export interface Leasing {
   lanesExist: boolean
 }
 
-/** Leases due messages that are no suspects. */
+/** Leases due messages that are not suspects. */
 export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   return withParked(leasing, request, () => takeOrdinary(leasing, request))
 }
@@ -35,7 +35,7 @@ export async function leaseSuspect(leasing: Leasing, request: LeaseRequest): Pro
   })
 }
 
-/** Adds the names of what was parked on the way, also by an earlier call that failed. */
+/** Adds the messages parked during leasing to the result, including those of an earlier call that failed. */
 async function withParked(
   { context }: Leasing,
   request: LeaseRequest,
@@ -103,7 +103,7 @@ async function takeDue(leasing: Leasing, state: ScanState, request: LeaseRequest
 }
 
 interface Taken {
-  /** Whether there are rows with an ordering key, where it was looked for. */
+  /** Whether there are rows with an ordering key; undefined if not checked. */
   readonly lanes: boolean | undefined
   readonly envelopes: readonly LeasedEnvelope[]
   readonly parked: number
@@ -123,7 +123,7 @@ const none: Taken & LeasedLanes = {
   any: true,
 }
 
-/** Leases that are full of other rows look for lanes only now and then. */
+/** While rows without a key fill the batch, lanes are checked only once per `emptyLanesRestMs`. */
 function laneLook({ context, lanesSeenMs }: Leasing): LaneLook {
   return context.monotonic() - lanesSeenMs < emptyLanesRestMs ? 'withRoom' : 'always'
 }

@@ -1,7 +1,7 @@
 /**
- * Waits for a further step of one lease call. What an earlier step has leased must not be lost with the failure of a
- * later one, or it would stay leased and idle until it expires: with `hasLeased` such a failure answers nothing. It is
- * not hidden for long, since every second call begins with the other step.
+ * Awaits a later step of a lease call. With `hasLeased`, a failure returns undefined: otherwise the rows of the earlier
+ * step would stay leased and unhandled until they expire. The error soon surfaces, since the steps alternate in running
+ * first.
  */
 export async function orNothing<T>(step: Promise<T>, hasLeased: boolean): Promise<T | undefined> {
   try {

@@ -5,12 +5,12 @@ import { settle } from '../settle/settle.ts'
 
 /** Minimum interval between lookups of dead letters: no index covers their time, so each lookup is a full scan. */
 const lookPauseMs = 1000
-/** Most that are named at a time. */
+/** Maximum messages identified per lookup. */
 const mostNamed = 10
 
 /** What lease calls have parked for an owner. */
 export interface Parked {
-  /** Those that are known one by one. */
+  /** The parked messages whose ids are known. */
   readonly messages: readonly ParkedMessage[]
   /** How many of them the leasing functions have not counted. */
   readonly uncounted: number
@@ -22,12 +22,14 @@ interface Parts {
   readonly monotonic: () => number
 }
 
-/** Tells which messages lease calls have parked; the leasing functions only count them. */
+/** Identifies the messages that lease calls have parked; the leasing functions only count them. */
 export class ParkedMessages {
   readonly #parked = new Map<string, { messages: ParkedMessage[]; uncounted: number }>()
   #lookedMs = Number.NEGATIVE_INFINITY
 
-  /** Finds some of those that a call has parked at its time, in microseconds. A failure costs only their names. */
+  /**
+   * Looks up some of the messages that a call parked at `atMicros`. If the lookup fails, only their ids go unreported.
+   */
   async find({ database, axis, monotonic }: Parts, owner: string, atMicros: number): Promise<void> {
     const nowMs = monotonic()
     if (nowMs - this.#lookedMs < lookPauseMs) return
@@ -48,7 +50,7 @@ export class ParkedMessages {
     this.#of(owner).messages.push(...messages)
   }
 
-  /** Parks leased rows that cannot be read. Where that fails their leases run out, and they are met again. */
+  /** Parks leased rows that cannot be read. If that fails, their leases expire and a later call tries again. */
   async park({ database, axis }: Parts, unreadable: readonly UnreadableRow[]): Promise<void> {
     const failure = { category: 'DESERIALIZATION', code: 'ROW_UNREADABLE' } as const
     const results = await settle(
@@ -64,7 +66,7 @@ export class ParkedMessages {
     })
   }
 
-  /** Answers what was parked since the last time. */
+  /** Returns and clears what was parked for an owner since the last call. */
   take(owner: string): Parked | undefined {
     const parked = this.#parked.get(owner)
     this.#parked.delete(owner)

@@ -4,32 +4,34 @@ export interface Mark {
   readonly xid: number
 }
 
-/** What a scan was started with; it is handed back with what the scan brought. */
+/** The starting state of a scan; passed back with its result. */
 export interface ScanTicket {
   /** Where the scan starts. */
   readonly start: number
-  /** How far an earlier scan came, if that is not marked yet. */
+  /** The point that an earlier scan reached, if it is not a stored position yet. */
   readonly candidate: number | undefined
 }
 
-/** What a scan brought. */
+/** The result of a scan. */
 export interface ScanReport {
-  /** How far it came. */
+  /** The point that the scan reached. */
   readonly value: number
   /** Rows that it leased. */
   readonly leased: number
-  /** The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id. */
+  /**
+   * The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id.
+   */
   readonly xid: number | undefined
   /** Every transaction before this one had ended when the scan began. */
   readonly xmin: number
 }
 
 interface Position extends Mark {
-  /** Rows leased in all when this position was taken. */
+  /** Total rows leased when this position was stored. */
   readonly leased: number
 }
 
-/** Rows that a scan walks again for the sake of late commits; older ones are left to the sweep. */
+/** Rows that a scan rereads to find late commits; older ones are left to the sweep. */
 const lookback = 20_000
 
 /**
@@ -63,7 +65,7 @@ export class ScanPositions {
     return (near ?? this.#positions.at(-1))?.value ?? safe
   }
 
-  /** How far scans have come. */
+  /** The furthest point that scans have reached. */
   get reached(): number {
     return Math.max(this.#candidate ?? 0, this.#positions.at(-1)?.value ?? 0)
   }
@@ -73,7 +75,7 @@ export class ScanPositions {
     return { start: this.start, candidate: this.#candidate }
   }
 
-  /** Learns what a scan brought. */
+  /** Records the result of a scan. */
   end(ticket: ScanTicket, report: ScanReport): void {
     const { value, leased, xid, xmin } = report
     const isFromBelow = ticket.start <= (this.#positions[0]?.value ?? 0)
@@ -108,17 +110,19 @@ export class SafeMark {
   #safe: number
   #pending: Mark | undefined
 
-  /** `initial` holds from the start. */
+  /** `initial` must already be a safe bound. */
   constructor(initial: number) {
     this.#safe = initial
   }
 
-  /** Where the next look starts. */
+  /** Where the next scan starts. */
   get value(): number {
     return this.#safe
   }
 
-  /** Records the result of a scan from {@link SafeMark.value}; all transactions before `xmin` had ended when it began. */
+  /**
+   * Records the result of a scan from {@link SafeMark.value}; all transactions before `xmin` had ended when it began.
+   */
   advance(mark: Mark, xmin: number): void {
     if (this.#pending !== undefined && this.#pending.xid <= xmin) {
       this.#safe = Math.min(this.#pending.value, mark.value)

@@ -3,7 +3,7 @@ import type { DecodedLease } from './decode-leased.ts'
 import { LaneWalk } from './lane-walk.ts'
 import { SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
 
-/** What one lease of ready rows was started with. */
+/** The starting state of one lease of ready rows. */
 export interface ScanTickets {
   /**
    * The scan positions at the start of the lease. If they are reset meanwhile, the result does not update the new ones.
@@ -11,13 +11,15 @@ export interface ScanTickets {
   readonly passed: PassedRows
   readonly ready: ScanTicket
   readonly due: ScanTicket
-  /** What the database had told by then. */
+  /** The server state known when the lease began. */
   readonly heard: DatabaseProgress
   readonly limit: number
   readonly dueLimit: number
 }
 
-/** Which server it is, and what only grows on it: its clock in microseconds, and the sequence of the messages. */
+/**
+ * The server's identity, and two values that only increase on it: its clock in microseconds and the message sequence.
+ */
 interface DatabaseProgress {
   /** Empty before the first lease. */
   readonly server: string
@@ -29,17 +31,17 @@ interface DatabaseProgress {
 export class PassedRows {
   readonly ready: ScanPositions = new ScanPositions({ longestWay: 100_000 })
   readonly due: ScanPositions = new ScanPositions()
-  /** No row without due time lives at or below. */
+  /** No live row without a due time has a sequence at or below this mark. */
   readonly low: SafeMark = new SafeMark(0)
-  /** No row with due time lives below. */
+  /** No live row has a due time below this mark. */
   readonly dueLow: SafeMark = new SafeMark(0)
-  /** As far as the database has told. */
+  /** The latest server state that a lease has reported. */
   heard: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 }
 
-/** How far the scans of one filter have come. Processors with other filters pass over other rows. */
+/** The scan positions of one filter. Processors with other filters skip different rows. */
 export class ScanState {
-  /** What was passed, on this server. */
+  /** The scan positions on the current server. */
   passed: PassedRows = new PassedRows()
   /** Where the walk over ordering keys is. */
   readonly walk: LaneWalk = new LaneWalk()
@@ -48,7 +50,7 @@ export class ScanState {
   sweptInMs = 0
   /** When the last lease ended. */
   leasedAtMs: number | undefined
-  /** Every second scan gives due rows only half of the limit, so that retries cannot starve what is new. */
+  /** Every second scan gives due rows only half of the limit, so that retries cannot starve new messages. */
   turn = 0
 
   /** Starts a lease of that many ready rows. */
@@ -65,7 +67,9 @@ export class ScanState {
     }
   }
 
-  /** Learns from a lease of ready rows. False where it came from another server than those before, or one that went back. */
+  /**
+   * Records a lease of ready rows. Returns false if the server has changed, or its clock or sequence went backwards.
+   */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
     const { header, envelopes, dueCount, dueMax, readyMax, server } = leased
     const { passed, heard } = tickets
@@ -95,7 +99,7 @@ export class ScanState {
   }
 }
 
-/** The scan states of a store, one a filter. */
+/** The scan states of a store, one per filter. */
 export class ScanStates {
   readonly #states = new Map<string, ScanState>()
 

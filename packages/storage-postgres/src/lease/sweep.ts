@@ -13,7 +13,7 @@ interface SweepHeader {
   readonly xid: string
 }
 
-/** Time between two sweeps that are quick. */
+/** The interval between sweeps, unless they are slow. */
 export function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
   return Math.min(Math.max(leaseMs / 10, 50), 2000)
 }

@@ -2,15 +2,15 @@ import { isLiteBusError } from '@litebus/core'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 
-/** Owners that are remembered; more are forgotten, the oldest first. */
+/** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 
 /** What is known of the lease calls of one owner. */
 interface Calls {
   running: number
-  /** The highest generation that was answered: generations only grow. */
+  /** The highest generation received; generations only increase. */
   heard: number
-  /** The highest one that was answered before a call got no answer. */
+  /** The highest generation received before a response was lost. */
   lostAfter: number | undefined
   /** New lease calls wait for this release, so that it cannot release their rows. */
   givingBack: Promise<unknown> | undefined
@@ -23,7 +23,7 @@ interface Calls {
 export class UnheardLeases {
   readonly #owners = new Map<string, Calls>()
 
-  /** Makes a lease call, whose answer tells its generation. */
+  /** Runs a lease call, and records its generation or that its response was lost. */
   async watch<T>(owner: string, call: () => Promise<T>, generationOf: (answer: T) => number): Promise<T> {
     const calls = this.#callsOf(owner)
     if (calls.givingBack !== undefined) await calls.givingBack

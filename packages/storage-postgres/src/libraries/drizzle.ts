@@ -10,11 +10,11 @@ import { storageFor, type LibraryStorage } from './library.ts'
 export interface DrizzleTransaction {
   /** Runs SQL. */
   execute(query: never): PromiseLike<unknown>
-  /** What a transaction has and a database has not. */
+  /** Distinguishes a transaction from a database. */
   rollback(): never
 }
 
-/** What `drizzle(client)` answers. */
+/** The result of `drizzle(client)`. */
 export interface DrizzleDatabase<TTransaction> {
   /** Runs work in a transaction. */
   transaction(work: (transaction: TTransaction) => Promise<void>): Promise<void>
@@ -45,7 +45,7 @@ export function drizzleStorage<TTransaction extends DrizzleTransaction = Drizzle
 
 const entityKind = Symbol.for('drizzle:entityKind')
 
-/** What the classes of an object call themselves, the nearest first. */
+/** The entity kinds along an object's prototype chain, most derived first. */
 function kindsOf(handle: object): readonly unknown[] {
   const kinds: unknown[] = []
   let prototype: unknown = Object.getPrototypeOf(handle)
@@ -56,7 +56,7 @@ function kindsOf(handle: object): readonly unknown[] {
   return kinds
 }
 
-/** On `pg` the client itself: only it tells whether the transaction is still open. */
+/** The underlying `pg` client, if any: only it reports whether the transaction is still open. */
 function clientBehind(handle: object): PostgresTransaction | undefined {
   const { session } = handle as { readonly session?: { readonly client?: unknown } }
   const client = session?.client

@@ -6,7 +6,7 @@ import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
 export interface KnexTransaction {
-  /** What a transaction has and a `knex` has not. */
+  /** Distinguishes a transaction from a `knex` instance. */
   isCompleted(): boolean
   /** Runs SQL. */
   raw(sql: string, bindings: never): PromiseLike<unknown>
@@ -47,7 +47,7 @@ interface TransactionClient {
 
 const watchedClients = new WeakSet<TransactionClient>()
 
-/** A transaction does not tell whether a nested one is open in it. */
+/** Watches statements, since a Knex transaction does not expose whether a nested one is open. */
 function watchKnex(handle: KnexTransaction): SavepointWatch {
   const { client } = handle as unknown as { readonly client: TransactionClient }
   if (!watchedClients.has(client)) {
@@ -68,7 +68,7 @@ export function isOpenKnex(handle: KnexTransaction): boolean {
   return isTransaction === true && client?.dialect === 'postgresql' && !handle.isCompleted()
 }
 
-/** Sends SQL in a transaction of Knex, whose placeholders are question marks, a value each. */
+/** Sends SQL in a transaction of Knex, converting `$n` placeholders to `?` with one binding each. */
 export function runInKnex(handle: KnexTransaction): RunInLibrary {
   return (text, values) => {
     const bindings: unknown[] = []

@@ -6,7 +6,7 @@ import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
-  /** What a transaction has and a database has not. */
+  /** Distinguishes a transaction from a database. */
   readonly isTransaction: true
   /** Runs SQL. */
   executeQuery(query: never): Promise<{ readonly rows: unknown[] }>
@@ -21,8 +21,8 @@ export interface KyselyDatabase<TTransaction> {
 /**
  * Stores that take the transactions of Kysely.
  *
- * @param open - `(pool) => new Kysely<Database>({ dialect: new PostgresDialect({ pool }) })`, for transactional handlers:
- * they get its transaction.
+ * @param open - `(pool) => new Kysely<Database>({ dialect: new PostgresDialect({ pool }) })`, for transactional
+ * handlers: they get its transaction.
  */
 export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTransaction>(
   storage: PostgresStorage,
@@ -45,7 +45,7 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
   })
 }
 
-/** Only transactions that are ended by hand say that they have ended; others refuse statements then. */
+/** Only manually controlled transactions report that they have ended; others just reject statements. */
 export function isOpenKysely(handle: KyselyTransaction): boolean {
   const { isTransaction, isCommitted, isRolledBack } = handle as {
     readonly isTransaction?: unknown
@@ -57,7 +57,7 @@ export function isOpenKysely(handle: KyselyTransaction): boolean {
 
 /** Sends SQL in a transaction of Kysely. */
 export function runInKysely(handle: KyselyTransaction): RunInLibrary {
-  // Plugins change rows: one makes objects of all text that looks like JSON, a key too.
+  // Bypass plugins, which change rows: one parses any text that looks like JSON, even a key.
   const bare = (handle as { withoutPlugins?(): KyselyTransaction }).withoutPlugins?.() ?? handle
   return (sql, parameters) => {
     const query = { sql, parameters, query: { kind: 'RawNode' }, queryId: { queryId: 'litebus' } }

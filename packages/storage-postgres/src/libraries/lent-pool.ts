@@ -1,12 +1,12 @@
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 
-/** A client in the form of a pool and of a client, for libraries that begin and end transactions themselves. */
+/** A client that acts as both pool and client, for libraries that begin and end transactions themselves. */
 export interface LentPool extends PostgresTransaction {
-  /** Answers itself. */
+  /** Returns itself. */
   connect(): Promise<LentPool>
   /** Does nothing: the client goes back to its own pool. */
   release(): void
-  /** Likewise. */
+  /** Does nothing either. */
   end(): Promise<void>
 }
 
@@ -24,7 +24,7 @@ const replaced: readonly (readonly [RegExp, string])[] = [
  */
 export function lentPool(client: PostgresTransaction): {
   readonly pool: LentPool
-  /** Whether what the library takes for its transaction was rolled back. */
+  /** Whether the library rolled back its transaction, which is really a savepoint. */
   readonly isRolledBack: () => boolean
 } {
   const send = client.query.bind(client) as (...values: unknown[]) => unknown

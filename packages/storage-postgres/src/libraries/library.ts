@@ -6,9 +6,9 @@ import type { SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { lentPool, type LentPool } from './lent-pool.ts'
 
-/** How a library is used: what an entry point for one provides. */
+/** The adapter that each library's entry point provides. */
 export interface TransactionLibrary<TTransaction> {
-  /** What is to be passed, for errors, such as `the tx of db.transaction(async (tx) => …) of Drizzle`. */
+  /** The expected handle, for error messages, such as `the tx of db.transaction(async (tx) => …) of Drizzle`. */
   readonly expected: string
   /** Whether a value is an open transaction of the library. Not by `instanceof`: there may be several copies of it. */
   readonly isOpen: (handle: TTransaction) => boolean
@@ -21,15 +21,16 @@ export interface TransactionLibrary<TTransaction> {
    */
   readonly isCommittedWhole?: (handle: TTransaction) => boolean
   /**
-   * Follows the savepoints for a call that begins now. Needed where a handle does not tell that a nested transaction is open,
-   * or where a rollback can overtake a statement. @defaultValue no watch
+   * Tracks savepoints for a call that begins now. Needed where a handle does not expose that a nested transaction is
+   * open, or where a rollback can overtake a statement.
+   * @defaultValue no watch
    */
   readonly watchSavepoints?: (handle: TTransaction) => SavepointWatch | undefined
-  /** What the transaction is known by, where one handle stands for several in turn. @defaultValue the handle */
+  /** The transaction's identity, if one handle represents several transactions over time. @defaultValue the handle */
   readonly identityOf?: (handle: TTransaction) => object
   /**
-   * Runs work with a transaction of the library on a client of `pg` that is lent to it. Absent: handlers open their own and
-   * call `completeIn`.
+   * Runs work with a transaction of the library on a client of `pg` that is lent to it. Absent: handlers open their own
+   * and call `completeIn`.
    */
   readonly lend?: (pool: LentPool, work: (handle: TTransaction) => Promise<void>) => Promise<void>
 }
@@ -46,7 +47,9 @@ export interface LibraryStorage<TTransaction> extends AsyncDisposable {
   readonly schema: PostgresStorage['schema']
 }
 
-/** Puts a library in front of a storage. Both can be used side by side; the storage is closed as before. */
+/**
+ * Wraps a storage to accept a library's transactions. Both can be used side by side; the storage is closed as before.
+ */
 export function storageFor<TTransaction extends object>(
   storage: PostgresStorage,
   library: TransactionLibrary<TTransaction>,

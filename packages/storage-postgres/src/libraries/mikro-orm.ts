@@ -23,7 +23,7 @@ export function mikroOrmStorage<TTransaction extends MikroOrmTransaction = Mikro
       const context = handle.getTransactionContext()
       return isKnex(context) ? isOpenKnex(context) : isOpenKysely(context as KyselyTransaction)
     },
-    // A context has an index as soon as a savepoint was made in it, and that of a savepoint from the beginning.
+    // A context has an `index` once a savepoint was created in it; a savepoint's own context always has one.
     isCommittedWhole: (handle) => !('index' in (handle.getTransactionContext() as object)),
     // An injected `em` resolves to the transaction of its current caller.
     identityOf: (handle) => handle.getTransactionContext() as object,

@@ -7,13 +7,15 @@ import { storageFor, type LibraryStorage } from './library.ts'
 export interface PrismaTransaction {
   /** Runs SQL. */
   $queryRawUnsafe<T = unknown>(query: string, ...values: never[]): PromiseLike<T>
-  /** A client has it, a transaction has not. */
+  /** Present on a client, absent on a transaction. */
   readonly $connect?: never
-  /** Likewise. */
+  /** Present on a client, absent on a transaction. */
   readonly $disconnect?: never
 }
 
-/** Stores that take the interactive transactions of Prisma. Handlers open their own and call `context.completeIn(tx)`. */
+/**
+ * Stores that take the interactive transactions of Prisma. Handlers open their own and call `context.completeIn(tx)`.
+ */
 export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTransaction>(
   storage: PostgresStorage,
 ): LibraryStorage<TTransaction> {
@@ -29,7 +31,7 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
 
 const scopes = Symbol.for('prisma.client.transaction.scope_context')
 
-/** The transactions that are open in each other, the outermost first; none before version 7, which has no nested ones. */
+/** The open nested transactions, outermost first; empty before version 7, which has no nested ones. */
 function scopesOf(handle: object): { readonly id: unknown; readonly open: readonly unknown[] } {
   const context = (handle as Record<symbol, unknown>)[scopes]
   const { txId, scopeState } = (context ?? {}) as {
@@ -39,7 +41,7 @@ function scopesOf(handle: object): { readonly id: unknown; readonly open: readon
   return { id: txId, open: scopeState?.stack ?? [] }
 }
 
-/** What begins and ends the transactions of a client. */
+/** The Prisma engine, which begins and ends a client's transactions. */
 interface Engine {
   transaction: (action: string, headers: unknown, info?: { readonly id?: unknown }) => unknown
 }
@@ -47,8 +49,8 @@ interface Engine {
 const watchedEngines = new WeakSet<Engine>()
 
 /**
- * Prisma holds a statement back until the next tick, so the rollback of a nested transaction can overtake it. It has no event
- * for a rollback: the method of its engine is wrapped, with the first call from within a nested transaction.
+ * Prisma defers a statement until the next tick, so the rollback of a nested transaction can overtake it. There is no
+ * rollback event, so the first call from a nested transaction wraps the engine's `transaction` method.
  */
 function watchPrisma(handle: PrismaTransaction): SavepointWatch | undefined {
   const { id, open } = scopesOf(handle)

@@ -9,11 +9,11 @@ export interface SequelizeTransaction {
   commit(): Promise<void>
   /** Ends it. */
   rollback(): Promise<void>
-  /** What transactions of other libraries do not have. */
+  /** Distinguishes it from the transactions of other libraries. */
   afterCommit(hook: never): unknown
 }
 
-/** What its types leave out. */
+/** Members that Sequelize's type declarations omit. */
 interface Internals {
   /** The same for a transaction and those that are nested in it. */
   readonly id: string
@@ -39,12 +39,14 @@ interface Hooks {
 }
 
 /**
- * Overrides what an application may have set for all queries: another form of the answer, a `SET search_path` in front of the
- * statement, and the log, which would show the values.
+ * Overrides query defaults that an application may have set: the result format, a `SET search_path` before the
+ * statement, and logging, which would expose the values.
  */
 const plainQuery = { type: 'RAW', nest: false, plain: false, supportsSearchPath: false, logging: false }
 
-/** Stores that take the transactions of Sequelize. Handlers open their own and call `context.completeIn(transaction)`. */
+/**
+ * Stores that take the transactions of Sequelize. Handlers open their own and call `context.completeIn(transaction)`.
+ */
 export function sequelizeStorage<TTransaction extends SequelizeTransaction = SequelizeTransaction>(
   storage: PostgresStorage,
 ): LibraryStorage<TTransaction> {
@@ -70,7 +72,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
 
 const watchedHooks = new WeakSet<Hooks>()
 
-/** A transaction of version 7 does not tell whether a nested one is open in it. */
+/** Watches statements, since a version 7 transaction does not expose whether a nested one is open. */
 function watchSequelize(handle: SequelizeTransaction): SavepointWatch | undefined {
   const { id, savepoints, sequelize } = handle as unknown as Internals
   const { hooks } = sequelize

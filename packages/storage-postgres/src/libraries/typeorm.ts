@@ -4,9 +4,9 @@ import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `manager` of `dataSource.transaction(async (manager) => …)`. */
 export interface TypeOrmTransaction {
-  /** Tells its objects from those of others. */
+  /** TypeORM's type tag. */
   readonly '@instanceof': symbol
-  /** There in a transaction. */
+  /** Present in a transaction. */
   readonly queryRunner?:
     | {
         readonly isReleased: boolean

@@ -5,7 +5,7 @@ import type { Names } from './names.ts'
 export interface Installed {
   /** The last migration; 0 when there is none. */
   readonly version: number
-  /** The oldest version of the schema whose package can work with this one. */
+  /** The oldest schema version whose package is compatible with the installed schema. */
   readonly oldest: number
 }
 
@@ -21,7 +21,7 @@ export async function readInstalled(run: Run, names: Names): Promise<Installed> 
   return { version: Number(last?.[0] ?? 0), oldest: Number(last?.[1] ?? 0) }
 }
 
-/** Says why a package of a version cannot work with what is installed, if it cannot. */
+/** Explains why a package that expects the given version cannot use the installed schema; undefined if it can. */
 export function versionFault(
   { version, oldest }: Installed,
   expected: number,

@@ -3,8 +3,8 @@ import type { Migration } from './migrations.ts'
 import type { Names } from './names.ts'
 
 /**
- * Describes every object that the given migrations made, by name, from the catalog. The last one keeps it, so that a later
- * validation finds each difference without knowing what made it.
+ * Reads the definition of every object that the given migrations created from the catalog, by name. The result is
+ * stored with the last of them, so that a later validation can detect any drift.
  */
 export async function readManifest(
   run: Run,
@@ -22,7 +22,7 @@ export async function readManifest(
   return new Map(rows.map(([name, definition]) => [String(name), String(definition)]))
 }
 
-/** Names every difference between what was installed and what is there. */
+/** Lists every difference between the stored manifest and the current one. */
 export function compareManifests(
   expected: ReadonlyMap<string, string>,
   found: ReadonlyMap<string, string>,

@@ -16,14 +16,15 @@ export interface Migration {
   readonly version: number
   readonly name: string
   /**
-   * Whether packages of the version before, from the second one on, can go on with the schema, so that instances of both run side by side during
-   * a deployment. New columns have defaults or are null, and functions keep their arguments and the meaning of their answers.
+   * Whether packages of the previous version (2 or later) still work with the schema, so that both can run side by side
+   * during a deployment. New columns have defaults or are nullable, and functions keep their arguments and the meaning
+   * of their results.
    * @defaultValue false
    */
   readonly isAdditive?: boolean
-  /** Tables and sequences that it makes, without prefix, as a part of a regular expression. */
+  /** A regular expression fragment that matches the tables and sequences it creates, without prefix. */
   readonly relations?: string
-  /** Functions that it makes, likewise. */
+  /** The same for the functions it creates. */
   readonly functions?: string
   /** The statements for an installation. */
   readonly statements: (names: Names) => readonly string[]

@@ -6,19 +6,19 @@ export interface AxisNames {
   readonly axis: Axis
   /** Messages as they were written. */
   readonly message: string
-  /** What waits or is leased. */
+  /** Waiting and leased messages. */
   readonly queue: string
-  /** What succeeded. */
+  /** Succeeded messages. */
   readonly done: string
   /** Dead letters. */
   readonly dead: string
-  /** What is known about busy ordering keys. */
+  /** Scan positions and current runs of busy ordering keys. */
   readonly lane: string
   /** Feeds `seq`; cache 1, because happens-before depends on it. */
   readonly sequence: string
   /** Feeds lease generations. */
   readonly generation: string
-  /** Holds which contracts sleepers look for. */
+  /** Records which contracts idle processors are waiting for. */
   readonly sought: string
   /** Class of the advisory locks that serialise the leasing of one ordering key. */
   readonly laneLockClass: number
@@ -38,13 +38,13 @@ export interface Names {
   readonly prefix: string
   /** Quoted. */
   readonly schema: string
-  /** Which migrations were applied, and what they left. */
+  /** Applied migrations and their manifests. */
   readonly migration: string
-  /** Who waits for work. */
+  /** Idle processes that have requested notifications. */
   readonly sleeper: string
   /** Owners of leases that have a connection of their own. */
   readonly owner: string
-  /** What redrives have done. */
+  /** The redrive audit. */
   readonly redrive: string
   /** Keys of consumers without an inbox. */
   readonly dedup: string
@@ -60,7 +60,10 @@ export interface Names {
   readonly outbox: AxisNames
 }
 
-/** What is wrong with an identifier, if anything. PostgreSQL cuts names at 63 bytes, which would make two of them one. */
+/**
+ * What is wrong with an identifier, if anything. PostgreSQL truncates names at 63 bytes, which could make two names
+ * collide.
+ */
 export function identifierFault(option: string, value: string, maxBytes: number): string | undefined {
   if (typeof value !== 'string') return `expected ${option} to be text, found ${typeof value}`
   const bytes = Buffer.byteLength(value, 'utf8')

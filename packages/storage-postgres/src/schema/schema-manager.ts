@@ -19,8 +19,8 @@ export interface SchemaValidation {
 /** Options of {@link SchemaManager.migrate}. */
 export interface MigrateOptions {
   /**
-   * For the start of a service: in place of `StoreUnavailableError` it logs the cause and goes on trying, until it succeeds
-   * or the storage is closed.
+   * For service startup: instead of throwing `StoreUnavailableError`, logs the cause and retries until it succeeds or
+   * the storage is closed.
    * @defaultValue false
    */
   readonly wait?: boolean
@@ -32,7 +32,7 @@ export interface SchemaManager {
    * Brings the schema to the expected version, and sequences ahead of their tables; safe when any number of instances
    * start at once.
    *
-   * The form without options lets it be a callback that is handed something else, as by `then`.
+   * The overload without options allows use as a callback that receives another argument, as in `then(migrate)`.
    *
    * @throws StoreUnavailableError when the schema is newer, its tables are not of this package, or the server is not
    * PostgreSQL 15 or later with a database in UTF-8; nothing is touched.
@@ -48,12 +48,12 @@ export interface SchemaManager {
   version(): Promise<SchemaInfo>
 }
 
-/** A schema manager that tries each thing once. */
+/** A schema manager without retries. */
 export type PlainSchemaManager = Omit<SchemaManager, 'migrate'> & { migrate(): Promise<SchemaInfo> }
 
 /**
- * Builds the schema manager of an installation, with the migrations of this package. An older package goes on with a schema
- * that has only additive migrations more.
+ * Builds the schema manager of an installation, with the migrations of this package. An older package still works with
+ * a schema whose newer migrations are all additive.
  */
 export function createSchemaManager(
   database: Database,
@@ -154,7 +154,7 @@ function statementsOf(
   if (version === 1) return [...own, `insert into ${names.migration} (version, name) values (${recorded})`]
   return [
     ...own,
-    // What older packages compare with has changed too; it is written anew by migrate().
+    // The manifests that older packages validate against are stale too; migrate() rewrites them.
     `update ${names.migration} set manifest = null`,
     `insert into ${names.migration} (version, name, oldest) values (${recorded}, ${String(oldestFor(migrations, version))})`,
   ]

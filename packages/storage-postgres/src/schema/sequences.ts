@@ -4,17 +4,17 @@ import { literal, type AxisNames, type Names } from './names.ts'
 import { serverStart } from './v2/check-server.ts'
 
 /**
- * A sequence is behind what is stored. Logical replication copies tables and no sequences, so it is found after a
- * switch-over.
+ * A sequence is behind its table. This happens after a switch-over by logical replication, which copies tables but not
+ * sequences.
  */
 export class SequenceBehindError extends StoreUnavailableError {
-  /** Builds the error from what is behind. */
+  /** `fault` says which sequence is behind. */
   constructor(fault: string, options?: { readonly cause?: unknown }) {
-    super(`${fault}. Run schema.migrate(), which sets it`, options)
+    super(`${fault}. Run schema.migrate(), which advances the sequence`, options)
   }
 }
 
-/** Ends the text of such a fault. */
+/** The likely cause, appended to such a fault. */
 export const asAfterSwitchOver = 'as after a switch-over by logical replication, which copies no sequences'
 
 /** A sequence and the highest number that it must have passed. */
@@ -22,22 +22,22 @@ interface Counter {
   readonly sequence: string
   /** SQL for that number. */
   readonly highest: string
-  /** The table that is written by it. */
+  /** The table whose rows use the sequence. */
   readonly table: string
-  /** SQL that mends what was written while it was behind. */
+  /** SQL that repairs the effects of writes made while the sequence was behind. */
   readonly repair?: string
 }
 
-/** What is asked before the first write: by an index, or of a small table. */
+/** The message sequence, checked before the first write. Cheap: it reads an index and a small table. */
 function positions({ sequence, message, lane }: AxisNames): Counter {
   const highest = `greatest((select max(seq) from ${message}),
     (select max(greatest(run_to, safe_from - 1, pending_from - 1)) from ${lane}))`
-  // Where retention had freed positions, messages were written below those from which their lanes are read.
+  // If retention had freed sequence numbers, messages may have been written below their lane's scan position.
   const repair = `update ${lane} set safe_from = 0, pending_from = 0, pending_xid = 0`
   return { sequence, highest, table: message, repair }
 }
 
-/** Leases are told apart by these. */
+/** The sequence of lease generations. */
 function generations({ generation, queue, lane }: AxisNames): Counter {
   const highest = `greatest((select max(generation) from ${queue}), (select max(generation) from ${lane}))`
   return { sequence: generation, highest, table: queue }
@@ -67,16 +67,16 @@ async function allCounters(run: Run, names: Names): Promise<readonly Counter[]> 
   ]
 }
 
-/** Names each sequence that would give a number again. */
+/** Lists each sequence that would reissue a number. */
 export async function sequenceFaults(run: Run, names: Names): Promise<readonly string[]> {
   return faultsOf(run, await allCounters(run, names))
 }
 
 /**
- * Asks only for the positions of messages, and answers the start time of the server that was asked. One statement does both,
- * since during a switch-over a pool has connections to two servers.
+ * Checks only the message sequences, and returns the start time of the server that was checked. One statement does
+ * both, since during a switch-over a pool has connections to two servers.
  *
- * @throws SequenceBehindError when one would be given again.
+ * @throws SequenceBehindError when a sequence would reissue a number.
  */
 export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[]): Promise<string> {
   const rows = await run(`${behindSql(axes.map(positions))} union all select null, ${serverStart}, null`, [])

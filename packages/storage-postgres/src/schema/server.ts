@@ -1,10 +1,10 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { Run } from '../database/statement.ts'
 
-/** The oldest version that has everything which is used. */
+/** The oldest PostgreSQL version that has all required features. */
 const oldestVersion = 15
 
-/** Databases that call themselves PostgreSQL, and lack its advisory locks, notifications or snapshots. */
+/** Databases that identify as PostgreSQL but lack its advisory locks, notifications or snapshots. */
 const lookalikes = [
   { name: 'CockroachDB', pattern: /CockroachDB/i },
   { name: 'YugabyteDB', pattern: /-YB-|Yugabyte/i },
@@ -19,7 +19,10 @@ interface ServerFacts {
   readonly encoding: string
 }
 
-/** Why a server will not do: in any other encoding than UTF-8 it would refuse some messages, or not know them again. */
+/**
+ * Why a server is unsupported, if it is. In an encoding other than UTF-8 it would reject some messages, or miss their
+ * duplicates.
+ */
 function serverFault({ version, versionNumber, encoding }: ServerFacts): string | undefined {
   const lookalike = lookalikes.find(({ pattern }) => pattern.test(version))
   if (lookalike !== undefined) {
@@ -34,9 +37,9 @@ function serverFault({ version, versionNumber, encoding }: ServerFacts): string 
 }
 
 /**
- * Asks the server what it is.
+ * Checks the server's product, version and encoding.
  *
- * @throws StoreUnavailableError when it will not do.
+ * @throws StoreUnavailableError when the server is not supported.
  */
 export async function refuseServer(run: Run): Promise<void> {
   const [row] = await run(

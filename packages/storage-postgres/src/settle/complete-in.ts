@@ -8,7 +8,7 @@ import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { settle } from './settle.ts'
 
-/** What a completion in a transaction of the application works with. */
+/** Dependencies of {@link completeIn}. */
 export interface CompletionParts {
   readonly database: Database
   readonly axis: AxisNames
@@ -61,7 +61,7 @@ export async function completeIn(
 }
 
 /**
- * Answers the id of the transaction, or empty text where the lease is lost. The function `settle_succeeded` is not used: it
+ * Returns the transaction id, or empty text if the lease is lost. The function `settle_succeeded` is not used: it
  * requires READ COMMITTED, and here the application chooses the isolation level.
  */
 function completion({ queue, done }: AxisNames): GuardedText {

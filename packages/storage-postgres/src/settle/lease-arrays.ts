@@ -16,12 +16,12 @@ export function leaseArrays(leases: readonly Lease[]): LeaseArrays {
   }
 }
 
-/** Digits need no quotes, which the driver would look for one by one. */
+/** Formats the array literal directly: numbers need no quoting, and the driver would scan each one. */
 function arrayOf(numbers: readonly string[]): string {
   return `{${numbers.join(',')}}`
 }
 
-/** Tells one lease from another. */
+/** A unique key for a lease. */
 export function leaseKey({ sequence, generation, owner }: Lease): string {
   return `${sequence}:${generation}:${owner}`
 }

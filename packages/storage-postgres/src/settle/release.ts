@@ -3,7 +3,7 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { byOwner, leaseArrays } from './lease-arrays.ts'
 
-/** Gives leases back with their attempts, in one statement an owner. */
+/** Releases leases and refunds their attempts, in one statement per owner. */
 export async function release(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   leases: readonly Lease[],

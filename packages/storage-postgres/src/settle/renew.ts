@@ -5,7 +5,7 @@ import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
 
 const letters: Readonly<Record<string, RenewResult>> = { r: 'renewed', s: 'skipped', l: 'lost' }
 
-/** Extends leases, in one statement an owner. */
+/** Extends leases, in one statement per owner. */
 export async function renew(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   leases: readonly Lease[],

@@ -68,7 +68,7 @@ async function lockInOrder(run: Run, axis: AxisNames, leases: readonly Lease[]):
   ])
 }
 
-/** The leases of outcomes that one statement records, as it nearly always is; else undefined. */
+/** The leases, if all outcomes are successes of one owner (the usual case, one statement); otherwise undefined. */
 function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease[] | undefined {
   const owner = outcomes[0]?.lease.owner
   return outcomes.every(({ kind, lease }) => kind === 'succeeded' && lease.owner === owner)
@@ -81,7 +81,7 @@ function answers(outcomes: readonly SettleOutcome[], stood: Set<string>): readon
   return outcomes.map(({ lease }) => (stood.delete(leaseKey(lease)) ? 'applied' : 'leaseLost'))
 }
 
-/** Records successes of one owner; answers the keys of the leases that stood, or that all of them did. */
+/** Records the successes of one owner. Returns the keys of the leases that were still valid, or `all`. */
 async function settleSucceeded(
   run: Run,
   axis: AxisNames,

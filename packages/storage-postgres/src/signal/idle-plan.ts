@@ -11,7 +11,7 @@ const idleSteps: readonly { readonly waitMs: number; readonly asksBefore: boolea
   { waitMs: 320, asksBefore: true },
 ])
 
-/** Where an idle processor is. */
+/** The current backoff step of an idle processor. */
 export class IdlePlan {
   #step = 0
 

@@ -1,6 +1,8 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 
-/** What the processors of one process look for, taken together. It only grows; before the first request it is everything. */
+/**
+ * The union of the filters of one process's processors. It only grows; before the first request it matches everything.
+ */
 export class Interest {
   readonly #contracts = new Wanted()
   readonly #tenants = new Wanted()
@@ -15,7 +17,7 @@ export class Interest {
     return this.#tenants.values
   }
 
-  /** Adds what one request looks for; true when that was not covered before. */
+  /** Adds the filter of one request; returns true if that widened the union. */
   add({ contracts, tenants }: Pick<LeaseRequest, 'contracts' | 'tenants'>): boolean {
     const moreContracts = this.#contracts.add(contracts)
     const moreTenants = this.#tenants.add(tenants)

@@ -12,7 +12,7 @@ export interface ListenerClient {
   on(event: 'error' | 'end', listener: (error?: unknown) => void): unknown
 }
 
-/** What a listener works with. */
+/** Options of a listener. */
 export interface ListenerOptions {
   readonly open: () => ListenerClient
   /** Runs the listener's work outside any recorded trace. */
@@ -25,11 +25,11 @@ export interface ListenerOptions {
    * transaction mode accepts LISTEN, and delivers notifications sent in the same transaction.
    */
   readonly notify: (payload: string) => Promise<unknown>
-  /** Hears of connections that are known to be direct. */
+  /** Callbacks for connections that are known to be direct, with no pooler in between. */
   readonly session?: {
-    /** Uses a new one; rejects where it cannot. */
+    /** Starts a session on a new connection; rejects if that fails. */
     readonly begin: (client: ListenerClient) => Promise<void>
-    /** It is gone. */
+    /** Called when the connection has ended. */
     readonly end: () => void
   }
   /** Called with the payload, and without one when notifications may have been missed. */
@@ -38,11 +38,11 @@ export interface ListenerOptions {
 
 interface Connection {
   readonly client: ListenerClient
-  /** Aborts when nothing of it is waited for any more. */
+  /** Aborts when the connection is abandoned, which ends all waits on it. */
   readonly ended: AbortController
   /** Whether a notification has arrived on it, which shows that no pooler shares it with other clients. */
   isDirect: boolean
-  /** Called with each notification of a listener to itself. */
+  /** Called with each test notification. */
   hear: (payload: string) => void
 }
 
@@ -127,7 +127,7 @@ export class Listener {
     this.#beat(connection)
   }
 
-  /** A client that cannot even be made is a connection that was lost. */
+  /** Creates the client; a failure is treated like a lost connection. */
   #open(): Connection | undefined {
     try {
       const connection = {
@@ -145,8 +145,8 @@ export class Listener {
   }
 
   /**
-   * Rejects when the connection does not answer, or a notification does not arrive. One that cannot be sent says nothing
-   * about the listener.
+   * Rejects when the connection does not answer, or a notification does not arrive. A failure to send the test
+   * notification is ignored, since it does not involve the listener.
    */
   async #check(connection: Connection): Promise<void> {
     const payload = echoPrefix + randomUUID()
@@ -180,7 +180,7 @@ export class Listener {
   async #beginSession(connection: Connection): Promise<void> {
     await this.#options.session?.begin(connection.client)
     connection.isDirect = true
-    // It may have been given up meanwhile.
+    // The connection may have been abandoned meanwhile.
     if (this.#connection !== connection) this.#options.session?.end()
   }
 
@@ -197,7 +197,7 @@ export class Listener {
     })
   }
 
-  /** Gives up the connection, and what is waited for: a client that is ended while it connects never answers. */
+  /** Closes the connection and aborts pending waits: a client that is ended while connecting never responds. */
   async #end(): Promise<void> {
     const connection = this.#connection
     this.#connection = undefined
@@ -210,7 +210,8 @@ export class Listener {
     this.#timer?.cancel()
     void this.#end()
     if (this.#state === 'closed') return
-    if (this.#state !== 'degraded') this.#options.logger.warn('work signal: connection lost, polling goes on')
+    if (this.#state !== 'degraded')
+      this.#options.logger.warn('work signal: connection lost, polling continues')
     this.#state = 'degraded'
     const delayMs = Math.min(firstRetryMs * 2 ** this.#failures, longestRetryMs)
     this.#failures += 1
@@ -219,12 +220,12 @@ export class Listener {
     })
   }
 
-  /** Rejects when there is no answer in time, or none is waited for any more. */
+  /** Rejects on timeout, or when the connection is abandoned. */
   #answered({ ended }: Connection, work: Promise<unknown>): Promise<unknown> {
     return this.#inTime(untilAborted(work, ended.signal))
   }
 
-  /** A stalled connection would never answer. */
+  /** Applies a timeout, since a stalled connection never responds. */
   #inTime(work: Promise<unknown>): Promise<unknown> {
     const onLate = (): Error => new Error('no answer')
     return inTime(work, { clock: this.#options.clock, limitMs: answerMs, onLate })

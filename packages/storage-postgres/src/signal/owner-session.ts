@@ -8,10 +8,13 @@ import type { ListenerClient } from './listener.ts'
 /** Delay before a failed write to the owner table is retried; well below `silentOwnerMs` in lost-leases.ts. */
 const retryMs = 500
 
-/** Interval at which a process that has leased checks whether others miss its lock; well below `silentOwnerMs` too. */
+/**
+ * Interval at which a process that has leased checks whether others have marked its lock as missing; well below
+ * `silentOwnerMs` too.
+ */
 const watchMs = 2000
 
-/** Owners that are remembered; more are forgotten, the oldest first. */
+/** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 
 /**
@@ -27,7 +30,7 @@ export class OwnerSession {
   readonly #closing = new AbortController()
   /** The lock that the connection holds. */
   #session: string | undefined
-  /** Locks of connections that are gone, as long as the table may name them. */
+  /** Locks of closed connections that may still be listed in the table. */
   #past: readonly string[] = []
   #last: Promise<unknown> = Promise.resolve()
 
@@ -38,7 +41,7 @@ export class OwnerSession {
     this.#clock = parts.clock
   }
 
-  /** An owner leases through this storage. */
+  /** Registers an owner that leases through this storage. */
   leases(owner: string): void {
     if (this.#owners.has(owner)) return
     const [oldest] = this.#owners
@@ -47,7 +50,7 @@ export class OwnerSession {
     if (this.#session !== undefined) this.#tell()
   }
 
-  /** A direct connection is there. Rejects where it cannot hold a lock. */
+  /** Takes the advisory lock on a direct connection; rejects if that fails. */
   async begin(client: Pick<ListenerClient, 'query'>): Promise<void> {
     const session = String(randomBytes(8).readBigInt64BE())
     await client.query(`select pg_advisory_lock(${session})`)
@@ -58,8 +61,9 @@ export class OwnerSession {
   }
 
   /**
-   * Behind a firewall or a load balancer, the listener may notice a closed connection only with its next heartbeat, after
-   * others have taken this process for dead. So rows that they have marked as missed are deleted through the pool.
+   * Behind a firewall or a load balancer, the listener may notice a closed connection only with its next heartbeat,
+   * after others have taken this process for dead. So rows that they have marked as missed are deleted through the
+   * pool.
    */
   async #watch(session: string): Promise<void> {
     const text = `delete from ${this.#table} where session = $1::bigint and missed_at is not null`
@@ -71,7 +75,7 @@ export class OwnerSession {
     }
   }
 
-  /** The connection is gone. */
+  /** Called when the connection has ended; deletes its rows. */
   end(): void {
     if (this.#session === undefined) return
     this.#past = [...this.#past, this.#session]
@@ -79,7 +83,7 @@ export class OwnerSession {
     this.#tell()
   }
 
-  /** Takes everything out of the table, before the connection is closed. */
+  /** Deletes this process's rows from the table; call before the connection is closed. */
   async close(): Promise<void> {
     this.#closing.abort()
     this.end()

@@ -34,7 +34,7 @@ export class Sleeper {
     this.#monotonic = parts.monotonic
   }
 
-  /** Asks for notifications, or goes on asking. */
+  /** Requests notifications, or renews the request. */
   async sleep(): Promise<void> {
     const nowMs = this.#monotonic()
     if (nowMs < this.#asleepUntilMs - sleepMs / 2) return
@@ -42,12 +42,14 @@ export class Sleeper {
     await this.#enqueue(sleepMs)
   }
 
-  /** Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification. */
+  /**
+   * Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification.
+   */
   seeks(filter: Pick<LeaseRequest, 'contracts' | 'tenants'>): void {
     if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
   }
 
-  /** Needs no notifications now; the row stays, so that the table does not grow. */
+  /** Withdraws the request; the row stays, so that the table does not grow. */
   wake(): void {
     if (this.#asleepUntilMs === Number.NEGATIVE_INFINITY) return
     this.#asleepUntilMs = Number.NEGATIVE_INFINITY
@@ -59,7 +61,7 @@ export class Sleeper {
     await this.#enqueue(null)
   }
 
-  /** One after the other; a failure costs only speed, and polling goes on. */
+  /** Serializes the writes. A failure only adds latency, since polling continues. */
   #enqueue(ms: number | null): Promise<unknown> {
     const { contracts, tenants } = this.#interest
     const text = `select ${this.#names[this.#axis].fn('sleep')}($1, $2, $3, $4)`

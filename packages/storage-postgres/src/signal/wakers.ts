@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 
-/** The first wait after work has come, and by how much each one outlasts the one before. */
+/** The first wait after work has arrived, and the factor by which each later wait grows. */
 const firstWaitMs = 5
 const growth = 4
 
@@ -20,7 +20,7 @@ export class Wakers {
     this.#clock = clock
   }
 
-  /** Work may be there. */
+  /** Signals that work may be available. */
   raise(): void {
     this.#unseen = true
     this.#longestMs = firstWaitMs
@@ -32,7 +32,7 @@ export class Wakers {
     this.#unseen = false
   }
 
-  /** Resolves when it is time to look, when the signal aborts or, with true, when the whole time is up. */
+  /** Resolves when it is time to poll or the signal aborts; true if all of `maxWaitMs` has passed. */
   wait(signal: AbortSignal, maxWaitMs: number): Promise<boolean> {
     if (signal.aborted || this.#unseen) return Promise.resolve(false)
     const waitMs = Math.min(maxWaitMs, this.#longestMs)

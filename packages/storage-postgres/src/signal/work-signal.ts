@@ -6,21 +6,21 @@ import type { Wakers } from './wakers.ts'
 
 /** The work signal of one axis. */
 export interface AxisSignal {
-  /** Work may be there, by this process's own knowledge. */
+  /** Signals from within this process that work may be available. */
   raise(): void
-  /** A processor looks now, for what its request lets through. */
+  /** A processor is polling now, with the filter of this request. */
   looking(request: Pick<LeaseRequest, 'contracts' | 'tenants'>): void
-  /** It has found something. */
+  /** The poll found work. */
   found(): void
   /** See `WorkSignal.waitForWork`. */
   wait(signal: AbortSignal, maxWaitMs: number): Promise<void>
   /** True while the configured listener does not work. */
   isDegraded(): boolean
-  /** Gives up notifications. */
+  /** Withdraws the request for notifications. */
   close(): Promise<void>
 }
 
-/** Builds the signal from its parts; without a listener only the process itself and polling wake. */
+/** Creates the signal. Without a listener, processors wake only on signals from this process and by polling. */
 export function createAxisSignal(
   wakers: Wakers,
   listener: Listener | undefined,
@@ -37,7 +37,7 @@ export function createAxisSignal(
       wakers.seen()
     },
     found: () => {
-      // Its connection also shows that this process lives.
+      // The listener's connection also shows other processes that this one is alive.
       listener?.start()
       plan.reset()
       sleeper.wake()

@@ -2,7 +2,7 @@ import { grantFunctionLike } from '../grants.ts'
 import type { AxisNames } from '../names.ts'
 import { micros } from '../v1/function-parts.ts'
 
-/** Tells a server from others, and from itself before a restart. A number does not depend on the time zone of the session. */
+/** Identifies a server, and changes on restart. It is a number, so that the session's time zone does not affect it. */
 export const serverStart: string = micros('pg_postmaster_start_time()') + '::text'
 
 /**

@@ -27,16 +27,16 @@ const longestRun = 1000
  * Leases rows of ordering keys, in steps that each see what committed before them, because no single statement is
  * safe: workers with different snapshots lock different heads of one key.
  *
- * 1. Walk the next lanes after a cursor by their heads. Where a lease is over, end those of its run, and lease with
- *    the next call.
- * 2. Take a mutex a lane, never waiting.
- * 3. With a fresh snapshot: the first rows of each lane from its position on, cut at the first that is not due; lanes
- *    with a run in flight or a dead letter that stops them drop out, whatever the walk saw of them. A window that holds
- *    the whole lane shows every lease of it. Where it does not, the lane row points at the latest run; a lane without one
- *    is read to its end, and gets one when it is leased.
- * 4. Lock without waiting, cut each lane at the first row that somebody else has, write the lease.
- * 5. Park what a letter stops, under the mutex of its lane, and forget the rows of lanes that have been empty for long:
- *    every walk steps over them.
+ * 1. Scan the head rows of the next lanes after a cursor. If a lease is over, end the leases of its run; the next call
+ *    leases those rows.
+ * 2. Take one mutex per lane, without waiting.
+ * 3. With a fresh snapshot, read each lane's first rows from its position, up to the first that is not due. Drop lanes
+ *    with a run in flight or a blocking dead letter, whatever step 1 saw. If the rows read cover the whole lane, they
+ *    show all its leases. Otherwise the lane row points to the latest run; a lane without a lane row is read to its
+ *    end, and gets one when it is leased.
+ * 4. Lock without waiting, cut each lane at the first row that another transaction has locked, and write the lease.
+ * 5. Park messages that a dead letter blocks, under their lane's mutex. Delete the lane rows of long-empty lanes, since
+ *    every walk has to step over them.
  */
 export function leaseLanesFunction(shared: Names, names: AxisNames): string {
   const parked = failureRecord({

@@ -12,8 +12,8 @@ import { laneLockSlots } from '../v1/lease-lanes.ts'
 import { isExhausted, trustedLosses } from './lost-leases.ts'
 
 /**
- * Leases exactly one row that has lost more leases in a row than is trusted: heads of lanes first, since others wait behind
- * them.
+ * Leases exactly one row with more consecutive lost leases than are tolerated. Lane heads go first, since they block
+ * other rows.
  */
 export function leaseSuspectFunction(names: AxisNames): string {
   const isSuspect = `(q.lease_expires_at is null and q.losses > v_trusted and not ${isExhausted()})`

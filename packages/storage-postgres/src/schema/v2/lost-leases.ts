@@ -41,12 +41,14 @@ export const endLostLease: string = `lease_expires_at = null, losses = q.losses 
  */
 export const trustedLosses = 'case when p_max_attempts > 2 then 1 else 0 end'
 
-/** True for waiting rows of an alias that have used their last attempt under a lease that they lost. */
+/** True for waiting rows of an alias that lost the lease of their last attempt. */
 export function isExhausted(alias = 'q'): string {
   return `(${alias}.losses > 0 and ${alias}.attempts >= p_max_attempts)`
 }
 
-/** Statement that parks exhausted rows; `rows` selects their sequences and locks them. Their number goes to `v_parked`. */
+/**
+ * Statement that parks exhausted rows; `rows` selects their sequences and locks them. Their number goes to `v_parked`.
+ */
 export function parkExhausted(names: AxisNames, rows: string): string {
   return `with x as (
       delete from ${names.queue} q where q.seq = any (array(${rows}))

@@ -16,8 +16,8 @@ export function replaceSettleFailed(names: AxisNames): readonly string[] {
 }
 
 /**
- * Records failures with their texts: another attempt later, or a dead letter with its history. Answers the sequences that
- * applied.
+ * Records failures with their error texts, as a scheduled retry or as a dead letter with its history. Returns the
+ * sequences that were applied.
  */
 function settleFailedFunction(names: AxisNames): string {
   const failure = `jsonb_strip_nulls(${failureRecord({

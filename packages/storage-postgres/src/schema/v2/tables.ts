@@ -1,13 +1,13 @@
 import type { AxisNames, Names } from '../names.ts'
 
-/** What migrations write about themselves from now on: the oldest version whose package can work with the schema. */
+/** Adds a column to the migration table: the oldest version whose package can work with the schema. */
 export function migrationColumns(names: Names): readonly string[] {
   return [`alter table ${names.migration} add column oldest integer`]
 }
 
 /**
- * Owners of leases that have a connection of their own, with the lock that this connection holds. Unlogged: after a crash
- * of the server nobody is in it, and leases end by their time.
+ * Lease owners that have a dedicated connection, with the advisory lock that it holds. Unlogged: after a server crash
+ * the table is empty, and leases expire normally.
  */
 export function ownerTable(names: Names): readonly string[] {
   return [
