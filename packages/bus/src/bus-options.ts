@@ -86,7 +86,8 @@ const shape: OptionShape<BusOptions<never>> = {
   clock: optional.clock,
 }
 
-type Defaulted = 'handlers' | 'sends' | 'requireTransaction' | 'strictPayloads' | 'migrate' | 'logger' | 'clock'
+type Defaulted =
+  'handlers' | 'sends' | 'requireTransaction' | 'strictPayloads' | 'migrate' | 'logger' | 'clock'
 
 /** Options with their defaults filled in. */
 export type ResolvedBusOptions<TTransaction> = BusOptions<TTransaction> &
@@ -97,8 +98,12 @@ export type ResolvedBusOptions<TTransaction> = BusOptions<TTransaction> &
  *
  * @throws OptionsError naming every fault.
  */
-export function readBusOptions<TTransaction>(given: BusOptions<TTransaction>): ResolvedBusOptions<TTransaction> {
-  const { options } = resolveOptions<typeof given, Exclude<keyof typeof given, Defaulted>>('bus', given, { shape })
+export function readBusOptions<TTransaction>(
+  given: BusOptions<TTransaction>,
+): ResolvedBusOptions<TTransaction> {
+  const { options } = resolveOptions<typeof given, Exclude<keyof typeof given, Defaulted>>('bus', given, {
+    shape,
+  })
   const { transport, source, sends, handlers } = options
   const faults: string[] = []
   if (transport === undefined) {

@@ -1,7 +1,4 @@
-import {
-  type MessageContract,
-  type TransactionalWriteOptions,
-} from '@litebus/core'
+import { type MessageContract, type TransactionalWriteOptions } from '@litebus/core'
 import { definedOptions, isolateLogger, toCaller } from '@litebus/core/adapter'
 import { createHost, type Host, type HostedPart, type StopBudget } from '@litebus/host'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'

@@ -40,7 +40,11 @@ interface DedupContext {
   readonly handlers: readonly AnyMessageHandler[]
 }
 
-function dedupShape({ transport, source, executionBudgetMs }: DedupContext): OptionShape<ConsumerDedupOptions> {
+function dedupShape({
+  transport,
+  source,
+  executionBudgetMs,
+}: DedupContext): OptionShape<ConsumerDedupOptions> {
   return {
     store: { members: ['claim', 'complete', 'completeInTransaction', 'release', 'probe'] },
     scope: {

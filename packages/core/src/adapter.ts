@@ -64,12 +64,36 @@ export {
 export { isUuid, normalizeUuid, uuidV5 } from './ids/uuid.ts'
 export { statusOf, type Axis, type MessageState, type MessageStatus } from './messages/message-state.ts'
 export { type MessageMetadata, type NewMessage } from './messages/new-message.ts'
-export { optional, type DefaultedRule, portRules, type OptionRule, type OptionShape, type PortRule, required } from './options/option-rules.ts'
-export { defaultsOf, resolveGroup, resolveOptions, optionFaults, readOptions, type ReadOptions, rangeFaults, withDefaults } from './options/read-options.ts'
+export {
+  optional,
+  type DefaultedRule,
+  portRules,
+  type OptionRule,
+  type OptionShape,
+  type PortRule,
+  required,
+} from './options/option-rules.ts'
+export {
+  defaultsOf,
+  resolveGroup,
+  resolveOptions,
+  optionFaults,
+  readOptions,
+  type ReadOptions,
+  rangeFaults,
+  withDefaults,
+} from './options/read-options.ts'
 export { definedOptions } from './options/defined-options.ts'
 export { type Mutable } from './options/mutable.ts'
 export { checkOptions, type OptionChecks } from './options/option-checks.ts'
-export { backoffDefaults, backoffDelayMs, backoffFaults, backoffRule, reconnectDefaults, resolveReconnect } from './policies/backoff.ts'
+export {
+  backoffDefaults,
+  backoffDelayMs,
+  backoffFaults,
+  backoffRule,
+  reconnectDefaults,
+  resolveReconnect,
+} from './policies/backoff.ts'
 export { classifyFailure } from './policies/classify-failure.ts'
 export {
   failureCategories,

@@ -128,7 +128,8 @@ const shape: OptionShape<IngressOptions> = {
   maxMessageBytes: optional.integer(4 * 1024 * 1024),
   identity: optional.derived(
     optional.oneOf(undefined, ['brokerDelivery', 'message']),
-    ({ trustApplicationHeaders }: Required<IngressOptions>) => (trustApplicationHeaders ? 'message' : 'brokerDelivery'),
+    ({ trustApplicationHeaders }: Required<IngressOptions>) =>
+      trustApplicationHeaders ? 'message' : 'brokerDelivery',
   ),
   requireStableIdentity: optional.any(true),
   trustApplicationHeaders: optional.any(false),

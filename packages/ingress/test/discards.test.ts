@@ -198,7 +198,7 @@ describe('options', () => {
       })
     expect(create).toThrow(OptionsError)
     expect(create).toThrow(
-      /maxMessageBytes.*pauseAfterConsecutiveDiscards.*source.*batch\.size of at most maxInFlightMessages \(5\), found 6.*trustApplicationHeaders.*at least one contract.*deadLetter.*backlog\.high.*holdLimitMs.*requeueBackoff\.multiplier/,
+      /maxMessageBytes.*pauseAfterConsecutiveDiscards.*holdLimitMs.*requeueBackoff\.multiplier.*source.*batch\.size of at most maxInFlightMessages \(5\), found 6.*trustApplicationHeaders.*at least one contract.*deadLetter.*backlog\.high/,
     )
   })
 

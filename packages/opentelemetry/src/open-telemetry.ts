@@ -38,13 +38,17 @@ const kinds = { producer: SpanKind.PRODUCER, consumer: SpanKind.CONSUMER } as co
  * @throws OptionsError naming every fault.
  */
 export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
-  const { options, checks } = resolveOptions<OpenTelemetryOptions, 'meterProvider' | 'tracerProvider'>('openTelemetry', given, {
-    shape: {
-      meterProvider: { members: ['getMeter'], optional: true },
-      tracerProvider: { members: ['getTracer'], optional: true },
-      messageTrace: optional.oneOf('parent', ['parent', 'link']),
+  const { options, checks } = resolveOptions<OpenTelemetryOptions, 'meterProvider' | 'tracerProvider'>(
+    'openTelemetry',
+    given,
+    {
+      shape: {
+        meterProvider: { members: ['getMeter'], optional: true },
+        tracerProvider: { members: ['getTracer'], optional: true },
+        messageTrace: optional.oneOf('parent', ['parent', 'link']),
+      },
     },
-  })
+  )
   if (checks.faults.length > 0) throw new OptionsError('openTelemetry', checks.faults)
   const { messageTrace } = options
   const tracers = new Map<string, { readonly provider: TracerProvider; readonly tracer: Tracer }>()

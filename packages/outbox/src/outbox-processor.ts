@@ -8,7 +8,7 @@ import {
   portRules,
   rangeFaults,
   readOptions,
-  withDefaults,
+  resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
@@ -43,25 +43,32 @@ export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly circuitBreaker?: CircuitBreakerOptions
 }
 
-type Lease = Required<Pick<ProcessorTuning, 'leaseMs'>>
+type Tuned = Required<ProcessorTuning> & Pick<OutboxProcessorOptions<never>, 'transport'>
 
 const shape: OptionShape<OutboxProcessorOptions<never>> = {
   ...processorTuningShape,
+  // These two have other defaults with a transport. The processor checks their ranges.
+  concurrency: optional.derived(optional.any(undefined), ({ transport, batchSize }: Tuned) =>
+    transport === undefined ? undefined : Math.min(2 * batchSize, 10_000),
+  ),
+  onHookFailure: optional.derived(optional.any(undefined), ({ transport }: Tuned) =>
+    transport === undefined ? undefined : 'completeDespiteHookFailure',
+  ),
   store: processorStoreRule,
   transport: { ...portRules.transport, optional: true },
   dispatcher: { members: ['dispatch'], optional: true },
   routing: 'object?',
   contentType: 'text?',
   publishTimeoutMs: optional.where(
-    optional.derived(optional.any(undefined), ({ leaseMs }: Lease) => Math.min(30_000, leaseMs / 2)),
-    (timeoutMs: number, { leaseMs }: Lease) => timeoutMs > 0 && timeoutMs < leaseMs,
-    ({ leaseMs }: Lease) => `above 0 and below leaseMs (${String(leaseMs)})`,
+    optional.derived(optional.any(undefined), ({ leaseMs }: Tuned) => Math.min(30_000, leaseMs / 2)),
+    (timeoutMs: number, { leaseMs }: Tuned) => timeoutMs > 0 && timeoutMs < leaseMs,
+    ({ leaseMs }: Tuned) => `above 0 and below leaseMs (${String(leaseMs)})`,
   ),
   validate: 'list?',
   circuitBreaker: 'object?',
 }
 
-const maxConcurrency = 10_000
+type Optional = 'transport' | 'dispatcher' | 'routing' | 'contentType' | 'validate' | 'circuitBreaker'
 
 const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTenant: 'function?' }
 
@@ -73,7 +80,7 @@ const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTen
  * @throws OptionsError when the store is not an outbox, there is no dispatcher or more than one, or options are not valid.
  */
 export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOptions<TTransaction>): Processor {
-  const options = readOptions('outbox processor', given, { shape })
+  const { options } = resolveOptions<typeof given, Optional>('outbox processor', given, { shape })
   const {
     transport,
     dispatcher,
@@ -84,7 +91,6 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     circuitBreaker,
     ...tuning
   } = options
-  const filled = withDefaults<OutboxProcessorOptions<TTransaction>>(options, shape)
   const breaker = resolveBreakerOptions(circuitBreaker)
   const faults = [...breaker.faults, ...optionFaults('routing.', routing ?? {}, { shape: routingShape })]
   if (tuning.store.axis !== 'outbox') {
@@ -96,26 +102,24 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     )
   }
   // The processor checks the ranges of its own options.
-  faults.push(...rangeFaults('', filled, { publishTimeoutMs: shape.publishTimeoutMs }))
+  faults.push(...rangeFaults('', options, { publishTimeoutMs: shape.publishTimeoutMs }))
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
   return createProcessor({
-    concurrency: Math.min(2 * filled.batchSize, maxConcurrency),
-    onHookFailure: 'completeDespiteHookFailure',
     ...tuning,
     dispatcher: createTransportDispatcher({
       ...readOptions('outbox processor', routing ?? {}, { shape: routingShape }),
       transport,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
       contentType,
-      publishTimeoutMs: filled.publishTimeoutMs,
+      publishTimeoutMs,
       maxBatch: 1000,
       breaker,
-      telemetry: isolateTelemetry(filled.telemetry),
-      clock: filled.clock,
-      random: filled.random,
-      logger: isolateLogger(filled.logger),
+      telemetry: isolateTelemetry(tuning.telemetry),
+      clock: tuning.clock,
+      random: tuning.random,
+      logger: isolateLogger(tuning.logger),
     }),
   })
 }

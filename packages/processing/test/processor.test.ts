@@ -215,7 +215,7 @@ describe('options', () => {
       })
     expect(create).toThrow(OptionsError)
     expect(create).toThrow(
-      /batchSize.*concurrency.*heartbeatMs of at most half of leaseMs \(500\), found 501.*multiplier/,
+      /batchSize.*concurrency.*multiplier.*heartbeatMs of at most half of leaseMs \(500\), found 501/,
     )
   })
 })

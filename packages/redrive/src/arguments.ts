@@ -1,7 +1,16 @@
 /* Arguments are read strictly: a filter that is misspelt or left undefined would mean every dead letter. */
 import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
-import { defaultsOf, optional, optionFaults, rangeFaults, required, resolveGroup, type DefaultedRule, type OptionShape } from '@litebus/core/adapter'
+import {
+  defaultsOf,
+  optional,
+  optionFaults,
+  rangeFaults,
+  required,
+  resolveGroup,
+  type DefaultedRule,
+  type OptionShape,
+} from '@litebus/core/adapter'
 import type { DeadLetterFilter } from './dead-letter.ts'
 import type { RedrivePace } from './execute.ts'
 import type { RedriveRequest } from './plan.ts'

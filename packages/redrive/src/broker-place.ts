@@ -50,7 +50,7 @@ export interface BrokerPlaceOptions {
   readonly keepsReturned?: boolean
   /**
    * Most bytes of bodies in memory. With a transport that has a `scanner` (RabbitMQ, Kafka) the place is read again for each
-   * such window; without one, the others wait in a temporary file. 
+   * such window; without one, the others wait in a temporary file.
    * @defaultValue 64 MiB; 512 MiB for listing a place through the transport's `browser` (Service Bus)
    */
   readonly maxHeldBytes?: number
@@ -80,7 +80,12 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   maxHeldBytes: optional.any(64 * 1024 * 1024),
   maxSpilledBytes: optional.any(4 * 1024 * 1024 * 1024),
   quietMs: optional.any(1000),
-  retentionMs: optional.where(optional.any(7 * 86_400_000), (ms: number) => ms > 0, 'above 0', 'use Infinity for a topic that keeps everything'),
+  retentionMs: optional.where(
+    optional.any(7 * 86_400_000),
+    (ms: number) => ms > 0,
+    'above 0',
+    'use Infinity for a topic that keeps everything',
+  ),
   clock: optional.clock,
 }
 
@@ -104,9 +109,13 @@ function roomFor(limit: number): number {
 
 /** Dead letters of a broker. What is looked at is held by one subscription, and goes back when the place is closed. */
 export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
-  const { options: resolved, checks } = resolveOptions<BrokerPlaceOptions, Optional>('broker place', options, {
-    shape,
-  })
+  const { options: resolved, checks } = resolveOptions<BrokerPlaceOptions, Optional>(
+    'broker place',
+    options,
+    {
+      shape,
+    },
+  )
   if (checks.faults.length > 0) throw new OptionsError('broker place', checks.faults)
   const { transport, source, name, principal } = resolved
   const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
@@ -134,7 +143,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
           `expected a place of dead letters that keeps them however often they are looked at, found a delivery limit of ${String(deliveryLimit)} on ${source}: the broker would drop them; take the limit off the queue first`,
         )
       }
-      if (transport.system === 'rabbitmq' && resolved.keepsReturned !== true) {
+      if (transport.system === 'rabbitmq' && !resolved.keepsReturned) {
         throw new InvalidOperationError(
           `expected to know that ${source} keeps what is looked at, found a queue of RabbitMQ, which may drop it after 20 times: make it a classic queue or set its x-delivery-limit to -1, and say so with keepsReturned`,
         )

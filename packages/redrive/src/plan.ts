@@ -1,3 +1,4 @@
+import { requestDefaults } from './arguments.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
@@ -65,7 +66,7 @@ export function selectLetters(
   history: History,
   { request, redriveId }: { readonly request: RedriveRequest; readonly redriveId: string },
 ): Selection {
-  const { target, forPurge = false, maxRedrives = 3 } = request
+  const { target, forPurge = requestDefaults.forPurge, maxRedrives = requestDefaults.maxRedrives } = request
   const reasonOf = (letter: DeadLetter): string | undefined => {
     if (forPurge) return undefined
     if (letter.reference !== undefined)

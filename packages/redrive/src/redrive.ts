@@ -6,7 +6,7 @@ import {
   type OptionShape,
   type RedriveAudit,
 } from '@litebus/core/adapter'
-import { checkRequest, checkShape, resolvePace } from './arguments.ts'
+import { checkRequest, checkShape, requestDefaults, resolvePace } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroup, type GroupReport, type RedrivePace } from './execute.ts'
@@ -109,12 +109,15 @@ const shape: OptionShape<RedriveOptions> = {
   places: 'list',
   audit: { members: ['append', 'read', 'countRedrives', 'forget'] },
   credentials: { members: ['application'], optional: true },
-  auditRetentionMs: optional.any(365 * 86_400_000),
+  auditRetentionMs: optional.where(
+    optional.any(365 * 86_400_000),
+    (ms: number) => ms >= 0,
+    'to be a time in milliseconds',
+  ),
   logger: optional.logger,
   clock: optional.clock,
 }
 
-const defaultLimit = 10_000
 const shownRefusals = 100
 
 /**
@@ -124,16 +127,15 @@ const shownRefusals = 100
  * @throws ArgumentError when places share a name, or an option makes no sense.
  */
 export function createRedrive(options: RedriveOptions): Redrive {
-  const { options: resolved } = resolveOptions<RedriveOptions, 'credentials'>('redrive', options, { shape })
+  const { options: resolved, checks } = resolveOptions<RedriveOptions, 'credentials'>('redrive', options, {
+    shape,
+  })
   const { places, audit, credentials, auditRetentionMs, clock } = resolved
   const logger = isolateLogger(resolved.logger)
   const names = places.map(({ name }) => name)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) throw new ArgumentError(`expected places with unique names, found ${twice} twice`)
-  if (!(auditRetentionMs >= 0))
-    throw new ArgumentError(
-      `expected auditRetentionMs to be a time in milliseconds, found ${String(auditRetentionMs)}`,
-    )
+  if (checks.faults.length > 0) throw new ArgumentError(checks.faults.join('; '))
 
   const meant = ({ places: wanted }: DeadLetterFilter): readonly DeadLetterPlace[] => {
     const unknown = wanted?.find((name) => !names.includes(name))
@@ -146,7 +148,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     { filter, onlyLooks }: { readonly filter: RedriveRequest; readonly onlyLooks: boolean },
     work: (open: OpenPlace, history: History) => Promise<T> | T,
   ): Promise<T> => {
-    const open = await place.open(filter.limit ?? defaultLimit, { onlyLooks, filter })
+    const open = await place.open(filter.limit ?? requestDefaults.limit, { onlyLooks, filter })
     try {
       return await work(open, await readHistory(audit, place.name, open.letters))
     } finally {
@@ -213,7 +215,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       checkRequest(filter)
       const { limit = 100 } = filter
       // A broker cannot filter, so read more than the limit: matching dead letters may be behind others.
-      const wide = { ...filter, limit: Math.max(limit, defaultLimit) }
+      const wide = { ...filter, limit: Math.max(limit, requestDefaults.limit) }
       const found: DeadLetter[] = []
       for (const place of meant(filter)) {
         if (found.length >= limit) break

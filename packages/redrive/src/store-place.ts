@@ -1,5 +1,5 @@
 import type { MessageFilter, MessageRecord, MessageStore } from '@litebus/core'
-import { definedOptions, isUuid, readOptions, type OptionShape } from '@litebus/core/adapter'
+import { definedOptions, isUuid, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { isMeant } from './groups.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
@@ -17,7 +17,7 @@ export interface StorePlaceOptions {
 
 const shape: OptionShape<StorePlaceOptions> = {
   store: { members: ['axis', 'purge', 'query', 'requeue'] },
-  name: 'text?',
+  name: optional.derived(optional.kind('text?', undefined), ({ store }: StorePlaceOptions) => store.axis),
   principal: 'text?',
 }
 
@@ -27,7 +27,9 @@ const gone: MoveResult = { kind: 'kept', failure: { category: 'CONFLICT', code: 
 
 /** The parked messages of a store. A redrive requeues them in place; reading has no side effects. */
 export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
-  const { store, name = store.axis, principal } = readOptions('store place', options, { shape })
+  const { store, name, principal } = resolveOptions<StorePlaceOptions, 'principal'>('store place', options, {
+    shape,
+  }).options
   return {
     name,
     ...(principal === undefined ? {} : { principal }),

@@ -133,10 +133,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     resolved.url === undefined || isAmqpUrl(resolved.url),
     'expected url to be an amqp:// or amqps:// URL',
   )
-  const faults = [
-    ...checks.faults,
-    ...topologyFaults(resolved.topology),
-  ]
+  const faults = [...checks.faults, ...topologyFaults(resolved.topology)]
   if (faults.length > 0) throw new OptionsError('amqpTransport', faults)
   return {
     ...resolved,

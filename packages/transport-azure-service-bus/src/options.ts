@@ -122,7 +122,9 @@ const entityShape: OptionShape<ServiceBusEntity> = {
 }
 
 /** Defaults of a {@link ServiceBusEntity}, also for entities that are not declared. */
-export const entityDefaults = defaultsOf(entityShape) as Required<Pick<ServiceBusEntity, 'maxDeliveryCount' | 'nativeDeadLetter'>>
+export const entityDefaults = defaultsOf(entityShape) as Required<
+  Pick<ServiceBusEntity, 'maxDeliveryCount' | 'nativeDeadLetter'>
+>
 
 /** Defaults of {@link AzureServiceBusTransportOptions}. */
 export const azureServiceBusTransportDefaults: Omit<ResolvedServiceBusOptions, Access> = defaultsOf(

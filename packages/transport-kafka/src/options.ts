@@ -150,10 +150,7 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     'expected heartbeatIntervalMs to be at most half of sessionTimeoutMs',
   )
   const isKafkaJs = resolved.client === undefined || !isConfluentClient(resolved.client)
-  const faults = [
-    ...checks.faults,
-    ...(isKafkaJs ? kafkaJsFaults(resolved) : []),
-  ]
+  const faults = [...checks.faults, ...(isKafkaJs ? kafkaJsFaults(resolved) : [])]
   if (faults.length > 0) throw new OptionsError('kafkaTransport', faults)
   return {
     ...resolved,

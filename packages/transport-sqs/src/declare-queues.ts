@@ -7,7 +7,15 @@ import {
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
 import { OptionsError, systemClock, TopologyMismatchError } from '@litebus/core'
-import { optional, required, resolveGroup, resolveOptions, withDefaults, type OptionChecks, type OptionShape } from '@litebus/core/adapter'
+import {
+  optional,
+  required,
+  resolveGroup,
+  resolveOptions,
+  withDefaults,
+  type OptionChecks,
+  type OptionShape,
+} from '@litebus/core/adapter'
 import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.ts'
 import { isFifo } from './queues.ts'
 import { requestWithin } from './request-within.ts'
@@ -49,7 +57,11 @@ const shape: OptionShape<DeclareSqsQueuesOptions> = {
   requestTimeoutMs: optional.duration(10_000, { min: 1 }),
 }
 
-const queueShape: OptionShape<SqsQueue> = { name: required.text, deadLetter: 'object?', attributes: 'object?' }
+const queueShape: OptionShape<SqsQueue> = {
+  name: required.text,
+  deadLetter: 'object?',
+  attributes: 'object?',
+}
 
 const deadLetterShape: OptionShape<NonNullable<SqsQueue['deadLetter']>> = {
   queue: required.text,
@@ -123,10 +135,10 @@ function checkDeclaration(
   )
   queues.forEach((queue, index) => {
     const place = `queues[${String(index)}]`
-    const { options, faults } = resolveGroup<SqsQueue>(`${place}.`, queue, queueShape)
-    const { name, deadLetter }: SqsQueue = options
+    const { faults } = resolveGroup(`${place}.`, queue, queueShape)
     checks.faults.push(...faults)
-    if (faults.length > 0 || deadLetter === undefined) return
+    if (faults.length > 0 || queue.deadLetter === undefined) return
+    const { name, deadLetter } = queue
     checks.faults.push(...resolveGroup(`${place}.deadLetter.`, deadLetter, deadLetterShape).faults)
     checks.that(
       checks.faults.length > 0 || isFifo(name) === isFifo(deadLetter.queue),

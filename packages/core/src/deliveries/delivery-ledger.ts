@@ -121,7 +121,11 @@ const faultReturnDelayMs = 1000
 
 /** Creates an empty, unpaused ledger. */
 export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
-  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns' | 'nativeReturnDelay'>('delivery ledger', given, { shape: ledgerShape })
+  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns' | 'nativeReturnDelay'>(
+    'delivery ledger',
+    given,
+    { shape: ledgerShape },
+  )
   const { driver, maxWaitingReturns } = options
   const buffer: { readonly ref: Ref; readonly facts: DeliveryFacts }[] = []
   const inFlight = createLinkedList<Entry<Ref>>()

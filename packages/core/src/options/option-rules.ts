@@ -150,7 +150,11 @@ function numberRule(
     check(checks, name, given: number, options) {
       if (or !== undefined && given === or) return
       const least = valueOf(min, options)
-      checks[number](name, given, max === undefined ? { min: least } : { min: least, max: valueOf(max, options) })
+      checks[number](
+        name,
+        given,
+        max === undefined ? { min: least } : { min: least, max: valueOf(max, options) },
+      )
     },
   }
 }

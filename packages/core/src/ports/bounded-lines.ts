@@ -41,7 +41,9 @@ interface Kind {
 
 /** Creates a rate limiter for log lines. */
 export function createBoundedLines(given: LineBounds): BoundedLines {
-  const { clock, lines, windowMs } = resolveOptions<LineBounds, never>('bounded lines', given, { shape }).options
+  const { clock, lines, windowMs } = resolveOptions<LineBounds, never>('bounded lines', given, {
+    shape,
+  }).options
   const kinds = new Map<string, Kind>()
 
   const end = (name: string): void => {

@@ -1,7 +1,7 @@
-import { systemClock, InvalidOperationError, type Clock } from '@litebus/core'
+import { InvalidOperationError, type Clock } from '@litebus/core'
 import {
-  portRules,
-  readOptions,
+  optional,
+  resolveOptions,
   whenAborted,
   type OptionShape,
   type OutboundMessage,
@@ -74,9 +74,9 @@ export interface MemoryBrokerInternals {
 }
 
 const shape: OptionShape<MemoryBrokerOptions> = {
-  queues: 'list?',
-  exchanges: 'list?',
-  clock: portRules.clock,
+  queues: optional.kind('list?', []),
+  exchanges: optional.kind('list?', []),
+  clock: optional.clock,
 }
 
 /**
@@ -85,8 +85,8 @@ const shape: OptionShape<MemoryBrokerOptions> = {
  * @throws OptionsError naming every wrong option.
  */
 export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
-  const options = readOptions('memoryBroker', given, { shape })
-  const clock = options.clock ?? systemClock
+  const { options } = resolveOptions<MemoryBrokerOptions, never>('memoryBroker', given, { shape })
+  const { clock } = options
   const board = createSignalBoard()
   const queues = new Map<string, MemoryQueue>()
   const exchanges = new Map<string, MemoryExchangeOptions>()
@@ -241,7 +241,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
       for (const queue of queues.values()) queue.close()
     },
   }
-  for (const queue of options.queues ?? []) broker.declareQueue(queue)
-  for (const exchange of options.exchanges ?? []) broker.declareExchange(exchange)
+  for (const queue of options.queues) broker.declareQueue(queue)
+  for (const exchange of options.exchanges) broker.declareExchange(exchange)
   return broker
 }

@@ -1,0 +1,65 @@
+import { describe, expect, it } from '@jest/globals'
+import { optional, required, resolveGroup, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+
+interface Options {
+  readonly prefetch?: number
+  readonly concurrency?: number
+}
+
+const shape: OptionShape<Options> = {
+  prefetch: optional.derived(
+    optional.integer(undefined, { min: 1, max: 100 }),
+    ({ concurrency }: Required<Options>) => 2 * concurrency,
+  ),
+  concurrency: optional.integer(4),
+}
+const resolve = (given: Options) => resolveOptions<Options, never>('test', given, { shape })
+
+describe('a derived default', () => {
+  it.each([
+    [{}, 8],
+    [{ concurrency: 10 }, 20],
+    [{ concurrency: 10, prefetch: 3 }, 3],
+  ])('follows the other options and their defaults unless it is given: %j', (given, prefetch) => {
+    expect(resolve(given).options.prefetch).toBe(prefetch)
+  })
+
+  it('is checked against the range of its rule', () => {
+    expect(resolve({ concurrency: 51 }).checks.faults).toEqual([
+      'expected prefetch to be an integer from 1 to 100, found 102',
+    ])
+  })
+})
+
+describe('the range of a rule', () => {
+  const rules = {
+    mode: optional.oneOf('a', ['a', 'b', 'c']),
+    high: required.integer({ min: 1 }),
+    low: optional.integer(0, { max: ({ high }: { high: number }) => high }),
+    holdMs: optional.duration(5, { or: Infinity }),
+    stepMs: optional.where(optional.duration(10), (ms: number) => ms % 10 === 0, 'in tens', 'round it'),
+  }
+  const faultsOf = (given: unknown) => resolveGroup('group.', given as object, rules).faults
+
+  it.each([{ high: 1 }, { high: 3, low: 3, mode: 'c', holdMs: Infinity, stepMs: 20 }])(
+    'accepts %j',
+    (given) => {
+      expect(faultsOf(given)).toEqual([])
+    },
+  )
+
+  it.each([
+    [{}, 'expected group.high to be an integer of at least 1, found undefined'],
+    [{ high: 1, mode: 'd' }, "expected group.mode to be 'a', 'b' or 'c', found d"],
+    [{ high: 3, low: 4 }, 'expected group.low to be an integer from 0 to 3, found 4'],
+    [
+      { high: 1, holdMs: -Infinity },
+      'expected group.holdMs to be milliseconds from 0 to 2147483647, found -Infinity',
+    ],
+    [{ high: 1, stepMs: 15 }, 'expected group.stepMs in tens, found 15; round it'],
+    [{ high: 1, stepMs: -10 }, 'expected group.stepMs to be milliseconds from 0 to 2147483647, found -10'],
+    [null, 'expected group to be an object, found null'],
+  ])('rejects %j with one fault', (given, fault) => {
+    expect(faultsOf(given)).toEqual([fault])
+  })
+})
