@@ -11,7 +11,7 @@ export interface GivingUp {
   giveUp(until: Parameters<Intake['suspend']>[0]): void
 }
 
-/** Creates the {@link GivingUp} of an intake. */
+/** Creates the `GivingUp` of an intake. */
 export function createGivingUp(intake: Pick<Intake, 'suspend'>): GivingUp {
   let present = new AbortController()
   return {

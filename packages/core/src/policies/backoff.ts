@@ -74,7 +74,7 @@ export function resolveReconnect(given: BackoffOptions): BackoffOptions {
   return { ...reconnectDefaults, ...definedOptions(given) }
 }
 
-/** The rule of an option that holds {@link BackoffOptions}, with its default. */
+/** The rule of an option that holds `BackoffOptions`, with its default. */
 export function backoffRule(value: BackoffOptions = {}): DefaultedRule {
   return {
     ...optional.kind('object?', Object.freeze(value)),
