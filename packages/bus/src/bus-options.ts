@@ -14,13 +14,13 @@ import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
 
-/** A storage as the packages `@litebus/storage-…` make it. */
+/** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   /** Received messages, and those that the service sends to itself. */
   readonly inbox: MessageStore<TTransaction>
-  /** Messages on their way to the broker. */
+  /** Messages waiting to be published to the broker. */
   readonly outbox: MessageStore<TTransaction>
-  /** What makes its tables. */
+  /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
 }
 
@@ -30,38 +30,44 @@ export interface BusOptions<TTransaction> {
   readonly storage: BusStorage<TTransaction>
   /** Handlers of this service. @defaultValue none */
   readonly handlers?: readonly AnyMessageHandler<TTransaction>[]
-  /** The broker; closed when the bus has stopped. @defaultValue none: what is sent is for the handlers here */
+  /**
+   * The broker; closed when the bus has stopped.
+   * @defaultValue none: sent messages go to this service's own handlers
+   */
   readonly transport?: Transport
   /** Queue, topic or subscription from which the handlers get their messages; needs a transport. */
   readonly source?: string
   /** Contracts that this service sends over the transport. @defaultValue none */
   readonly sends?: readonly MessageContract<unknown>[]
-  /** Where they go. @defaultValue topic of the message, else name of its contract */
+  /** Chooses the destination of sent messages. @defaultValue the message's topic, else its contract name */
   readonly routing?: NonNullable<OutboxProcessorOptions<TTransaction>['routing']>
-  /** Refuses to send without a transaction of the caller. @defaultValue false */
+  /** Rejects a send unless the caller passes a transaction. @defaultValue false */
   readonly requireTransaction?: boolean
-  /** Refuses to send what JSON would change in silence, such as a `Map` or `NaN`. @defaultValue false: it is logged */
+  /**
+   * Rejects payloads that JSON serialization would silently change, such as a `Map` or `NaN`.
+   * @defaultValue false: they are only logged
+   */
   readonly strictPayloads?: boolean
   /** Largest body that is sent or received, in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /** Whether `start` brings the schema of the storage up to date. @defaultValue true */
   readonly migrate?: boolean
-  /** Hears of each error that a handler throws, for Sentry and the like. */
+  /** Called with each error that a handler throws, for example to report it to Sentry. */
   readonly onError?: ErrorListener
-  /** More for the processor that runs the handlers. */
+  /** Additional options for the inbox processor, which runs the handlers. */
   readonly worker?: Omit<InboxProcessorOptions<TTransaction>, 'store' | 'handlers'>
-  /** More for the processor that publishes. */
+  /** Additional options for the outbox processor, which publishes messages. */
   readonly relay?: Omit<
     OutboxProcessorOptions<TTransaction>,
     'store' | 'transport' | 'dispatcher' | 'routing'
   >
-  /** More for what receives. */
+  /** Additional options for the ingress, which receives messages from the broker. */
   readonly ingress?: Omit<IngressOptions, 'transport' | 'source' | 'inbox' | 'contracts'>
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements of all parts go. @defaultValue nowhere */
+  /** Receives the metrics and spans of all parts. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
 }
 

@@ -8,14 +8,14 @@ import { userOf, type Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Opens the storage that settings name. */
+/** Opens the configured storage. */
 export function openStorage({ database, schema, tablePrefix }: Settings): PostgresStorage {
   if (database === undefined) {
     throw new UsageError(
       'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL',
     )
   }
-  // Any other text would be taken for the name of a host.
+  // Any other string would be parsed as a host name.
   if (!/^(?:postgres(?:ql)?:\/\/|socket:|\/)/i.test(database)) {
     throw new UsageError('expected --database to be postgres://user@host/name, found something else')
   }
@@ -28,7 +28,10 @@ export function openStorage({ database, schema, tablePrefix }: Settings): Postgr
   })
 }
 
-/** Who the server takes us for: a URL can name another user than it seems to. Undefined where it cannot be asked. */
+/**
+ * Queries the database for the current user, which can differ from the one that the URL seems to name. Undefined if the
+ * query fails.
+ */
 async function userOfDatabase(url: string): Promise<string | undefined> {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000 })
   client.on('error', () => undefined)
@@ -43,14 +46,17 @@ async function userOfDatabase(url: string): Promise<string | undefined> {
   }
 }
 
-/** Dead letters of everything that settings name. */
+/** The redrive tool, opened on all configured places. */
 export interface OpenTool extends AsyncDisposable {
-  /** Whether a redrive has begun: it can be resumed then. */
+  /** Whether a redrive has started and can therefore be resumed. */
   readonly hasBegun: (redriveId: string) => Promise<boolean>
   readonly redrive: Redrive
-  /** Places by name. */
+  /** All configured places. */
   readonly places: readonly DeadLetterPlace[]
-  /** Names of those whose broker tells no user: there the user of the database counts, who writes the audit. */
+  /**
+   * Names of the places whose broker connection has no known user. The database user, who writes the audit log, is
+   * checked instead.
+   */
   readonly withoutUser: readonly string[]
 }
 
@@ -137,22 +143,22 @@ async function openBrokers({
     )
   }
   const logger = silentLogger
-  // SQS takes all that its queue takes, without being told.
+  // Not passed to SQS, whose transport reads the size limit from the queue.
   const size = maxMessageBytes === undefined ? {} : { maxMessageBytes }
   const brokers: OpenBroker[] = []
   if (amqp !== undefined) {
     const { amqpTransport } = await import('@litebus/transport-amqp').catch(notInstalled('amqplib'))
-    // The client of RabbitMQ is a guest where the URL names nobody.
+    // The RabbitMQ client logs in as `guest` if the URL has no user.
     const user = userOf(amqp) ?? 'guest'
     brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, logger, ...size }), user })
   }
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
     const { kafkaTransport } = await import('@litebus/transport-kafka').catch(notInstalled('kafkajs'))
-    // A group that nobody else is in: looking commits nothing.
+    // A dedicated consumer group; reading commits no offsets.
     const groupId = (topic: string): string => `litebus-redrive-${topic}`
     const transport = kafkaTransport({ ...address, groupId, logger, ...size })
-    // Without SASL a cluster takes everybody for the same one, whom no list of ACLs can tell from the application.
+    // Without SASL all clients share one anonymous principal, so ACLs cannot distinguish this one from the application.
     brokers.push({ name: 'kafka', transport, user: address.clientOptions.sasl?.username })
   }
   if (sqs !== undefined) {

@@ -1,9 +1,9 @@
 import { decoded } from './settings.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Where Kafka is, and who we are there. */
+/** Kafka broker addresses and credentials. */
 export interface KafkaAddress {
-  /** Addresses with commas between them. */
+  /** Comma-separated broker addresses. */
   readonly brokers: string
   /** `ssl` and `sasl` of the client. */
   readonly clientOptions: {
@@ -14,7 +14,7 @@ export interface KafkaAddress {
 
 const mechanisms = ['plain', 'scram-sha-256', 'scram-sha-512']
 
-/** Reads `host:9092,host:9092`, or `kafka://user:password@host:9092,…?mechanism=plain`; `kafkas://` is with TLS. */
+/** Parses `host:9092,host:9092` or `kafka://user:password@host:9092,…?mechanism=plain`; `kafkas://` enables TLS. */
 export function readKafkaAddress(text: string): KafkaAddress {
   const parts = /^(kafkas?):\/\/(?:([^:@/]*):([^@/]*)@)?([^/?@]+)\/?(?:\?mechanism=([^&]*))?$/iu.exec(text)
   if (parts === null) {

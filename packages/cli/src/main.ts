@@ -4,17 +4,17 @@ import { readFile } from 'node:fs/promises'
 import process from 'node:process'
 import { createInterface } from 'node:readline/promises'
 
-// Other users of the machine see command lines, and there may be a password in this one: before anything else is loaded.
+// Hides the command line before anything else loads: it may contain a password, and other users can see it.
 process.title = 'litebus'
 
-// KafkaJS sets timers in the past, and Node would tell people who can do nothing about it.
+// KafkaJS sets negative timeouts. Suppress Node's warning, since users cannot act on it.
 const warn = process.listeners('warning')
 process.removeAllListeners('warning')
 process.on('warning', (warning) => {
   if (warning.name !== 'TimeoutNegativeWarning') for (const listener of warn) listener(warning)
 })
 
-// A reader such as `head` may leave early, which must not end a redrive in the middle.
+// A reader such as `head` may close the pipe early, which must not interrupt a redrive.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error
@@ -25,7 +25,7 @@ for (const stream of [process.stdout, process.stderr]) {
 async function ask(question: string): Promise<string | undefined> {
   if (!process.stdin.isTTY) return undefined
   const lines = createInterface({ input: process.stdin, output: process.stderr })
-  // Older versions of Node leave the question open then, and newer ones reject it.
+  // On close, older Node versions leave the promise of `question` pending, and newer ones reject it.
   const closed = once(lines, 'close').then(() => undefined)
   const answer = await Promise.race([lines.question(question).catch(() => undefined), closed])
   lines.close()

@@ -14,16 +14,16 @@ export function loadServiceBus(): Promise<{ azureServiceBusTransport: TransportF
 }
 
 /**
- * SDKs that weigh more than all the rest are installed by those who need them. `scripts/git-install.js` finds calls of
- * this function by its name, and renames their packages.
+ * Imports an optional transport. Its SDK is larger than all other dependencies together, so users install it only if
+ * they need it. `scripts/git-install.js` finds calls of this function by name, and rewrites their package names.
  */
 async function onDemand<T>(name: string, sdk: string): Promise<T> {
-  // An install from git has every transport, and npm would take `litebus/…` for a repository on GitHub.
+  // An install from git includes every transport, and npm would treat `litebus/…` as a GitHub repository.
   const needed = name.startsWith('@') ? [name, sdk] : [sdk]
   return (await import(name).catch(notInstalled(...needed))) as T
 }
 
-/** Says what to install where an import finds no module. An install from git brings no SDK at all. */
+/** Turns a module-not-found error into one that names the packages to install. An install from git includes no SDKs. */
 export function notInstalled(...names: readonly string[]): (error: NodeJS.ErrnoException) => never {
   return (error) => {
     if (error.code?.endsWith('MODULE_NOT_FOUND') !== true) throw error

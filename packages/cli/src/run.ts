@@ -8,24 +8,24 @@ import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
-/** How a command ended. */
+/** The exit codes of the CLI. */
 export const exitCodes: {
-  /** All is done. */
+  /** The command succeeded. */
   readonly done: 0
-  /** It failed: a database or broker cannot be used, for example. */
+  /** The command failed, for example because a database or broker is unavailable. */
   readonly failed: 1
-  /** It was asked for something that cannot be done; nothing was changed. */
+  /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A redrive or purge has left something where it was, or has not looked at all letters of a place. */
+  /** A redrive or purge left some dead letters behind, or did not read a place completely. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
-/** Errors of the packages that say how a call was wrong. */
+/** Codes of the library errors that count as usage errors. */
 const usageCodes: ReadonlySet<string> = new Set(['INVALID_OPERATION', 'ARGUMENT_INVALID', 'OPTIONS_INVALID'])
 
 type Globals = Settings & { readonly config?: string; readonly json?: boolean }
 
-/** Runs one command line, without the name of the program, and answers the exit code. */
+/** Runs one command line, given without the program name, and returns the exit code. */
 export async function run(args: readonly string[], given: Terminal): Promise<number> {
   let code: number = exitCodes.done
   let secrets: readonly string[] = []
@@ -59,7 +59,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   const program = new Command('litebus')
   if (terminal.version !== undefined) program.version(terminal.version)
   program
-    .description('Look at inbox, outbox and dead letters; redrive them; migrate the schema.')
+    .description('Inspect the inbox and outbox, redrive dead letters, and migrate the schema.')
     .exitOverride()
     .configureOutput({
       writeOut: (text) => {
@@ -72,15 +72,15 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
     .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
-    .option('--schema <name>', 'schema in it, "litebus" by default (LITEBUS_SCHEMA)')
-    .option('--table-prefix <prefix>', 'prefix of its tables (LITEBUS_TABLE_PREFIX)')
-    .option('--config <file>', 'JSON file with the same names, in camel case')
+    .option('--schema <name>', 'database schema, "litebus" by default (LITEBUS_SCHEMA)')
+    .option('--table-prefix <prefix>', 'prefix of the table names (LITEBUS_TABLE_PREFIX)')
+    .option('--config <file>', 'JSON file with these options, named in camel case')
     .option('--json', 'print JSON')
   const globals = (): Globals => program.opts()
 
   program
     .command('status')
-    .description('what waits, runs and is dead')
+    .description('count waiting, running and dead-lettered messages')
     .action(() => act(globals(), (settings, json) => status(settings, terminal, json)))
   program
     .command('migrate')
@@ -94,54 +94,57 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .command('dead-letters')
     .description('dead letters of the database, and of queues with --queue')
     .option('--amqp <url>', 'RabbitMQ (LITEBUS_AMQP_URL)')
-    .option('--kafka <brokers>', 'Kafka, host:port with commas (LITEBUS_KAFKA_BROKERS)')
+    .option('--kafka <brokers>', 'Kafka, comma-separated host:port (LITEBUS_KAFKA_BROKERS)')
     .option('--sqs <url>', 'Amazon SQS (LITEBUS_SQS_URL)')
     .option('--servicebus <connection>', 'Azure Service Bus (LITEBUS_SERVICEBUS_CONNECTION_STRING)')
     .option(
       '--keeps-returned',
-      'queues of RabbitMQ keep what is looked at: classic ones, or with x-delivery-limit -1',
+      'confirm that the RabbitMQ queues keep requeued messages: classic, or x-delivery-limit -1',
     )
     .addOption(
-      atLeast(1, '--max-message-bytes <n>', 'largest message that RabbitMQ, Kafka or Service Bus takes'),
+      atLeast(1, '--max-message-bytes <n>', 'largest message that RabbitMQ, Kafka or Service Bus accepts'),
     )
     .addOption(several('--queue <name>', 'queue or topic of dead letters; may be repeated (LITEBUS_QUEUES)'))
     .addOption(
       several(
         '--application <user>',
-        'user of the application, who may only look (LITEBUS_APPLICATION_USERS)',
+        'user of the application; may not redrive or purge (LITEBUS_APPLICATION_USERS)',
       ),
     )
   const withLetters = (): Globals => ({ ...globals(), ...letters.opts() })
 
-  meaning(letters.command('groups').description('by cause, the largest group first')).action(
+  meaning(letters.command('groups').description('group dead letters by cause, largest group first')).action(
     (options: deadLetters.LetterOptions) =>
       act(withLetters(), (settings, json) => deadLetters.groups(settings, terminal, { ...options, json })),
   )
-  meaning(letters.command('list').description('one by one')).action((options: deadLetters.LetterOptions) =>
-    act(withLetters(), (settings, json) => deadLetters.list(settings, terminal, { ...options, json })),
+  meaning(letters.command('list').description('list individual dead letters')).action(
+    (options: deadLetters.LetterOptions) =>
+      act(withLetters(), (settings, json) => deadLetters.list(settings, terminal, { ...options, json })),
   )
   letters
     .command('show <message-id>')
-    .description('all that is known of one, but its payload')
+    .description('show all details of a dead letter except its payload')
     .action((messageId: string) =>
       act(withLetters(), (settings, json) => deadLetters.show(settings, terminal, { json, messageId })),
     )
   approved(
     meaning(
-      letters.command('redrive').description('try again, in stages of 1, 10 and the others of each group'),
+      letters.command('redrive').description('retry each group in stages: 1 message, then 10, then the rest'),
     ),
   )
-    .option('--target <name>', 'where messages go, instead of where they were consumed')
-    .addOption(atLeast(1, '--rate <n>', 'most messages a second, 100 by default'))
-    .addOption(atLeast(1, '--max-redrives <n>', 'a message that was redriven so often stays, 3 by default'))
-    .addOption(atLeast(0, '--max-failures <n>', 'how many of a group may fail again, 0 by default'))
+    .option('--target <name>', 'destination, instead of the source they were consumed from')
+    .addOption(atLeast(1, '--rate <n>', 'maximum messages per second, 100 by default'))
+    .addOption(
+      atLeast(1, '--max-redrives <n>', 'skip messages already redriven this many times, 3 by default'),
+    )
+    .addOption(atLeast(0, '--max-failures <n>', 'how many messages per group may fail again, 0 by default'))
     .addOption(atLeast(0, '--watch <seconds>', 'how long a stage waits for its messages, 30 by default'))
-    .option('--no-stages', 'do not wait for what becomes of the first 1 and 10')
-    .option('--resume <id>', 'go on with a redrive')
+    .option('--no-stages', 'do not wait for the outcomes of the first 1 and 10 messages')
+    .option('--resume <id>', 'resume an interrupted redrive')
     .action((options: deadLetters.ActOptions) =>
       act(withLetters(), (settings, json) => deadLetters.redrive(settings, terminal, { ...options, json })),
     )
-  approved(meaning(letters.command('purge').description('delete'))).action(
+  approved(meaning(letters.command('purge').description('delete dead letters'))).action(
     (options: deadLetters.ActOptions) =>
       act(withLetters(), (settings, json) => deadLetters.purge(settings, terminal, { ...options, json })),
   )
@@ -150,23 +153,25 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
 
 function meaning(command: Command): Command {
   return command
-    .addOption(several('--group <id>', 'of these groups'))
-    .addOption(several('--place <name>', 'in these places'))
-    .addOption(several('--contract <name>', 'of these contracts'))
-    .addOption(several('--tenant <id>', 'of these tenants'))
-    .addOption(several('--message <id>', 'with these ids'))
-    .addOption(several('--offsets <range>', 'in these ranges of a Kafka topic, as partition:first-last'))
-    .option('--from <time>', 'dead since then')
-    .option('--before <time>', 'dead before then')
-    .addOption(atLeast(1, '--limit <n>', 'most letters that are looked at in each place'))
+    .addOption(several('--group <id>', 'only these groups'))
+    .addOption(several('--place <name>', 'only these places'))
+    .addOption(several('--contract <name>', 'only these contracts'))
+    .addOption(several('--tenant <id>', 'only these tenants'))
+    .addOption(several('--message <id>', 'only these message ids'))
+    .addOption(
+      several('--offsets <range>', 'only these offset ranges of a Kafka topic, as partition:first-last'),
+    )
+    .option('--from <time>', 'dead-lettered since this time')
+    .option('--before <time>', 'dead-lettered before this time')
+    .addOption(atLeast(1, '--limit <n>', 'maximum dead letters to read from each place'))
 }
 
 function approved(command: Command): Command {
   return command
     .option('--dry-run', 'show what would happen and change nothing')
-    .option('--approver <name>', 'who approves it, you by default')
-    .option('--reason <text>', 'why')
-    .addOption(atLeast(0, '--confirm <count>', 'the count that would be typed, for scripts'))
+    .option('--approver <name>', 'who approves it, $USER by default')
+    .option('--reason <text>', 'the reason, for the audit log')
+    .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))
 }
 
 function several(flags: string, description: string): Option {

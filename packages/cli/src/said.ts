@@ -1,6 +1,6 @@
-/* What people read on their terminal, of texts that were made for programs as well. */
+/* Adapts library messages for the terminal, and removes secrets from them. */
 
-/** Names in the packages, and what they are called here. */
+/** Maps API names in library messages to their CLI equivalents. */
 const names: Readonly<Record<string, string>> = {
   'with keepsReturned': 'with --keeps-returned',
   '`stages: []`': '--no-stages',
@@ -9,19 +9,22 @@ const names: Readonly<Record<string, string>> = {
   '`schema.migrate()` of the storage': '`litebus migrate`',
 }
 
-/** Says what to do here where a package says what to do in a program. */
+/** Replaces API names in a library message with the matching CLI options and commands. */
 export function inOptions(text: string): string {
   return Object.entries(names).reduce((said, [name, option]) => said.replaceAll(name, option), text)
 }
 
-/** What was typed at the wrong place may be a connection with its password; examples of ours have none. */
+/**
+ * Masks passwords, since a misplaced argument may be a connection string. The `user:password` placeholder of usage
+ * examples is kept.
+ */
 export function masked(text: string): string {
   return text
     .replaceAll(/\/\/(?!user:password@)[^/:\s']*:[^/\s']*@/gu, '//***@')
     .replaceAll(/(SharedAccessKey|password)=[^;&\s']+/giu, '$1=***')
 }
 
-/** Takes out whole words only: a short password would be told by the gaps that it leaves in others. */
+/** Masks secrets as whole words only: masking a short password inside other words would reveal it. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   const isInWord = (character = ' '): boolean => /[\p{L}\p{N}]/u.test(character)
   return secrets.reduce(

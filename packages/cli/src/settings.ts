@@ -3,33 +3,33 @@ import { optionFaults, type OptionShape } from '@litebus/core/adapter'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Where databases and brokers are. */
+/** Connection settings for the database and the brokers. */
 export interface Settings {
-  /** PostgreSQL with inbox and outbox. */
+  /** URL of the PostgreSQL database with the inbox and outbox. */
   readonly database?: string
-  /** Schema in it. */
+  /** The database schema. */
   readonly schema?: string
-  /** Prefix of its tables. */
+  /** The prefix of the table names. */
   readonly tablePrefix?: string
-  /** RabbitMQ. */
+  /** RabbitMQ: URL. */
   readonly amqp?: string
-  /** Kafka: addresses with commas between them, or a URL with user and password. */
+  /** Kafka: comma-separated addresses, or a URL with user and password. */
   readonly kafka?: string
-  /** SQS: its address, with keys in it for local servers. */
+  /** SQS: endpoint URL, which may include access keys for local servers. */
   readonly sqs?: string
   /** Azure Service Bus: connection string. */
   readonly servicebus?: string
-  /** Queues and topics of dead letters at the brokers. */
+  /** The dead-letter queues and topics on the brokers. */
   readonly queue?: readonly string[]
-  /** Whether queues of RabbitMQ keep what is looked at. */
+  /** Whether the RabbitMQ queues keep messages no matter how often they are read and requeued. */
   readonly keepsReturned?: boolean
-  /** Largest message that RabbitMQ, Kafka or Service Bus takes, in bytes. */
+  /** Maximum message size that RabbitMQ, Kafka or Service Bus accepts, in bytes. */
   readonly maxMessageBytes?: number
-  /** Users of the application, who may look only. */
+  /** The application's users, which may read dead letters but not redrive or purge them. */
   readonly application?: readonly string[]
 }
 
-/** Names that the environment may give, with the variable for each. */
+/** The environment variable for each setting that has one. */
 const variables = {
   database: 'LITEBUS_DATABASE_URL',
   schema: 'LITEBUS_SCHEMA',
@@ -42,7 +42,7 @@ const variables = {
   application: 'LITEBUS_APPLICATION_USERS',
 } as const satisfies Record<Exclude<keyof Settings, 'keepsReturned' | 'maxMessageBytes'>, string>
 
-/** What a file may give. */
+/** The settings allowed in a config file. */
 const fileShape: OptionShape<Settings> = {
   database: 'text?',
   schema: 'text?',
@@ -58,7 +58,7 @@ const fileShape: OptionShape<Settings> = {
   application: 'list?',
 }
 
-/** Options win over the environment, and that over a file. */
+/** Merges the settings. Command-line options override the environment, which overrides the config file. */
 export async function readSettings(
   { config, ...options }: Settings & { readonly config?: string },
   { env }: Pick<Terminal, 'env'>,
@@ -100,7 +100,7 @@ async function readFileSettings(path: string): Promise<Settings> {
   return parsed
 }
 
-/** Text of a URL as it was before it was encoded. */
+/** Decodes a percent-encoded URL component; a malformed one is returned unchanged. */
 export function decoded(text: string): string {
   try {
     return decodeURIComponent(text)
@@ -109,22 +109,22 @@ export function decoded(text: string): string {
   }
 }
 
-/** User of a connection, read from its URL as clients do: the guard has to see the one that logs in. */
+/** The user in a connection URL, decoded as clients decode it: the credentials check must see the user that logs in. */
 export function userOf(url: string): string | undefined {
   const user = URL.canParse(url) ? new URL(url).username : ''
   return user === '' ? undefined : decoded(user)
 }
 
-/** Texts in settings that are nobody's to see. */
+/** The passwords and keys in the settings, which must never be printed. */
 export function secretsOf(settings: Settings): readonly string[] {
   const { database, amqp, kafka, sqs, servicebus } = settings
   return [database, amqp, kafka, sqs, servicebus].flatMap((text) => {
     if (text === undefined) return []
     const key = /SharedAccessKey=([^;]+)/i.exec(text)?.[1]
     if (key !== undefined) return [key]
-    // Also of what is no URL, such as one with several hosts.
+    // A regular expression also handles strings that are not valid URLs, such as those with several hosts.
     const [, user, password] = /\/\/([^:/]*):([^/]+)@/.exec(text) ?? []
-    // One that is the name of its user as well would take that out of every text.
+    // A password equal to its user name is not masked, since that would also mask the user name everywhere.
     return password === undefined || password === user ? [] : [password, decoded(password)]
   })
 }

@@ -1,18 +1,18 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
 
-/** Where a command reads and writes: a terminal with a person, or a pipe. */
+/** The input and output of a command: an interactive terminal or a pipe. */
 export interface Terminal {
   /** Writes results. */
   readonly out: (text: string) => void
   /** Writes everything else. */
   readonly err: (text: string) => void
-  /** Whether a person sees `out`. */
+  /** Whether `out` is an interactive terminal. */
   readonly isInteractive: boolean
-  /** Asks a person; undefined where there is none. */
+  /** Prompts the user; resolves to undefined if the input is not interactive or is closed. */
   readonly ask: (question: string) => Promise<string | undefined>
-  /** Variables of the environment. */
+  /** Environment variables. */
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Version of the program, for `--version`. @defaultValue there is no such option */
+  /** Version of the program, for `--version`. @defaultValue none: `--version` is not offered */
   readonly version?: string
 }
 
@@ -26,7 +26,7 @@ export interface Column<Row> {
 
 const widest = 60
 
-/** Lines up rows under titles. Numbers stand to the right. */
+/** Formats rows as a table with column titles. Numbers are right-aligned. */
 export function table<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -58,7 +58,7 @@ export function table<Row>(
   return [isInteractive ? styleText('bold', head) : head, ...body].join('\n')
 }
 
-/** JSON that is safe on a terminal as well: of control characters only the first 32 are escaped by themselves. */
+/** JSON that is safe to print on a terminal: `JSON.stringify` escapes only the first 32 control characters. */
 export function json(value: unknown): string {
   return JSON.stringify(value).replaceAll(
     /[\u007f-\u009f]/g,
@@ -66,13 +66,13 @@ export function json(value: unknown): string {
   )
 }
 
-/** Text of messages must not steer a terminal. */
+/** Removes control sequences, so that message content cannot control the terminal. Truncates to `most` characters. */
 export function plain(text: string, most?: number): string {
   const safe = stripVTControlCharacters(text).replaceAll(/\p{Cc}/gu, ' ')
   return most === undefined || safe.length <= most ? safe : `${safe.slice(0, most - 1)}…`
 }
 
-/** An age such as `3 h`, for people. */
+/** Formats a human-readable age, such as `3 h`. */
 export function ageOf(ms: number): string {
   const steps = [
     [86_400_000, 'd'],

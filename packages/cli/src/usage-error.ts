@@ -1,2 +1,2 @@
-/** What a person typed cannot be done; the text says what to type instead. Ends with exit code 2. */
+/** An invalid command line; the message says how to correct it. Results in exit code 2. */
 export class UsageError extends Error {}

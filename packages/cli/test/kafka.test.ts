@@ -49,7 +49,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     expect(await redriveAs('orders')).toMatchObject({
       code: 0,
       out: expect.stringMatching(/\s2 +2 +0 +0 +0/) as unknown,
-      err: expect.stringContaining(`${place} knows no users: the one of the database counts`) as unknown,
+      err: expect.stringContaining(`${place} has no broker user: the database user`) as unknown,
     })
     // The log still has them, and the audit knows that they are gone.
     expect(await redriveAs('orders')).toMatchObject({ code: 0, out: 'Nothing would move.' })

@@ -35,71 +35,82 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly transport: Transport
   /** Queue, topic or subscription. */
   readonly source: string
-  /** Handlers, one a contract and version. Transactional ones need `dedup`, whose transaction completes them. */
+  /**
+   * One handler per contract and version. Transactional handlers need `dedup`, whose transaction marks the message as
+   * handled.
+   */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
-  /** Runs handlers once for each message id, as far as its store reaches. @defaultValue none */
+  /** Runs the handler once per message id, within the guarantees of the deduplication store. @defaultValue none */
   readonly dedup?: ConsumerDedupOptions<TTransaction>
-  /** How failures are met. A profile that contradicts itself or the transport is refused. @defaultValue no retry */
+  /**
+   * How failures are handled. A profile that conflicts with itself or with the transport is rejected.
+   * @defaultValue no retry
+   */
   readonly retry?: RetryProfile
-  /** Which headers dead-letter copies carry. @defaultValue all but those that may carry credentials */
+  /** Which headers dead-letter copies keep. @defaultValue all except those that may contain credentials */
   readonly deadLetterHeaders?: DeadLetterHeaders
-  /** Most deliveries handled at a time. @defaultValue 1 */
+  /** Maximum number of deliveries handled concurrently. @defaultValue 1 */
   readonly concurrency?: number
-  /** Deliveries that the broker may push ahead. @defaultValue concurrency */
+  /** Maximum number of unsettled deliveries that the broker may send. @defaultValue concurrency */
   readonly prefetch?: number
   /** Largest body in bytes; 0 means no limit. @defaultValue 1 MiB */
   readonly maxMessageBytes?: number
   /** How long a handler may take, in milliseconds. @defaultValue 30 000 */
   readonly executionBudgetMs?: number
   /**
-   * How long a handler may take to end after its signal has aborted, in milliseconds. Until then neither its retry nor the
-   * next message of its key begins; one that never ends runs on beside them. @defaultValue 10 000
+   * How long to wait for a handler to finish after its signal is aborted, in milliseconds. Its retry and the next
+   * message of its ordering key wait that long; a handler that is still running then overlaps with them.
+   * @defaultValue 10 000
    */
   readonly abortWaitMs?: number
   /** How long a settlement may take, in milliseconds. @defaultValue 5000 */
   readonly settlementBudgetMs?: number
-  /** How long the publish of a copy may take, in milliseconds. @defaultValue 30 000 */
+  /** How long publishing a retry or dead-letter copy may take, in milliseconds. @defaultValue 30 000 */
   readonly publishTimeoutMs?: number
   /**
-   * How long a delivery is held while its handoff fails, in milliseconds.
-   * @defaultValue 20 minutes, or `maxHoldMs` of the source's capabilities where that is less
+   * How long a delivery is held while its retry or dead-letter handoff keeps failing, in milliseconds.
+   * @defaultValue 20 minutes, or `maxHoldMs` of the source's capabilities if that is less
    */
   readonly holdLimitMs?: number
   /**
-   * How many may be parked for `TIMEOUT` and `DEPENDENCY` before intake stands still instead; false: any number.
-   * @defaultValue 10 at once, one more each 5 minutes and for each success, at most 10 saved up
+   * How many messages may be dead-lettered for `TIMEOUT` or `DEPENDENCY` failures. Beyond that, the consumer pauses
+   * intake instead. `false`: no limit.
+   * @defaultValue 10 initially, one more with each success and every 5 minutes, up to 10
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
   /**
-   * Deliveries after which a message is parked with code `DELIVERY_LIMIT_EXCEEDED`, where the broker counts, and on every
-   * broker where `contractOf` throws for it. @defaultValue 20
+   * Number of deliveries after which a message is dead-lettered with code `DELIVERY_LIMIT_EXCEEDED`. Applies on brokers
+   * that count deliveries, and on every broker to messages for which `contractOf` throws.
+   * @defaultValue 20
    */
   readonly maxDeliveries?: number
   /**
-   * Allows a source with a delivery limit and no dead-letter target, where the broker drops what comes too often.
+   * Allows a source with a delivery limit and no dead-letter target. The broker then drops messages that exceed the
+   * limit.
    * @defaultValue false
    */
   readonly allowLossyLimit?: boolean
   /**
-   * Names contract and identity of messages without headers of LiteBus: `fromCloudEvents()` and others of
-   * `@litebus/core`, or a function of your own. @defaultValue such messages are parked
+   * Determines the contract and identity of messages without LiteBus headers. Use a mapper from `@litebus/core`, such
+   * as `fromCloudEvents()`, or your own function.
+   * @defaultValue such messages are dead-lettered
    */
   readonly contractOf?: ContractOf
-  /** Whether tenant and idempotency key of the publisher count. @defaultValue false */
+  /** Whether to trust the tenant and idempotency key that the publisher set in the headers. @defaultValue false */
   readonly trustApplicationHeaders?: boolean
-  /** Pause before a lost subscription is made again, in milliseconds. @defaultValue 5000 */
+  /** Delay before resubscribing after a subscription is lost, in milliseconds. @defaultValue 5000 */
   readonly restartDelayMs?: number
-  /** Hears of each error that is thrown for a message, for Sentry and the like. */
+  /** Called with each error thrown for a message, for example to report it to Sentry. */
   readonly onError?: ErrorListener
-  /** Names failures before the default classifier does. */
+  /** Classifies failures; takes precedence over the default classifier. */
   readonly classifier?: FailureClassifier
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements go. @defaultValue nowhere */
+  /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1). @defaultValue Math.random */
+  /** Random number source, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
@@ -214,8 +225,8 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
 }
 
 /**
- * Where a part of the stream cannot be paused, what failed is held where it is. Whatever makes it go back after all
- * would let everything that was pushed ahead overtake it, so that nothing may be.
+ * If the transport cannot pause a partition, a failed delivery is held in the consumer. Should it be requeued after
+ * all, prefetched messages would overtake it, so preserving order requires a concurrency and prefetch of 1.
  */
 function aheadFaults(
   { retry, concurrency, prefetch }: Pick<ResolvedConsumerOptions, 'retry' | 'concurrency' | 'prefetch'>,
@@ -231,7 +242,9 @@ function aheadFaults(
   )
 }
 
-/** A copy that no publish can ever deliver would stop all intake at the first failure. */
+/**
+ * Rejects receive-only destinations: a copy could never be published there, so the first failure would stop all intake.
+ */
 function receiveOnlyFaults({
   transport,
   source,

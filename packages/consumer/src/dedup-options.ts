@@ -9,27 +9,29 @@ import {
 
 /** Deduplication of a consumer. */
 export interface ConsumerDedupOptions<TTransaction = unknown> {
-  /** Keeps what was done, by scope and message id. */
+  /** Records handled messages by scope and message id. */
   readonly store: DedupStore<TTransaction>
   /**
-   * Tells apart what different readers have done, where they share a store: a message that comes to two of them is
-   * handled by both. All instances of one reader have the same, also after a restart.
-   * @defaultValue the name that the transport gives the reader: virtual host and queue, or consumer group and topic
+   * Separates consumers that share a store: a message delivered to two scopes is handled in both. All instances of one
+   * consumer must use the same scope, also across restarts.
+   * @defaultValue the transport's name for the reader: virtual host and queue, or consumer group and topic
    */
   readonly scope?: string
   /**
-   * How long one run of a handler keeps others from the same message, in milliseconds; at least a second longer than executionBudgetMs.
+   * How long a running handler has an exclusive claim on its message, in milliseconds. Must exceed `executionBudgetMs`
+   * by at least a second.
    * @defaultValue twice executionBudgetMs
    */
   readonly leaseMs?: number
   /**
-   * Forgets what was done more than 30 days ago, or as the object says, in small batches beside the work. `false` where
-   * another service does it, or nothing is to be forgotten. @defaultValue false, with a warning
+   * Deletes deduplication records in small background batches: after 30 days, or as configured. Use `false` if another
+   * service does this, or to keep everything.
+   * @defaultValue false, with a warning
    */
   readonly retention?: boolean | Pick<RetentionRequest, 'dedupRetentionMs'>
 }
 
-/** The lease runs from the claim: the store has to have time to answer it. */
+/** The lease starts when the store records the claim, so it must also cover the store's response time. */
 const claimMarginMs = 1000
 
 /** The consumer options that the defaults depend on. */

@@ -8,13 +8,16 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 
-/** What a part is told when it has to stop. Parts take what they know: processors the grace, consumers the budget. */
+/**
+ * The time limits passed to a part's `stop`. Each part uses the ones it needs: processors `graceMs`, consumers
+ * `budgetMs`.
+ */
 export interface StopBudget {
-  /** Milliseconds in all. */
+  /** Total time for the stop, in milliseconds. */
   readonly budgetMs: number
-  /** Milliseconds for work that is under way. */
+  /** Time for in-flight work to finish, in milliseconds. */
   readonly graceMs: number
-  /** Milliseconds to wait after that work was aborted. */
+  /** Time to wait after that work is aborted, in milliseconds. */
   readonly abortWaitMs: number
 }
 
@@ -24,15 +27,15 @@ export interface HostedPart {
   readonly name: string
   /** Starts it; the next part starts when this has resolved. */
   readonly start?: () => unknown
-  /** Stops it within its budget; the part before stops when this has resolved, or when the budget is over. */
+  /** Stops it within its budget. The previous part is stopped when this resolves or the budget runs out. */
   readonly stop?: (budget: StopBudget) => unknown
   /**
-   * Milliseconds of the shutdown that are kept for this part, and that it may take. Without it the part gets an even
-   * share of what is left for those like it; time that it does not use is left for the ones after it.
+   * Shutdown time reserved for this part, in milliseconds; also its time limit. Parts without it share the remaining
+   * time evenly. Time that a part does not use goes to the parts stopped after it.
    * @defaultValue an even share
    */
   readonly stopBudgetMs?: number
-  /** Resolves while the part can do its work, with `'degraded'` where something about it should be looked at. */
+  /** Health check: resolves if the part can do its work, with `'degraded'` if it needs attention. */
   readonly probe?: () => unknown
 }
 
@@ -41,23 +44,23 @@ export interface HostOptions {
   /** Parts in the order in which they start; they stop in the opposite order. */
   readonly parts: readonly HostedPart[]
   /**
-   * One absolute deadline for the whole stop, in milliseconds. Kubernetes kills a container 30 s after it was told to
-   * end, its `preStop` hook included, so the default leaves 5 s for that hook and the end of the process.
-   * @defaultValue 25 000, or what `stopBudgetMs` of all parts need, at most 30 000
+   * Deadline for the whole shutdown, in milliseconds. Kubernetes kills a container 30 s after termination begins,
+   * including its `preStop` hook, so the default leaves 5 s for that hook and for the process to exit.
+   * @defaultValue 25 000, or the sum of all `stopBudgetMs` if that is more, at most 30 000
    */
   readonly shutdownBudgetMs?: number
   /** How long one probe may take, in milliseconds. @defaultValue 2000 */
   readonly probeTimeoutMs?: number
   /**
-   * How long the process may live on after `run` has stopped the parts, or could not start them, in milliseconds:
-   * together with `shutdownBudgetMs` the longest that a signal may take. A socket or timer that
-   * something has left open must not keep it for ever: it is then ended with its exit code. `false` leaves that to the
-   * application. @defaultValue 1000
+   * How long the process may keep running after `run` has stopped the parts or failed to start them, in milliseconds.
+   * It then exits with its exit code, so that a leaked socket or timer cannot keep it alive. A shutdown after a signal
+   * takes at most this plus `shutdownBudgetMs`. `false` leaves exiting to the application.
+   * @defaultValue 1000
    */
   readonly exitAfterMs?: number | false
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
 }
 
@@ -87,7 +90,7 @@ function defaultBudgetMs({ parts }: HostOptions): number {
   return Math.min(30_000, Math.max(25_000, keptMs(parts)))
 }
 
-/** What is kept for parts with a budget of their own; a part that is none is named by the checks. */
+/** The sum of all `stopBudgetMs`. Invalid parts count as 0; validation reports them. */
 function keptMs(parts: readonly unknown[]): number {
   return parts.reduce<number>((sum, part) => {
     const { stopBudgetMs } = (part ?? {}) as Partial<HostedPart>

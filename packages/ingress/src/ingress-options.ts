@@ -32,75 +32,96 @@ export interface IngressOptions {
   readonly source: string
   /** Writer of the inbox. */
   readonly inbox: Inbox<never>
-  /** Contracts that may come in; anything else is discarded. */
+  /** Accepted contracts; other messages are discarded. */
   readonly contracts: readonly MessageContract<unknown>[]
-  /** Resolves when the store of the inbox can be used; asked before intake goes on after an outage. @defaultValue none */
+  /** Resolves if the inbox store is available. Called before intake resumes after an outage. @defaultValue none */
   readonly probe?: () => Promise<void>
-  /** Whether failures that may pass return the delivery to the queue. False discards whatever failed. @defaultValue true */
+  /**
+   * Whether transient failures requeue the delivery. With `false`, every failed delivery is discarded.
+   * @defaultValue true
+   */
   readonly requeueOnFailure?: boolean
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
-   * Which id identifies a message: that of the broker, or `litebus-message-id` where there is one, so that what a
-   * relay published twice is absorbed on brokers that give each publish an id of its own. @defaultValue 'brokerDelivery'
+   * Which id identifies a message. `brokerDelivery`: the broker's id. `message`: the `litebus-message-id` header, if
+   * present, which deduplicates a message that a relay published twice even on brokers that assign a new id to each
+   * publish.
+   * @defaultValue 'brokerDelivery', or 'message' with `trustApplicationHeaders`
    */
   readonly identity?: 'brokerDelivery' | 'message'
   /** Whether a delivery without an id is refused. @defaultValue true */
   readonly requireStableIdentity?: boolean
-  /** Whether id, tenant and idempotency key of the publisher count. Implies identity `message`. @defaultValue false */
+  /**
+   * Whether to trust the id, tenant and idempotency key that the publisher set in the headers. Implies identity
+   * `message`.
+   * @defaultValue false
+   */
   readonly trustApplicationHeaders?: boolean
   /**
-   * Names contract and identity of messages without headers of LiteBus: `fromCloudEvents()` and others of
-   * `@litebus/core`, or a function of your own. @defaultValue such messages are discarded
+   * Determines the contract and identity of messages without LiteBus headers. Use a mapper from `@litebus/core`, such
+   * as `fromCloudEvents()`, or your own function.
+   * @defaultValue such messages are discarded
    */
   readonly contractOf?: ContractOf
-  /** Asked for each delivery before its headers are read; false discards it. @defaultValue everything is allowed */
+  /**
+   * Called for each delivery before its headers are read; returning `false` discards it.
+   * @defaultValue everything is allowed
+   */
   readonly authorizeDelivery?: (message: InboundMessage) => Promise<boolean> | boolean
-  /** Most deliveries held at a time. @defaultValue 32 */
+  /** Maximum number of deliveries in flight. @defaultValue 32 */
   readonly maxInFlightMessages?: number
-  /** Accepts several deliveries with one statement. @defaultValue off */
+  /** Writes several deliveries to the inbox with one statement. @defaultValue off */
   readonly batch?: IngressBatchOptions
-  /** Parks a confirmed copy here before a delivery is discarded. @defaultValue discarded without a copy */
+  /**
+   * Publishes a copy to this dead-letter destination, and waits for its confirm, before a delivery is discarded.
+   * @defaultValue discarded without a copy
+   */
   readonly onDiscard?: { readonly deadLetter: string }
-  /** Which headers dead-letter copies carry. @defaultValue all but those that may carry credentials */
+  /** Which headers dead-letter copies keep. @defaultValue all except those that may contain credentials */
   readonly deadLetterHeaders?: DeadLetterHeaders
   /** Stops intake after this many discards in a row instead of draining the queue. @defaultValue never */
   readonly pauseAfterConsecutiveDiscards?: number
-  /** Pauses intake while more rows are pending than `high`, until fewer are than `low`. @defaultValue off */
+  /**
+   * Pauses intake when more than `high` inbox rows are pending, and resumes it when fewer than `low` are.
+   * @defaultValue off
+   */
   readonly backlog?: IngressBacklogOptions
   /**
-   * Allows a source with a delivery limit and no dead-letter target, where the broker drops what comes too often.
+   * Allows a source with a delivery limit and no dead-letter target. The broker then drops messages that exceed the
+   * limit.
    * @defaultValue false
    */
   readonly allowLossyLimit?: boolean
   /**
-   * How long a delivery is held while the store or `onDiscard` is unavailable, in milliseconds; `Infinity` for any
-   * time. @defaultValue `maxHoldMs` of the source's capabilities: 20 minutes on RabbitMQ, no limit on Kafka
+   * How long a delivery is held while the store or `onDiscard` is unavailable, in milliseconds; `Infinity` for no
+   * limit.
+   * @defaultValue `maxHoldMs` of the source's capabilities (20 minutes on RabbitMQ, no limit on Kafka), else 20 minutes
    */
   readonly holdLimitMs?: number
-  /** Delay before a delivery that goes back is delivered again. */
+  /** Delay before a requeued delivery is redelivered. */
   readonly requeueBackoff?: BackoffOptions
-  /** How long one accept may take, in milliseconds. @defaultValue 30 000 */
+  /** How long one write to the inbox may take, in milliseconds. @defaultValue 30 000 */
   readonly executionBudgetMs?: number
   /** How long one settlement may take, in milliseconds. @defaultValue 5000 */
   readonly settlementBudgetMs?: number
-  /** Pause before a lost subscription is made again, in milliseconds. @defaultValue 5000 */
+  /** Delay before resubscribing after a subscription is lost, in milliseconds. @defaultValue 5000 */
   readonly retryPollIntervalMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements go. @defaultValue nowhere */
+  /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1). @defaultValue Math.random */
+  /** Random number source, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
-/** Batching of accepts. */
+/** Batching of inbox writes. */
 export interface IngressBatchOptions {
-  /** Whether deliveries are gathered. @defaultValue false */
+  /** Whether deliveries are batched. @defaultValue false */
   readonly enabled: boolean
-  /** Deliveries of one statement. @defaultValue 10 */
+  /** Maximum number of deliveries per statement. @defaultValue 10 */
   readonly size?: number
   /** Longest wait for the batch to fill, in milliseconds. @defaultValue 200 */
   readonly maxWaitMs?: number
@@ -110,11 +131,11 @@ export interface IngressBatchOptions {
 export interface IngressBacklogOptions {
   /** Pending rows above which intake pauses. */
   readonly high: number
-  /** Pending rows below which it goes on. */
+  /** Pending rows below which intake resumes. */
   readonly low: number
   /** Counts pending rows. */
   readonly pendingCount: () => Promise<number>
-  /** Interval of the counts in milliseconds. @defaultValue 1000 */
+  /** Interval between calls of `pendingCount`, in milliseconds. @defaultValue 1000 */
   readonly intervalMs?: number
 }
 
@@ -181,7 +202,7 @@ export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional | 'b
     readonly backlog: Required<IngressBacklogOptions> | undefined
   }
 
-/** How long deliveries are held where the transport does not say how long they may be. */
+/** The hold limit if the transport declares no `maxHoldMs`. */
 const defaultHoldMs = 20 * 60_000
 
 /**

@@ -5,29 +5,29 @@ import { axisInstruments, type InstrumentId, type TelemetryAttributes } from '@l
 export interface Gauge {
   /** The instrument. */
   readonly instrument: InstrumentId
-  /** Reports them to the SDK. */
+  /** Reports the series to the SDK. */
   readonly callback: ObservableCallback
-  /** Adds a series, and returns what ends it. */
+  /** Adds a series, and returns a function that removes it. */
   add(read: () => number | undefined, attributes: TelemetryAttributes | undefined): () => void
 }
 
 interface Series {
   readonly read: () => number | undefined
   readonly attributes: TelemetryAttributes | undefined
-  /** The same for all series that the SDK cannot tell apart. */
+  /** Equal for series with the same attributes, which the SDK treats as one. */
   readonly key: string
   wasShown: boolean
 }
 
-/** For these, 0 means "running". */
+/** State gauges, for which 0 means "running": a removed series must not report it. */
 const states: ReadonlySet<string> = new Set([
   axisInstruments.inbox.state.name,
   axisInstruments.outbox.state.name,
 ])
 
 /**
- * The SDK exports the last value of a series until the process ends, so a series that ends reports 0 once: otherwise the lag
- * of a partition that went to another instance, or the pause of a stopped consumer, would keep an alert firing.
+ * The SDK exports the last value of a series until the process exits, so a removed series reports 0 once. Otherwise the
+ * lag of a reassigned partition, or the pause of a stopped consumer, would keep an alert firing.
  */
 export function createGauge(instrument: InstrumentId): Gauge {
   const live = new Set<Series>()
@@ -35,9 +35,10 @@ export function createGauge(instrument: InstrumentId): Gauge {
   return {
     instrument,
     callback(result) {
-      // A live series with the same attributes comes later, and wins.
+      // A live series with the same attributes is observed later and overrides this 0.
       for (const { attributes } of ended.splice(0)) result.observe(0, attributes)
-      // Of live ones the last would win too, and a part that is well would hide one that is not.
+      // Reports the highest value of live series with the same attributes. Otherwise the last would win, and a healthy
+      // component could hide an unhealthy one.
       const highest = new Map<string, number>()
       for (const series of live) {
         const value = series.read()

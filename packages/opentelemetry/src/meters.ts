@@ -9,10 +9,10 @@ import type { Telemetry } from '@litebus/core'
 import type { InstrumentId } from '@litebus/core/adapter'
 import { createGauge, type Gauge } from './gauge.ts'
 
-/** Boundaries that the conventions advise for durations in seconds. */
+/** Histogram bucket boundaries that the semantic conventions recommend for durations in seconds. */
 const secondBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]
 
-/** The instruments of one provider, each made once. */
+/** The instruments of one provider, each created once. */
 interface Made {
   readonly provider: MeterProvider
   readonly counterOf: (instrument: InstrumentId) => Counter
@@ -21,8 +21,8 @@ interface Made {
 }
 
 /**
- * Measurements through a provider. The global one may be registered later than the first measurement is taken, and the API
- * forwards nothing then: whenever there is another one, the instruments are made again.
+ * Records metrics through a meter provider. The global provider may be registered after the first measurement, and the
+ * API does not forward existing instruments to it, so they are recreated whenever the provider changes.
  */
 export function createMeters(
   given: MeterProvider | undefined,
@@ -69,7 +69,7 @@ function instrumentsOf(provider: MeterProvider): Made {
   }
 }
 
-/** By scope, then by name: a key joined from both would be hashed anew for each measurement. */
+/** Caches by scope, then by name: a concatenated key would have to be hashed again for each measurement. */
 function cached<T>(create: (instrument: InstrumentId) => T): (instrument: InstrumentId) => T {
   const scopes = new Map<string, Map<string, T>>()
   return (instrument) => {

@@ -18,13 +18,14 @@ import { contextOf, headersOf } from './trace-headers.ts'
 
 /** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
-  /** Where measurements go. @defaultValue the global provider, also where it is registered later */
+  /** Receives the metrics. @defaultValue the global provider, even if it is registered later */
   readonly meterProvider?: MeterProvider
-  /** Where spans go. @defaultValue the global provider, likewise */
+  /** Receives the spans. @defaultValue the global provider, even if it is registered later */
   readonly tracerProvider?: TracerProvider
   /**
-   * What the trace context of a message is to the spans of its publish and handling: their `parent`, so that one trace
-   * shows the whole way, or a `link` from a trace of their own, for messages that wait for days or go to thousands.
+   * How the spans that publish and handle a message relate to its trace context. `parent`: they are its children, so
+   * one trace shows the whole path. `link`: they start their own trace and link to it, which suits messages that wait
+   * for days or fan out to thousands of receivers.
    * @defaultValue 'parent'
    */
   readonly messageTrace?: 'parent' | 'link'
@@ -33,7 +34,8 @@ export interface OpenTelemetryOptions {
 const kinds = { producer: SpanKind.PRODUCER, consumer: SpanKind.CONSUMER } as const
 
 /**
- * Builds telemetry that records through OpenTelemetry. It has no state that ends: one serves the whole process.
+ * Builds telemetry that records through OpenTelemetry. It needs no cleanup, and one instance can serve the whole
+ * process.
  *
  * @throws OptionsError naming every fault.
  */
@@ -98,7 +100,10 @@ function messageContext({
   return traceparent === undefined ? undefined : contextOf({ traceparent })
 }
 
-/** What a processor was started in says nothing about the messages that it handles later. */
+/**
+ * Consumer spans ignore the active context: the context in which a processor was started is unrelated to the messages
+ * that it handles later.
+ */
 function ambient(kind: SpanOptions['kind']): Context {
   return kind === 'producer' ? context.active() : ROOT_CONTEXT
 }

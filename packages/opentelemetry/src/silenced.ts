@@ -1,16 +1,17 @@
 import { createContextKey, type Context } from '@opentelemetry/api'
 
-/** By this key the SDK and all instrumentations know that calls are not to be recorded; the API has no function for it. */
+/** The context key that suppresses tracing in the SDK and all instrumentations. The API has no function to set it. */
 const suppressed = createContextKey('OpenTelemetry SDK Context Key SUPPRESS_TRACING')
 
-/** A context in which nothing is recorded, until a signal aborts. */
+/** Returns a context in which tracing is suppressed until `ended` is aborted. */
 export function silenced(context: Context, ended: AbortSignal | undefined): Context {
   return ended === undefined ? context.setValue(suppressed, true) : new SilencedUntil(context, ended)
 }
 
 /**
- * Sockets and timers keep the context in which they were made for as long as they live. This one changes with its signal,
- * so that a connection which was opened for housekeeping does not silence the application that it serves later.
+ * Sockets and timers keep the context in which they were created. This context stops suppressing when its signal is
+ * aborted, so that a connection opened for housekeeping does not suppress the spans of the application when it is
+ * reused.
  */
 class SilencedUntil implements Context {
   readonly #context: Context

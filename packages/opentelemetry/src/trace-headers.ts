@@ -13,8 +13,8 @@ import {
 import type { TraceContext } from '@litebus/core'
 
 /**
- * W3C headers to and from contexts. The global propagator is not asked: messages carry W3C headers whatever a service has
- * for HTTP, and also where none is registered.
+ * Converts W3C headers to a context. The global propagator is not used: messages always carry W3C headers, whichever
+ * propagator the service uses for HTTP, and even if none is registered.
  */
 export function contextOf({ traceparent, tracestate, baggage }: TraceContext): Context {
   const [, traceId = '', spanId = '', flags = ''] = traceparent.split('-')
@@ -32,7 +32,7 @@ export function contextOf({ traceparent, tracestate, baggage }: TraceContext): C
   return baggage === undefined ? context : propagation.setBaggage(context, baggageOf(baggage))
 }
 
-/** The headers of what runs in a context; undefined where no span does. */
+/** The W3C headers of a context's span; undefined if it has no valid span. */
 export function headersOf(context: Context): TraceContext | undefined {
   const spanContext = trace.getSpanContext(context)
   if (spanContext === undefined || !isSpanContextValid(spanContext)) return undefined
@@ -46,7 +46,7 @@ export function headersOf(context: Context): TraceContext | undefined {
   }
 }
 
-/** Longest baggage that the W3C recommendation has everybody pass on, in bytes. */
+/** The baggage size that the W3C recommendation requires every service to propagate, in bytes. */
 const longestBaggage = 8192
 
 function baggageText(baggage: Baggage | undefined): string {
@@ -75,7 +75,7 @@ function baggageOf(header: string): Baggage {
   return propagation.createBaggage(entries)
 }
 
-/** What somebody else did not encode stays as it is. */
+/** Decodes a percent-encoded value; a malformed one is returned unchanged. */
 function decoded(value: string): string {
   try {
     return decodeURIComponent(value)

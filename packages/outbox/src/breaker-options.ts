@@ -1,21 +1,21 @@
 import type { BackoffOptions } from '@litebus/core'
 import { backoffFaults, defaultsOf, optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 
-/** When messages are kept away from a destination that fails, and for how long. */
+/** When the circuit breaker stops publishing to a failing destination, and for how long. */
 export interface CircuitBreakerOptions {
-  /** Failures of the broker in a row after which a destination is left alone. @defaultValue 5 */
+  /** Number of consecutive broker failures that opens a destination's circuit. @defaultValue 5 */
   readonly failureThreshold?: number
-  /** Milliseconds before the first probe. @defaultValue 500 */
+  /** Delay before the first probe, in milliseconds. @defaultValue 500 */
   readonly initialDelayMs?: number
-  /** Most milliseconds between two probes; the time doubles with each probe that fails. @defaultValue 15 000 */
+  /** Maximum delay between probes, in milliseconds. The delay doubles after each failed probe. @defaultValue 15 000 */
   readonly maxDelayMs?: number
 }
 
 /** Options with their defaults filled in. */
 export interface ResolvedBreakerOptions {
-  /** Failures in a row that break it. */
+  /** Number of consecutive failures that opens the circuit. */
   readonly failureThreshold: number
-  /** Waits before probes, and before a message that met a failure is tried again. */
+  /** Backoff before probes, and before a failed message is retried. */
   readonly waits: BackoffOptions
 }
 
@@ -28,13 +28,14 @@ const shape: OptionShape<CircuitBreakerOptions> = {
 /** Defaults of {@link CircuitBreakerOptions}. */
 export const breakerDefaults = defaultsOf(shape) as Required<CircuitBreakerOptions>
 
-/** Fills in the defaults; every fault is named, none is thrown. */
+/** Fills in the defaults. Returns all faults instead of throwing. */
 export function resolveBreakerOptions(
   given: CircuitBreakerOptions = {},
 ): ResolvedBreakerOptions & { readonly faults: readonly string[] } {
   const { options, faults } = resolveGroup('circuitBreaker.', given, shape)
   const { failureThreshold, initialDelayMs, maxDelayMs } = options
-  // Half of the wait is random, so that many processes do not probe at once, and half is not, so that none probes hot.
+  // Equal jitter: the random half keeps processes from probing at the same time, and the fixed half guarantees a
+  // minimum delay.
   const waits = { initialDelayMs, multiplier: 2, maxDelayMs, jitter: 'equal' } as const
   return { failureThreshold, waits, faults: [...faults, ...backoffFaults('circuitBreaker', waits)] }
 }

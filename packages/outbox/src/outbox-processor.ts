@@ -25,17 +25,23 @@ import { createTransportDispatcher } from './transport-dispatcher.ts'
 
 /** Options of {@link createOutboxProcessor}: exactly one of `transport` and `dispatcher`. */
 export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
-  /** Outbox face of a store. */
+  /** The outbox store of a storage. */
   readonly store: MessageStore<TTransaction>
   /** The broker to publish to. */
   readonly transport?: Transport
   /** Dispatches in this process instead of publishing. */
   readonly dispatcher?: Dispatcher
-  /** How destinations are found. @defaultValue topic, else contract name */
+  /** Chooses the destination of each message. @defaultValue topic, else contract name */
   readonly routing?: RoutingOptions
-  /** MIME type of all bodies. @defaultValue that of the serializer of each message's contract, else 'application/json' */
+  /**
+   * MIME type of all bodies.
+   * @defaultValue that of the serializer of each message's contract, else 'application/json'
+   */
   readonly contentType?: string
-  /** How long a publish may take, in milliseconds; less than the lease. @defaultValue 30 000, at most half of the lease */
+  /**
+   * How long a publish may take, in milliseconds; less than the lease.
+   * @defaultValue 30 000, at most half of the lease
+   */
   readonly publishTimeoutMs?: number
   /** Contracts against which payloads are validated before they are published. @defaultValue no validation */
   readonly validate?: readonly MessageContract<unknown>[]
@@ -73,11 +79,12 @@ type Optional = 'transport' | 'dispatcher' | 'routing' | 'contentType' | 'valida
 const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTenant: 'function?' }
 
 /**
- * Builds the processor that publishes enqueued messages. With a transport, two batches are under way at a time
+ * Builds the processor that publishes enqueued messages. With a transport, two batches are in flight at a time
  * (`concurrency` defaults to twice `batchSize`, at most 10 000): one is leased and sent while the other waits for its
- * confirms. A failing `afterDispatch` hook does not park a message that the broker has confirmed.
+ * confirms. By default, a failing `afterDispatch` hook does not dead-letter a message that the broker has confirmed.
  *
- * @throws OptionsError when the store is not an outbox, there is no dispatcher or more than one, or options are not valid.
+ * @throws OptionsError when the store is not an outbox, there is no dispatcher or more than one, or options are not
+ * valid.
  */
 export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOptions<TTransaction>): Processor {
   const { options } = resolveOptions<typeof given, Optional>('outbox processor', given, { shape })

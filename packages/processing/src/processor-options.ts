@@ -30,19 +30,25 @@ import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.
 
 /** Options that every processor takes. */
 export interface ProcessorTuning {
-  /** Label of this processor in leases and logs, 1 to 100 characters. @defaultValue the axis */
+  /**
+   * Label of this processor in leases and logs, 1 to 100 characters.
+   * @defaultValue the store's axis: 'inbox' or 'outbox'
+   */
   readonly name?: string
-  /** Most messages of one lease. @defaultValue 100 */
+  /** Maximum number of messages leased at once. @defaultValue 100 */
   readonly batchSize?: number
-  /** Most dispatches at a time. @defaultValue 8 */
+  /** Maximum number of concurrent dispatches. @defaultValue 8 */
   readonly concurrency?: number
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
   readonly leaseMs?: number
-  /** Interval of renewals in milliseconds, at most half of the lease. @defaultValue a quarter of it, at most 15 000 */
+  /**
+   * Interval between lease renewals, in milliseconds; at most half of `leaseMs`.
+   * @defaultValue a quarter of `leaseMs`, at least 5 and at most 15 000
+   */
   readonly heartbeatMs?: number
   /** Longest wait between polls, in milliseconds. @defaultValue 1000 */
   readonly pollMs?: number
-  /** Attempts before a message is parked, the first one included. @defaultValue 10 */
+  /** Attempts before a message is dead-lettered, including the first. @defaultValue 10 */
   readonly maxAttempts?: number
   /** Delay between attempts. */
   readonly backoff?: BackoffOptions
@@ -52,28 +58,29 @@ export interface ProcessorTuning {
    * @defaultValue 10, one more with each success and every 5 minutes
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
-  /** Most messages of one ordering key in one lease. @defaultValue 100 */
+  /** Maximum number of messages per ordering key in one lease. @defaultValue 100 */
   readonly maxPerKey?: number
-  /** What a parked message does to its ordering key. @defaultValue 'block' */
+  /** How a dead letter affects later messages of its ordering key. @defaultValue 'block' */
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
-  /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
+  /** Only messages of these tenants; the empty string selects messages without a tenant. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
   readonly contracts?: readonly string[]
   /**
-   * Whether the text of a handler's error is kept with its message in the store, for operators: at most 1 KB, and never in a
-   * header of a broker. @defaultValue true
+   * Whether a handler's error text is stored with its message, for operators. It is limited to 1 KB and never written
+   * to a broker header.
+   * @defaultValue true
    */
   readonly keepErrorText?: boolean
   /** Called with each error thrown for a message, for example to report it to Sentry. */
   readonly onError?: ErrorListener
   /** Hooks around each dispatch. */
   readonly hooks?: DispatchHooks
-  /** What a failing `afterDispatch` does. @defaultValue 'deadLetter' */
+  /** What happens to a message if its `afterDispatch` hook fails. @defaultValue 'deadLetter' */
   readonly onHookFailure?: HookFailurePolicy
-  /** True: a stop cancels a terminal settle that is under way. @defaultValue false */
+  /** Whether a stop cancels an in-flight store write of a message's final outcome. @defaultValue false */
   readonly honorShutdownTokenOnPersist?: boolean
-  /** How long handlers may go on after a stop was asked for, in milliseconds. @defaultValue 30 000 */
+  /** How long handlers may keep running after a stop is requested, in milliseconds. @defaultValue 30 000 */
   readonly graceMs?: number
   /**
    * How long a dispatch may run before its signal is aborted, in milliseconds. If it still runs `abortWaitMs` later, it
@@ -83,8 +90,9 @@ export interface ProcessorTuning {
    */
   readonly executionBudgetMs?: number
   /**
-   * How long handlers may take to end after their signal was aborted, by a stop, a lost lease or their execution
-   * budget, in milliseconds. @defaultValue 30 000
+   * How long to wait for handlers to finish after their signal is aborted (by a stop, a lost lease or the execution
+   * budget), in milliseconds.
+   * @defaultValue 30 000
    */
   readonly abortWaitMs?: number
   /**
@@ -97,17 +105,17 @@ export interface ProcessorTuning {
   readonly classifier?: FailureClassifier
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements go. @defaultValue nowhere */
+  /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1), for jitter and owner names. @defaultValue Math.random */
+  /** Random number source for jitter and lease owner names, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
 /** Options of {@link createProcessor}. */
 export interface ProcessorOptions<TTransaction> extends ProcessorTuning {
-  /** Where messages are leased. */
+  /** The store to lease messages from. */
   readonly store: MessageStore<TTransaction>
   /** Processes each leased message. */
   readonly dispatcher: Dispatcher
@@ -115,25 +123,25 @@ export interface ProcessorOptions<TTransaction> extends ProcessorTuning {
 
 /** Defaults of {@link ProcessorTuning}. */
 export const processorDefaults: {
-  /** Most messages of one lease. */
+  /** Maximum number of messages leased at once. */
   readonly batchSize: 100
-  /** Most dispatches at a time. */
+  /** Maximum number of concurrent dispatches. */
   readonly concurrency: 8
   /** Duration of a lease. */
   readonly leaseMs: 60_000
-  /** Interval of renewals. */
+  /** Interval between lease renewals. */
   readonly heartbeatMs: 15_000
   /** Longest wait between polls. */
   readonly pollMs: 1000
-  /** Attempts before parking. */
+  /** Attempts before a message is dead-lettered. */
   readonly maxAttempts: 10
-  /** Most messages of one key in one lease. */
+  /** Maximum number of messages per ordering key in one lease. */
   readonly maxPerKey: 100
-  /** Grace of a stop. */
+  /** Grace period of a stop. */
   readonly graceMs: 30_000
-  /** Time for one dispatch. */
+  /** Time limit of one dispatch. */
   readonly executionBudgetMs: 900_000
-  /** Wait after the abort. */
+  /** How long to wait for an aborted handler. */
   readonly abortWaitMs: 30_000
 } = Object.freeze({
   batchSize: 100,
@@ -222,7 +230,7 @@ export type ResolvedProcessorOptions<TTransaction> = Required<
   >
 > &
   Pick<ProcessorOptions<TTransaction>, 'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention'> & {
-    /** How many messages an outage may park; undefined: any number. */
+    /** How many messages may be dead-lettered during an outage; undefined means no limit. */
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   }
 

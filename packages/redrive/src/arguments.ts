@@ -1,4 +1,4 @@
-/* Arguments are read strictly: a filter that is misspelt or left undefined would mean every dead letter. */
+/* Arguments are validated strictly, since a misspelt or undefined filter would match every dead letter. */
 import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
 import {
@@ -89,9 +89,9 @@ export function checkRequest(request: RedriveRequest): void {
 }
 
 /**
- * Fills in the defaults of a pace.
+ * Fills in the defaults of the pacing options.
  *
- * @throws ArgumentError naming what is wrong with it.
+ * @throws ArgumentError naming every fault.
  */
 export function resolvePace(given: RedrivePace): Required<RedrivePace> {
   const { options: pace, faults } = resolveGroup('', given, paceShape)

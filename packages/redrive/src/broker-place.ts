@@ -32,41 +32,48 @@ import { aftermathOf } from './store-place.ts'
 /** Options of {@link brokerPlace}. */
 export interface BrokerPlaceOptions {
   /**
-   * The broker, with a connection of its own. On Kafka with a group of its own as well, which begins at the oldest record.
+   * The broker, on a dedicated connection. On Kafka it also needs a dedicated consumer group that starts at the oldest
+   * record.
    */
   readonly transport: Transport
   /** Queue, topic or sub-queue of dead letters. */
   readonly source: string
   /** Name for operators. @defaultValue the source */
   readonly name?: string
-  /** User of its connection. */
+  /** The user that the transport connects as. */
   readonly principal?: string
-  /** Inbox of the service that gets redriven messages: it tells what became of them. */
+  /** Inbox of the service that receives the redriven messages; queried for their outcomes. */
   readonly inbox?: Pick<MessageStore<never>, 'query'>
   /**
-   * Says of a queue of RabbitMQ that it keeps letters however often they are looked at: a classic queue, or one with
-   * `x-delivery-limit: -1`. Quorum queues drop them after 20 times by default, and nothing tells. @defaultValue false
+   * Confirms that a RabbitMQ queue keeps messages no matter how often they are read and requeued: it is a classic
+   * queue, or has `x-delivery-limit: -1`. By default, quorum queues silently drop a message after 20 deliveries.
+   * @defaultValue false
    */
   readonly keepsReturned?: boolean
   /**
-   * Most bytes of bodies in memory. With a transport that has a `scanner` (RabbitMQ, Kafka) the place is read again for each
-   * such window; without one, the others wait in a temporary file.
+   * Maximum total size of the message bodies held in memory, in bytes. If the transport has a `scanner` (RabbitMQ,
+   * Kafka), the source is reread for each window of this size; otherwise the remaining bodies go to a temporary file.
    * @defaultValue 64 MiB; 512 MiB for listing a place through the transport's `browser` (Service Bus)
    */
   readonly maxHeldBytes?: number
   /**
-   * Most bytes of that file, which is encrypted and has no name. More are refused, and a smaller `limit` is asked for; with
-   * 0 nothing is written to disk. @defaultValue 4 GiB
+   * Maximum size of the temporary file, in bytes. The file is encrypted and unlinked. If it would grow larger, the
+   * operation fails and asks for a smaller `limit`. With 0, nothing is written to disk.
+   * @defaultValue 4 GiB
    */
   readonly maxSpilledBytes?: number
   /**
-   * How long nothing may come until a place counts as read to its end, in milliseconds: longer where letters come slowly,
-   * and five times as long before the first one. The broker then has to answer a probe. @defaultValue 1000
+   * Idle time after which the source counts as fully read, in milliseconds. The wait is longer if messages arrive
+   * slowly, and five times as long before the first message. The broker must then respond to a probe.
+   * @defaultValue 1000
    */
   readonly quietMs?: number
-  /** `retention.ms` of a Kafka topic: plans warn of letters in its last tenth. @defaultValue 7 days, as in Kafka */
+  /**
+   * `retention.ms` of a Kafka topic. Plans warn about dead letters in the last tenth of their retention.
+   * @defaultValue 7 days, as in Kafka
+   */
   readonly retentionMs?: number
-  /** Time. @defaultValue the clock of the machine */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
 }
 
@@ -93,11 +100,14 @@ const shape: OptionShape<BrokerPlaceOptions> = {
 type Optional = 'principal' | 'inbox'
 type ResolvedOptions = Required<Omit<BrokerPlaceOptions, Optional>> & Pick<BrokerPlaceOptions, Optional>
 
-/** Letters that come back while others are redriven must have room: as much as there were, within bounds. */
+/**
+ * Bounds of the extra in-flight capacity for messages that are dead-lettered again during a redrive. Within them, it
+ * equals the limit.
+ */
 const roomForReturns = { least: 100, most: 1000 }
 /** Replaces the default of `maxHeldBytes` for a browser, which may return all messages at once. */
 const defaultMaxBrowsedBytes = 512 * 1024 * 1024
-/** How often one window is read while letters are missing. */
+/** Maximum number of reads of one window while dead letters are missing from it. */
 const readingsOfWindow = 3
 const done: MoveResult = { kind: 'done' }
 const gone = kept({ category: 'UNKNOWN', code: 'LETTER_GONE' })
@@ -107,7 +117,10 @@ function roomFor(limit: number): number {
   return Math.max(roomForReturns.least, Math.min(limit, roomForReturns.most))
 }
 
-/** Dead letters of a broker. What is looked at is held by one subscription, and goes back when the place is closed. */
+/**
+ * The dead letters of a broker. One subscription holds the messages that were read, and requeues them when the place is
+ * closed.
+ */
 export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   const { options: resolved, checks } = resolveOptions<BrokerPlaceOptions, Optional>(
     'broker place',
@@ -125,27 +138,27 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
     ...(perMessageAck ? {} : { retentionMs: resolved.retentionMs }),
     ...(principal === undefined ? {} : { principal }),
     ...(perMessageAck && transport.browser === undefined
-      ? { trace: 'looking counts as a delivery: letters go back marked as delivered before' }
+      ? { trace: 'reading counts as a delivery: dead letters are requeued and marked as redelivered' }
       : {}),
     ...(deliveryLimit !== undefined && isCounted(transport, source)
       ? {
-          cost: `a redrive counts as a delivery of what stays; after ${String(deliveryLimit)} of them the broker moves it to its own dead letters`,
+          cost: `a redrive counts as a delivery of each remaining message; after ${String(deliveryLimit)} deliveries the broker moves it to its own dead-letter queue`,
         }
       : {}),
     async open(limit, { onlyLooks = false } = {}) {
       if (onlyLooks && transport.browser !== undefined)
         return browse(transport.browser, options, { name, limit })
-      // SQS knows the limit of a queue only once it was asked for. What is wrong besides, subscribing tells.
+      // The SQS transport knows a queue's delivery limit only after a probe. Any other error surfaces on subscribing.
       if (transport.scanner === undefined) await transport.probe(source).catch(() => undefined)
       const { deliveryLimit } = transport.capabilitiesOf(source)
       if (deliveryLimit !== undefined && !isCounted(transport, source)) {
         throw new InvalidOperationError(
-          `expected a place of dead letters that keeps them however often they are looked at, found a delivery limit of ${String(deliveryLimit)} on ${source}: the broker would drop them; take the limit off the queue first`,
+          `expected a dead-letter queue that keeps messages no matter how often they are read, found a delivery limit of ${String(deliveryLimit)} on ${source}: the broker would drop them; remove the limit from the queue first`,
         )
       }
       if (transport.system === 'rabbitmq' && !resolved.keepsReturned) {
         throw new InvalidOperationError(
-          `expected to know that ${source} keeps what is looked at, found a queue of RabbitMQ, which may drop it after 20 times: make it a classic queue or set its x-delivery-limit to -1, and say so with keepsReturned`,
+          `expected confirmation that ${source} keeps requeued messages, found a RabbitMQ queue, which may drop them after 20 deliveries: make it a classic queue or set its x-delivery-limit to -1, and confirm that with keepsReturned`,
         )
       }
       return openBroker(resolved, { name, limit, onlyLooks })
@@ -153,13 +166,16 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   }
 }
 
-/** Whether a limit costs nothing by looking, and parks what is over it instead of dropping it. */
+/**
+ * Whether the delivery limit is safe: browsing does not count towards it, and messages that exceed it are
+ * dead-lettered, not dropped.
+ */
 function isCounted(transport: Transport, source: string): boolean {
   const { nativeDeadLetter, parksBeyondLimit = nativeDeadLetter } = transport.capabilitiesOf(source)
   return parksBeyondLimit && transport.browser !== undefined
 }
 
-/** Looks without taking: nothing is held, and nobody notices. */
+/** Browses without receiving: no message is held, and other consumers are not affected. */
 async function browse(
   browser: TransportBrowser,
   { transport, source, maxHeldBytes: maxBytes = defaultMaxBrowsedBytes }: BrokerPlaceOptions,
@@ -175,7 +191,9 @@ async function browse(
     throw tooMuch(source, { maxBytes, letters: atOnce.length })
   atOnce.forEach(onDelivery)
   const refuse = (): Promise<never> =>
-    Promise.reject(new InvalidOperationError(`expected ${name} to be looked at only, found a change of it`))
+    Promise.reject(
+      new InvalidOperationError(`expected ${name} to be used read-only, found an attempt to change it`),
+    )
   return {
     letters: seen
       .all()
@@ -198,13 +216,13 @@ function tooMuch(
   { maxBytes, letters }: { readonly maxBytes: number; readonly letters: number },
 ): InvalidOperationError {
   return new InvalidOperationError(
-    `expected dead letters of at most ${String(maxBytes)} bytes to hold, found more in the first ${String(letters)} of ${source}: look at fewer at a time, with a limit of ${String(Math.ceil(letters / 3))}`,
+    `expected at most ${String(maxBytes)} bytes of dead letters, found more in the first ${String(letters)} of ${source}: read fewer at a time, with a limit of ${String(Math.ceil(letters / 3))}`,
   )
 }
 
 function noRoomOnDisk(source: string, code: string): InvalidOperationError {
   return new InvalidOperationError(
-    `expected to write dead letters of ${source} to a temporary file in ${tmpdir()}, found ${code}: none has moved; make room there, set TMPDIR to another folder, or look at fewer at a time with a smaller limit`,
+    `expected to write dead letters of ${source} to a temporary file in ${tmpdir()}, found ${code}: nothing was moved; free up space there, set TMPDIR to another folder, or read fewer at a time with a smaller limit`,
   )
 }
 
@@ -216,8 +234,8 @@ function isItselfFor(transport: Transport, source: string): OpenPlace['isItself'
 }
 
 /**
- * SQS takes a name, or a URL with any of several hosts whose path is account and name. A bare name says nothing of the
- * account, so it counts as the queue of that name in each.
+ * SQS accepts a queue name, or a URL whose host may vary and whose path is account and name. A bare name has no
+ * account, so it matches the queue of that name in any account.
  */
 function isSameQueue(one: string, other: string): boolean {
   const [first, second] = [pathOf(one), pathOf(other)]
@@ -227,7 +245,7 @@ function isSameQueue(one: string, other: string): boolean {
 
 function pathOf(name: string): readonly string[] {
   if (!/^https?:\/\//iu.test(name) || !URL.canParse(name)) return [name]
-  // Names of queues are ASCII, and only that can be decoded without an error.
+  // Decodes only ASCII escapes: queue names are ASCII, and other escapes could throw.
   const path = new URL(name).pathname.replaceAll(/%[0-7][\da-f]/giu, (code) => decodeURIComponent(code))
   const parts = path.split('/').filter((part) => part !== '')
   return parts.length === 0 ? [name] : parts
@@ -247,7 +265,7 @@ async function openBroker(
   const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
   let heldUntil = clock.monotonic() + maxHoldMs
   const how = { consumer: scanner ?? transport.consumer, source, maxInFlight, quietMs, clock }
-  // One more than the limit tells that there are more.
+  // Reads one more than the limit, to detect whether there are more.
   let reading = await readPlace(
     held,
     { ...how, probe: () => transport.probe(undefined, { onlyConsumes: true }) },
@@ -256,18 +274,19 @@ async function openBroker(
     file?.close()
     throw error
   })
-  // What comes later is only counted.
+  // Later deliveries are only counted; their bodies are not kept.
   held.keepNoMore()
   const close = async (): Promise<void> => {
     const { subscription } = reading
     file?.close()
-    // All goes back to where it was. A quorum queue would put what is returned by name at its end.
+    // Stopping the subscription requeues all messages in their original order. A quorum queue would move individually
+    // requeued messages to its end.
     if (scanner !== undefined) {
       await subscription.stop({ budgetMs: 0 })
       return
     }
     await subscription.pause()
-    // Some brokers would keep from others what is not given back by name.
+    // Some brokers keep messages hidden from other consumers unless each is requeued explicitly.
     const left = held.all().filter(({ letter }) => letter.staysReadable !== true)
     await Promise.all(left.map(({ delivery }) => delivery.returnToQueue()))
     await subscription.stop({ budgetMs: left.length === 0 ? 0 : 5000 })
@@ -285,18 +304,21 @@ async function openBroker(
     .all()
     .slice(0, limit)
     .map(({ letter }) => letter)
-  /** Ids for the copies of letters that have none: under them they come back, or arrive in an inbox. */
+  /**
+   * Generated ids for copies of dead letters that have no id, to recognize them in an inbox or if they are
+   * dead-lettered again.
+   */
   const givenIds = new Map(
     letters.filter(({ isUnnamed }) => isUnnamed === true).map(({ letterId }) => [letterId, uuidV7()]),
   )
   const idOfCopy = ({ letterId, messageId }: DeadLetter): string => givenIds.get(letterId) ?? messageId
-  /** An ingress names rows by where it received and what. */
+  /** An ingress derives the inbox row id from the source and the message id. */
   const idInInbox = (letter: DeadLetter, target?: string): string =>
     idOfDelivery(targetOf(letter, target) ?? '', idOfCopy(letter))
   const isGone = ({ letterId }: DeadLetter): boolean => held.get(letterId) === undefined
   const isLoaded = ({ letterId }: DeadLetter): boolean => held.get(letterId)?.message !== undefined
   const moveWindow = async (upcoming: readonly DeadLetter[]): Promise<void> => {
-    // A log mixes its partitions in another way each time: other records may come before those that are known.
+    // A log interleaves its partitions differently on each read, so unknown records may precede the known ones.
     const room = letters[0]?.staysReadable === true ? 2 * maxInFlight : maxInFlight
     let missedBefore: ReadonlySet<string> = new Set()
     for (let tries = 0; tries < readingsOfWindow; tries += 1) {
@@ -308,9 +330,10 @@ async function openBroker(
         { ...how, maxInFlight: room },
         (patience) => held.awaited === 0 || patience.isSpent(),
       )
-      // After a lost connection, silence does not say that somebody else has the letters.
+      // After a lost connection, missing dead letters do not prove that another consumer has them.
       if (reading.wasRevoked && held.awaited > 0) continue
-      // Nor does it once: the broker may stall. To agree to the next reading it has to answer again.
+      // Neither does a single miss, since the broker may have stalled. A dead letter counts as gone after a second
+      // miss: by accepting the new subscription, the broker has shown that it responds.
       missedBefore = held.forgetAwaited(missedBefore)
       if (held.awaited === 0) break
     }
@@ -319,7 +342,7 @@ async function openBroker(
     const [first] = upcoming
     if (first === undefined) return 0
     if (!isGone(first) && !isLoaded(first)) await moveWindow(upcoming)
-    // Those that are gone are a batch of their own, and take no others with them.
+    // Missing dead letters form their own batch, so that they do not fail the others.
     const isAlike = isGone(first) ? isGone : isLoaded
     const other = upcoming.findIndex((letter) => !isAlike(letter))
     return other === -1 ? upcoming.length : Math.max(1, other)
@@ -329,7 +352,7 @@ async function openBroker(
   }
   const settle: OpenPlace['settle'] = async (chosen) => {
     const answered = new AbortController()
-    // Kafka repeats a commit for as long as the partitions are assigned.
+    // Needs a timeout: Kafka retries a commit for as long as the partitions are assigned.
     const late = sleep(clock, answerMs, answered.signal).then(() => 'unknown' as const)
     try {
       const answers = chosen.map(({ letterId }) => Promise.race([held.accept(letterId), late]))
@@ -341,7 +364,7 @@ async function openBroker(
   return {
     letters,
     hasMore,
-    // Where all room is taken, nothing more comes.
+    // At the in-flight limit, the broker delivers nothing more.
     get seesReturns() {
       return held.size < reading.maxInFlight
     },
@@ -351,7 +374,7 @@ async function openBroker(
       ? { load: (upcoming) => Promise.resolve(countFitting(upcoming, maxHeldBytes)) }
       : { load, reclaim }),
     async publish(chosen, { redriveId, target }) {
-      // After its consumer timeout a broker takes the letters back, and a copy published then would be a duplicate.
+      // After its consumer timeout the broker requeues the dead letters, so a copy published then would be a duplicate.
       if (clock.monotonic() >= heldUntil)
         return chosen.map(() => kept({ category: 'TIMEOUT', code: 'HOLD_LIMIT' }))
       const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
@@ -362,7 +385,7 @@ async function openBroker(
         const { letterId } = letter
         return redriveCopy(message, idOfCopy(letter), { destination, redriveId, letterId })
       })
-      // A letter without a target is none that a plan lets through.
+      // Only messages can be missing here, since a plan excludes dead letters without a target.
       if (copies.length < chosen.length) return chosen.map((letter) => (isGone(letter) ? gone : unread))
       const outcomes = await transport.publisher.publish(copies)
       return chosen.map((letter, slot) => resultOf(outcomes[slot], handled.has(idOf(letter))))
@@ -399,7 +422,7 @@ async function statesOf(
   return states
 }
 
-/** Messages that the receiver has done before: what comes again is a duplicate to it. */
+/** Ids of the messages that the receiver has already handled; it deduplicates their copies. */
 async function handledBefore(
   inbox: BrokerPlaceOptions['inbox'],
   ids: readonly string[],
@@ -415,7 +438,7 @@ function resultOf(outcome: PublishOutcome | undefined, isHandled: boolean): Move
   return kept(outcome?.failure ?? { category: 'UNKNOWN', code: 'PUBLISH_UNANSWERED' })
 }
 
-/** A letter that could not be taken off its place lies there twice: here, and where its copy went. */
+/** If a dead letter could not be removed, the message exists twice: here and at the destination of its copy. */
 function settledResult(answer: SettlementResult): MoveResult {
   return answer === 'settled'
     ? done

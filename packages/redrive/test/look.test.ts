@@ -18,7 +18,7 @@ describe('the list of dead letters', () => {
     ])
     expect(groups[1]).toMatchObject({ contract: 'order-placed', attempts: 3, redrives: 0 })
     expect([cutOff, ready(source)]).toEqual([[], 5])
-    expect(notes).toEqual([expect.stringContaining('looking counts as a delivery')])
+    expect(notes).toEqual([expect.stringContaining('reading counts as a delivery')])
   })
 
   it('filters by each field, and reports places that were not read to the end', async () => {
@@ -112,7 +112,7 @@ it('holds no more bodies than fit, and reports how many do', async () => {
   await park(30)
   const place = brokerPlace({ transport, source, quietMs: 20, maxHeldBytes: 500, maxSpilledBytes: 0 })
   await expect(place.open(1000)).rejects.toThrow(
-    /at most 500 bytes to hold, found more.* with a limit of \d+$/,
+    /at most 500 bytes of dead letters, found more.* with a limit of \d+$/,
   )
   expect(ready(source)).toBe(30)
 })
@@ -191,7 +191,7 @@ it('browses without receiving if the broker supports it, and receives only for a
   const { groups, notes } = await tool.groups()
   const plan = await tool.plan()
   expect([groups[0]?.count, notes, plan.count, subscriptions]).toEqual([3, [], 3, 0])
-  expect(plan.notes).toEqual([expect.stringContaining('after 9 of them the broker moves it')])
+  expect(plan.notes).toEqual([expect.stringContaining('after 9 deliveries the broker moves it')])
   await tool.execute(plan, { approval: approval(), watchMs: 0, ratePerSecond: 1e6 })
   expect([ready(source), ready('orders'), subscriptions]).toEqual([0, 3, 1])
 })

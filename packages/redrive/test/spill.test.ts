@@ -76,7 +76,9 @@ it('moves nothing where the disk is full, and says what to do', async () => {
   disk.writeSync.mockImplementationOnce(() => {
     throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
   })
-  await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow(/found ENOSPC: none has moved.*TMPDIR/)
+  await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow(
+    /found ENOSPC: nothing was moved.*TMPDIR/,
+  )
   expect([ready('orders'), ready(source), disk.closeSync.mock.calls.length]).toEqual([0, 10, 1])
 })
 

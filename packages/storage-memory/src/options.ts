@@ -3,13 +3,18 @@ import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapte
 
 /** Options of {@link memoryStorage}. */
 export interface MemoryStorageOptions {
-  /** Clock of the store; tests pass their own and advance it. @defaultValue the clock of the machine */
+  /** Clock of the store; tests pass their own and advance it. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Rows that may wait on one axis before writes are refused with `STORE_UNAVAILABLE`. @defaultValue no limit */
+  /**
+   * Maximum pending rows in the inbox, and likewise in the outbox. Further writes fail with `STORE_UNAVAILABLE`.
+   * @defaultValue no limit
+   */
   readonly maxPendingRows?: number
   /**
-   * Longest continuous time that other messages wait for suspects, in milliseconds; they then get an equal time without
-   * suspects. A suspect waits half of it for held messages to finish, then runs alongside them. @defaultValue 5000
+   * Maximum continuous time that other messages wait for suspects (messages that may have crashed a process), in
+   * milliseconds; they then get an equal time without suspects. A suspect waits up to half of this time for held
+   * messages to finish, then runs alongside them.
+   * @defaultValue 5000
    */
   readonly suspectPatienceMs?: number
 }

@@ -12,46 +12,56 @@ import { identifierFault } from './schema/names.ts'
 
 /** Options of {@link postgresStorage}. */
 export interface PostgresStorageOptions {
-  /** The application's own pool; it stays the application's to end. Either this or `connection`. */
+  /** The application's own pool; the storage never ends it. Pass either this or `connection`. */
   readonly pool?: PostgresPool
-  /** Where to connect with a pool of the storage's own, ended by `close`. Either this or `pool`. */
+  /** Connection settings for a pool that the storage creates, and ends on `close`. Pass either this or `pool`. */
   readonly connection?: PostgresConnection | undefined
-  /** Schema that holds everything. @defaultValue 'litebus' */
+  /** The database schema for all LiteBus objects. @defaultValue 'litebus' */
   readonly schema?: string
-  /** Put in front of every table name, at most 30 bytes. @defaultValue '' */
+  /** Prefix of every table name, at most 30 bytes. @defaultValue '' */
   readonly tablePrefix?: string
   /**
-   * Rows that may wait on one axis before writes are refused with `STORE_UNAVAILABLE`, until others have ended. Counted at
-   * most once a second, so concurrent writers may overshoot. @defaultValue no limit
+   * Maximum pending rows in the inbox, and likewise in the outbox. Further writes fail with `STORE_UNAVAILABLE` until
+   * some rows have finished. Rows are counted at most once a second, so concurrent writers may overshoot.
+   * @defaultValue no limit
    */
   readonly maxPendingRows?: number
   /**
-   * Connection that listens for notifications, and shows others that this process lives; it must not go through a pooler in
-   * transaction mode. `false`: work is found by polling only, and the leases of a killed process run out. @defaultValue the connection, or that of the pool
+   * The connection that listens for notifications and signals to other processes that this one is alive. It must not go
+   * through a pooler in transaction mode. With `false`, work is found only by polling, and the leases of a killed
+   * process are not freed until they expire.
+   * @defaultValue `connection`, or the connection settings of `pool`
    */
   readonly listen?: PostgresConnection | false
   /**
-   * Longest continuous time that other messages wait for suspects, in milliseconds; they then get an equal time without
-   * suspects. A suspect waits half of it for held messages to finish, then runs alongside them. @defaultValue 5000
+   * Maximum continuous time that other messages wait for suspects (messages that may have crashed a process), in
+   * milliseconds; they then get an equal time without suspects. A suspect waits up to half of this time for held
+   * messages to finish, then runs alongside them.
+   * @defaultValue 5000
    */
   readonly suspectPatienceMs?: number
-  /** Longest wait for a connection of the pool, in milliseconds. @defaultValue 10 000 */
+  /** Timeout for getting a connection from the pool, in milliseconds. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
   /**
-   * Longest wait for the answer to one statement of the store's own, in milliseconds. A connection that does not answer
-   * is closed, and the call fails with `STORE_UNAVAILABLE`. Transactions of callers and what handlers do in theirs are
-   * not bounded by it. @defaultValue 10 000
+   * Timeout for each of the store's own statements, in milliseconds. On timeout the connection is closed and the call
+   * fails with `STORE_UNAVAILABLE`. It does not apply to callers' transactions, or to statements that handlers run in
+   * theirs.
+   * @defaultValue 10 000
    */
   readonly statementTimeoutMs?: number
   /**
-   * The same for statements of operators: schema, queries, counts, requeue, purge and retention. @defaultValue 600 000
+   * Like `statementTimeoutMs`, for administrative statements: schema, queries, counts, requeue, purge and retention.
+   * @defaultValue 600 000
    */
   readonly maintenanceTimeoutMs?: number
-  /** Where state changes of the work signal are logged, and what is dropped. @defaultValue warnings and errors go to the console */
+  /**
+   * Logs state changes of the notification listener, and dropped messages.
+   * @defaultValue warnings and errors go to the console
+   */
   readonly logger?: Logger
-  /** Where it is counted what is dropped. @defaultValue that of the first processor that has one */
+  /** Counts dropped messages. @defaultValue the telemetry of the first processor that has one */
   readonly telemetry?: Telemetry
-  /** Clock for waits and local deadlines; leases are decided by the clock of the database. @defaultValue the machine's */
+  /** Time source for waits and local deadlines; leases use the database's clock. @defaultValue the system clock */
   readonly clock?: Clock
 }
 

@@ -16,14 +16,14 @@ import { topologyFaults } from './topology/check-topology.ts'
 import { withNamedQueueArguments } from './topology/named-arguments.ts'
 import type { AmqpTopology } from './topology/topology.ts'
 
-/** Which of the two connections of a transport: a blocked publisher must not stop acknowledgements. */
+/** The role of a connection. A transport has two, so that a blocked publisher cannot hold up acknowledgements. */
 export type AmqpConnectionRole = 'publish' | 'consume'
 
-/** Properties of AMQP that a message of LiteBus has no place for. */
+/** AMQP properties that have no equivalent in a LiteBus message. */
 export interface AmqpPublishProperties {
   /** Priority, 0 to 255, for queues with `maxPriority`. */
   readonly priority?: number
-  /** Age in milliseconds at which the broker discards this message; dead letters and delayed messages get none. */
+  /** Time to live of this message, in milliseconds. Not applied to dead letters and delayed messages. */
   readonly expirationMs?: number
   /** `type` property. */
   readonly type?: string
@@ -33,11 +33,11 @@ export interface AmqpPublishProperties {
   readonly correlationId?: string
   /** `reply-to` property. */
   readonly replyTo?: string
-  /** Written to disk by the broker. @defaultValue true */
+  /** Whether the broker writes the message to disk. @defaultValue true */
   readonly persistent?: boolean
 }
 
-/** Options of {@link amqpTransport}. Exactly one of `url`, `connection` and `connect` says where the broker is. */
+/** Options of {@link amqpTransport}. Exactly one of `url`, `connection` and `connect` is required. */
 export interface AmqpTransportOptions {
   /** `amqp://` or `amqps://` URL with credentials and virtual host. */
   readonly url?: string | undefined
@@ -47,40 +47,46 @@ export interface AmqpTransportOptions {
   readonly socketOptions?: Readonly<Record<string, unknown>>
   /** Opens a connection, instead of `url` and `connection`; called again for every reconnect. */
   readonly connect?: (role: AmqpConnectionRole) => Promise<AmqpDriverConnection>
-  /** Heartbeat in seconds, unless the URL or the connection options name one. @defaultValue 10 */
+  /** Heartbeat interval in seconds, unless the URL or the connection options set one. @defaultValue 10 */
   readonly heartbeatSeconds?: number
-  /** Longest time for one attempt to connect, and for each answer of the broker. @defaultValue 10 000 */
+  /** Timeout for each connection attempt, and for each response from the broker. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
   /**
-   * Pause between attempts to connect, which never end.
+   * Backoff between connection attempts. The transport retries indefinitely.
    * @defaultValue `{ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }`
    */
   readonly reconnect?: BackoffOptions
-  /** What the broker should hold. @defaultValue nothing is declared or checked */
+  /** The exchanges, queues and bindings to declare or verify. @defaultValue nothing is declared or checked */
   readonly topology?: AmqpTopology
-  /** Most publishes sent and not confirmed. @defaultValue 1000 */
+  /** Maximum number of unconfirmed publishes. @defaultValue 1000 */
   readonly publishWindow?: number
-  /** Most bytes of bodies sent and not confirmed; one message always fits. @defaultValue 33 554 432 */
+  /**
+   * Maximum total body size of unconfirmed publishes, in bytes. A single message may exceed it.
+   * @defaultValue 33 554 432
+   */
   readonly publishWindowBytes?: number
-  /** How long a publish may take, waiting for the connection and the window included. @defaultValue 30 000 */
+  /**
+   * How long a publish may take, including the wait for a connection and for room in the publish window.
+   * @defaultValue 30 000
+   */
   readonly publishTimeoutMs?: number
-  /** Most bytes of one message; larger ones are rejected without being sent. @defaultValue 16 777 216 */
+  /** Maximum message size in bytes; larger messages are rejected without being sent. @defaultValue 16 777 216 */
   readonly maxMessageBytes?: number
   /** Further AMQP properties of a publish, such as its priority. @defaultValue none */
   readonly properties?: (message: OutboundMessage) => AmqpPublishProperties
-  /** How long a consumer looks for a queue that is gone before it fails. @defaultValue 30 000 */
+  /** How long a consumer waits for a missing queue to reappear before it fails. @defaultValue 30 000 */
   readonly missingSourceGraceMs?: number
-  /** How long a paused subscription holds what was delivered, before it gives it back. @defaultValue 1 200 000 */
+  /** How long a paused subscription holds its deliveries before it requeues them. @defaultValue 1 200 000 */
   readonly pausedHoldMs?: number
-  /** Longest time for a clean close of a channel or connection. @defaultValue 5000 */
+  /** Timeout for gracefully closing a channel or connection. @defaultValue 5000 */
   readonly closeTimeoutMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements go. @defaultValue nowhere */
+  /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the system clock */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1), for jitter. @defaultValue Math.random */
+  /** Random number source for jitter, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 

@@ -17,31 +17,43 @@ import {
 } from '@litebus/core/adapter'
 import { destinationOf } from './entity-path.ts'
 
-/** What Service Bus knows about an entity and tells nobody who may only send and listen. */
+/**
+ * Settings of an entity. They must be declared here, since a client with only Send and Listen rights cannot read them.
+ */
 export interface ServiceBusEntity {
   /** Path: a queue, a topic, or `topic/Subscriptions/name`. */
   readonly name: string
-  /** It is a queue, not a topic, which drops what no subscription takes. @defaultValue unknown: copies to it are warned of */
+  /**
+   * Whether it is a queue rather than a topic. A topic drops messages that match no subscription.
+   * @defaultValue unknown: using it as a destination of copies logs a warning
+   */
   readonly queue?: boolean
-  /** Messages have sessions: an ordering key is a session. @defaultValue false */
+  /** Whether the entity uses sessions. Each ordering key is then a session. @defaultValue false */
   readonly sessions?: boolean
   /** `maxDeliveryCount` of the entity: failed deliveries after which it dead-letters a message. @defaultValue 10 */
   readonly maxDeliveryCount?: number
   /**
-   * Dead letters go to the sub-queue of the entity, in one act with the settlement. With false, consumers make a confirmed
-   * copy in the destination that they name, and only what Service Bus gives up by itself is in the sub-queue.
+   * Whether dead letters go to the entity's dead-letter sub-queue, atomically with the settlement. With `false`,
+   * consumers publish a confirmed copy to their own dead-letter destination, and the sub-queue only gets messages that
+   * Service Bus dead-letters itself.
    * @defaultValue true
    */
   readonly nativeDeadLetter?: boolean
-  /** It drops a second message of one id. @defaultValue unknown: retry, dead-letter and redrive copies get new ids */
+  /**
+   * Whether the entity has duplicate detection, which drops a second message with the same id.
+   * @defaultValue unknown: retry, dead-letter and redrive copies get new ids
+   */
   readonly deduplicates?: boolean
-  /** It is partitioned: one batch carries one session. @defaultValue false */
+  /** Whether the entity is partitioned. Each batch then contains only one session. @defaultValue false */
   readonly partitioned?: boolean
   /** `lockDuration` of the entity, in milliseconds. @defaultValue `lockDurationMs` of the transport */
   readonly lockDurationMs?: number
 }
 
-/** Options of {@link azureServiceBusTransport}. Exactly one of `connectionString`, `namespace` and `createClient` is needed. */
+/**
+ * Options of {@link azureServiceBusTransport}. Exactly one of `connectionString`, `namespace` and `createClient` is
+ * needed.
+ */
 export interface AzureServiceBusTransportOptions {
   /** Connection string of a namespace, a queue or a topic. */
   readonly connectionString?: string
@@ -49,38 +61,51 @@ export interface AzureServiceBusTransportOptions {
   readonly namespace?: {
     /** Its host, `name.servicebus.windows.net`. */
     readonly host: string
-    /** Credential. */
+    /** The credential for the namespace. */
     readonly credential: ConstructorParameters<typeof ServiceBusClient>[1]
   }
-  /** Makes each client, which LiteBus closes: after a lost connection it takes a new one. */
+  /** Creates a client; called again after a lost connection. LiteBus closes the clients. */
   readonly createClient?: () => ServiceBusClient
-  /** Options of the clients that LiteBus makes, passed through: `webSocketOptions`, `retryOptions` … @defaultValue none */
+  /** Options passed to the clients that LiteBus creates: `webSocketOptions`, `retryOptions` … @defaultValue none */
   readonly clientOptions?: ServiceBusClientOptions
-  /** Entities that differ from a plain queue with the defaults of the service. @defaultValue none */
+  /** Entities other than plain queues with the Service Bus defaults. @defaultValue none */
   readonly entities?: readonly ServiceBusEntity[]
-  /** Most bytes of one message with its headers. The standard tier takes 262 144, some of which it needs itself. @defaultValue 255 000 */
+  /**
+   * Maximum message size in bytes, including headers. The standard tier allows 262 144, including its own overhead.
+   * @defaultValue 255 000
+   */
   readonly maxMessageBytes?: number
-  /** Longest lock of an entity that is not listed, in milliseconds; a lock that turns out shorter is renewed in time. @defaultValue 60 000 */
+  /**
+   * Maximum lock duration of entities not listed in `entities`, in milliseconds. A lock that turns out to be shorter is
+   * still renewed in time.
+   * @defaultValue 60 000
+   */
   readonly lockDurationMs?: number
   /** How long a publish may take. @defaultValue 30 000 */
   readonly publishTimeoutMs?: number
-  /** How long the service may take to answer anything else. @defaultValue 10 000 */
+  /** Timeout for all other calls to Service Bus. @defaultValue 10 000 */
   readonly answerTimeoutMs?: number
-  /** Sessions of one source that are received at a time. @defaultValue 8 */
+  /** Maximum number of sessions received concurrently per source. @defaultValue 8 */
   readonly maxConcurrentSessions?: number
-  /** How long a session without messages is kept before another one gets its place. @defaultValue 1000 */
+  /** How long an idle session is kept before it is released to make room for another. @defaultValue 1000 */
   readonly sessionIdleMs?: number
-  /** Pause between attempts to receive again. @defaultValue `{ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }` */
+  /**
+   * Backoff between attempts to resume receiving.
+   * @defaultValue `{ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }`
+   */
   readonly reconnect?: BackoffOptions
-  /** How long a consumer looks for an entity that is gone before it fails. @defaultValue 30 000 */
+  /** How long a consumer waits for a missing entity to reappear before it fails. @defaultValue 30 000 */
   readonly missingSourceGraceMs?: number
-  /** Interval at which a silent consumer is looked after. @defaultValue 30 000 */
+  /**
+   * Interval at which an idle consumer checks whether messages are waiting, and if so opens a new link.
+   * @defaultValue 30 000
+   */
   readonly watchMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Time. @defaultValue the system clock */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1), for jitter. @defaultValue Math.random */
+  /** Random number source for jitter, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
@@ -168,13 +193,13 @@ function isConnectionString(text: string): boolean {
   }
 }
 
-/** What was declared for a path, which the service reads without regard to case. */
+/** The entity declared for a path. Paths are case-insensitive, as in Service Bus. */
 export function entityOf(options: ResolvedServiceBusOptions, path: string): ServiceBusEntity | undefined {
   const wanted = path.toLowerCase()
   return options.entities.find(({ name }) => name.toLowerCase() === wanted)
 }
 
-/** The same for publishing: messages of a topic need sessions where one of its subscriptions has them. */
+/** Like `entityOf`, for publishing: messages to a topic need a session if any of its subscriptions uses sessions. */
 export function destinationEntityOf(options: ResolvedServiceBusOptions, path: string): ServiceBusEntity {
   const wanted = path.toLowerCase()
   const sessions = options.entities.some(

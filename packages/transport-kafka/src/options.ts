@@ -14,13 +14,13 @@ import { isConfluentClient, type ConfluentClient } from './confluent/confluent-c
 import type { KafkaJsClient } from './kafkajs/client-shape.ts'
 import { kafkaJsFaults } from './kafkajs/option-faults.ts'
 
-/** Options of {@link kafkaTransport}. Exactly one of `brokers` and `client` says where Kafka is. */
+/** Options of {@link kafkaTransport}. Exactly one of `brokers` and `client` is required. */
 export interface KafkaTransportOptions {
-  /** Addresses to start from: `['host:9092', …]`, or one text with commas between them. */
+  /** Bootstrap brokers: `['host:9092', …]`, or one comma-separated string. */
   readonly brokers?: readonly string[] | string | undefined
   /** Client options of KafkaJS, passed through: `clientId`, `ssl`, `sasl`, `socketFactory` … @defaultValue none */
   readonly clientOptions?: Readonly<Record<string, unknown>>
-  /** A client of one's own instead: of KafkaJS, or what `confluentClient` makes of one of Confluent's. */
+  /** Your own client, instead of `brokers`: a KafkaJS client, or a Confluent client wrapped with `confluentClient`. */
   readonly client?: KafkaJsClient | ConfluentClient
   /**
    * Consumer group, the same for every instance of a service. Members of a group consume the same topic: a transport
@@ -28,57 +28,68 @@ export interface KafkaTransportOptions {
    */
   readonly groupId?: string | ((source: string) => string)
   /**
-   * What to do where the committed offset of a group is not in the log any more: `fail` ends the subscription aloud,
-   * `earliest` goes on at the first record that is left, and says so as an error. @defaultValue 'fail'
+   * What to do if the group's committed offset is no longer in the log. `fail` ends the subscription with an error;
+   * `earliest` logs an error and continues at the oldest remaining record.
+   * @defaultValue 'fail'
    */
   readonly onOffsetOutOfRange?: 'fail' | 'earliest'
-  /** Least time between two commits, in milliseconds. @defaultValue 50 */
+  /** Minimum interval between commits, in milliseconds. @defaultValue 50 */
   readonly commitIntervalMs?: number
-  /** Settled records after which a commit does not wait for that time. @defaultValue 500 */
+  /** Number of settled records that triggers a commit before `commitIntervalMs` has passed. @defaultValue 500 */
   readonly commitCount?: number
   /** How long the broker waits for records before it answers a fetch, in milliseconds. @defaultValue 250 */
   readonly fetchMaxWaitMs?: number
-  /** Time without a heartbeat after which the group gives the partitions of a member away. @defaultValue 30 000 */
+  /** Time without a heartbeat after which the group reassigns a member's partitions. @defaultValue 30 000 */
   readonly sessionTimeoutMs?: number
-  /** Time between heartbeats, whatever handlers do. @defaultValue 3000 */
+  /** Interval between heartbeats, regardless of how long handlers run. @defaultValue 3000 */
   readonly heartbeatIntervalMs?: number
-  /** Further options of the consumer, passed through to the client: `partitionAssigners`, `rackId` … @defaultValue none */
+  /**
+   * Further options of the consumer, passed through to the client: `partitionAssigners`, `rackId` …
+   * @defaultValue none
+   */
   readonly consumerOptions?: Readonly<Record<string, unknown>>
   /** Further options of the producer, passed through to the client. @defaultValue none */
   readonly producerOptions?: Readonly<Record<string, unknown>>
   /** Number of the compression codec, as in `CompressionTypes` of KafkaJS. @defaultValue no compression */
   readonly compression?: number
   /**
-   * Most bytes of one message with its headers, and of what one request carries for one partition: the
-   * `max.message.bytes` of the topics, less some room. Larger ones are rejected without being sent. @defaultValue 1 000 000
+   * Maximum size in bytes of one message with its headers, and of one request's batch for a partition. Set it slightly
+   * below the topics' `max.message.bytes`. Larger messages are rejected without being sent.
+   * @defaultValue 1 000 000
    */
   readonly maxMessageBytes?: number
-  /** Most messages of one request. @defaultValue 10 000 */
+  /** Maximum number of messages per request. @defaultValue 10 000 */
   readonly maxBatchMessages?: number
-  /** How long a publish may take, waiting for connection and turn included. @defaultValue 30 000 */
+  /**
+   * How long a publish may take, including the wait for a connection and for earlier publishes.
+   * @defaultValue 30 000
+   */
   readonly publishTimeoutMs?: number
-  /** How long partitions and leaders of a topic are remembered, in milliseconds. @defaultValue 60 000 */
+  /** How long a topic's partitions and leaders are cached, in milliseconds. @defaultValue 60 000 */
   readonly metadataMaxAgeMs?: number
-  /** Longest time for one attempt to connect. @defaultValue 10 000 */
+  /** Timeout for each connection attempt. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
-  /** Longest time for joining a group, until the first assignment, and for a commit or a question of a consumer. @defaultValue 60 000 */
+  /**
+   * Timeout for joining a group, up to the first assignment, and for each commit or other request of a consumer.
+   * @defaultValue 60 000
+   */
   readonly joinTimeoutMs?: number
   /**
-   * Pause between attempts to join again, which never end.
+   * Backoff between attempts to rejoin the group. The consumer retries indefinitely.
    * @defaultValue `{ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }`
    */
   readonly reconnect?: BackoffOptions
-  /** How long a consumer looks for a topic that is gone before it fails. @defaultValue 30 000 */
+  /** How long a consumer waits for a missing topic to reappear before it fails. @defaultValue 30 000 */
   readonly missingSourceGraceMs?: number
-  /** Longest time for a clean close. @defaultValue 5000 */
+  /** Timeout for a graceful close. @defaultValue 5000 */
   readonly closeTimeoutMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Where measurements go. @defaultValue nowhere */
+  /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
-  /** Time. @defaultValue the system clock */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1), for jitter. @defaultValue Math.random */
+  /** Random number source for jitter, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 
@@ -87,7 +98,7 @@ type Optional = 'client' | 'groupId' | 'compression' | 'brokers'
 /** Options with their defaults filled in. */
 export type ResolvedKafkaOptions = Required<Omit<KafkaTransportOptions, Optional>> &
   Pick<KafkaTransportOptions, Exclude<Optional, 'brokers'>> & {
-    /** Addresses; none with a client of one's own. */
+    /** Broker addresses; empty if `client` is given. */
     readonly brokers: readonly string[]
   }
 

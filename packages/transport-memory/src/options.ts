@@ -6,13 +6,13 @@ import type { MemoryBroker } from './broker/memory-broker.ts'
 export interface MemoryTransportOptions {
   /** The broker to connect to. */
   readonly broker: MemoryBroker
-  /** How long a publish may wait for room, for an unblocked broker or for its confirm. @defaultValue 30 000 */
+  /** How long a publish may wait for capacity, for the broker to unblock, or for its confirm. @defaultValue 30 000 */
   readonly publishTimeoutMs?: number
-  /** Most bytes of one message, body and headers. @defaultValue 16 777 216 */
+  /** Maximum message size in bytes, including headers. @defaultValue 16 777 216 */
   readonly maxMessageBytes?: number
-  /** Pause before a lost connection is opened again, and between attempts. @defaultValue 0 */
+  /** Delay before each attempt to reconnect. @defaultValue 0 */
   readonly reconnectDelayMs?: number
-  /** How long a cancelled subscription looks for its queue before it fails. @defaultValue 1000 */
+  /** How long a cancelled subscription waits for its queue to reappear before it fails. @defaultValue 1000 */
   readonly missingSourceGraceMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger

@@ -20,15 +20,22 @@ import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.t
 import { isFifo } from './queues.ts'
 import { requestWithin } from './request-within.ts'
 
-/** A queue as it should be. One whose name ends with `.fifo` is a FIFO queue. */
+/** The desired configuration of a queue. A name that ends with `.fifo` declares a FIFO queue. */
 export interface SqsQueue {
-  /** Name. */
+  /** The queue name. */
   readonly name: string
-  /** Where the queue moves what was received too often. A FIFO queue needs a FIFO queue. @defaultValue nowhere */
+  /**
+   * The dead-letter queue for messages received too often. It must be a FIFO queue if this queue is one.
+   * @defaultValue none
+   */
   readonly deadLetter?: {
     /** Name of a queue in the same account and region. */
     readonly queue: string
-    /** Receives after which a message is moved: 1 to 1000. Every return, crash and expiry is one. @defaultValue 10 */
+    /**
+     * Number of receives after which a message is moved: 1 to 1000. Every requeue, crash and visibility timeout uses
+     * one.
+     * @defaultValue 10
+     */
     readonly maxReceiveCount?: number
   }
   /** Further attributes by their names in SQS, such as `{ KmsMasterKeyId: 'alias/orders' }`. @defaultValue none */
@@ -39,11 +46,14 @@ export interface SqsQueue {
 export interface DeclareSqsQueuesOptions {
   /** Options of the SDK's client: `region`, `endpoint`, `credentials` … @defaultValue none */
   readonly clientOptions?: SQSClientConfig
-  /** A client of one's own instead. */
+  /** Your own client, instead of `clientOptions`. */
   readonly client?: SQSClient
   /** The queues. */
   readonly queues: readonly SqsQueue[]
-  /** `create` makes what is missing, `verify` only looks. Neither changes a queue that is there. @defaultValue 'create' */
+  /**
+   * `create` creates missing queues; `verify` only checks. Neither changes an existing queue.
+   * @defaultValue 'create'
+   */
   readonly mode?: 'create' | 'verify'
   /** How long one request may take. @defaultValue 10 000 */
   readonly requestTimeoutMs?: number
@@ -70,15 +80,15 @@ const deadLetterShape: OptionShape<NonNullable<SqsQueue['deadLetter']>> = {
 
 type Attributes = Readonly<Partial<Record<string, string>>>
 
-/** Where the queues are. */
+/** Access to the AWS account that has the queues. */
 interface Account {
   readonly client: SQSClient
-  /** Sends a request that ends within its limit. */
+  /** Sends a request with a timeout. */
   readonly ask: <T>(send: (abortSignal: AbortSignal) => Promise<T>) => Promise<T>
 }
 
 /**
- * Creates queues that are missing, their dead-letter queues first, and compares those that are there.
+ * Creates missing queues, dead-letter queues first, and compares existing queues with their declarations.
  *
  * @throws TopologyMismatchError naming every difference, with what was expected and what was found.
  * @throws TransportUnavailableError when SQS cannot be used.
@@ -109,7 +119,10 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
   }
 }
 
-/** Each queue behind its dead-letter queue, declared or not: a redrive policy names a queue that exists. */
+/**
+ * Orders each queue after its dead-letter queue, which is added if it is not declared: a redrive policy must name an
+ * existing queue.
+ */
 function targetsFirst(queues: readonly SqsQueue[]): readonly SqsQueue[] {
   const byName = new Map(queues.map((queue) => [queue.name, queue]))
   const seen = new Set<SqsQueue>()
@@ -173,7 +186,7 @@ async function declareQueue(
     isSame(value, found[attribute])
       ? []
       : [
-          `expected ${attribute} of ${name} to be ${value}, found ${found[attribute] ?? 'none'}; change it there or here`,
+          `expected ${attribute} of ${name} to be ${value}, found ${found[attribute] ?? 'none'}; change the queue or its declaration`,
         ],
   )
 }
@@ -191,7 +204,9 @@ async function attributesOf({ client, ask }: Account, name: string): Promise<Att
   }
 }
 
-/** Policies are JSON, written in any order, with numbers as texts, and with a value for a list of one. */
+/**
+ * Compares JSON policies loosely: order is ignored, a number equals its string, and a list of one equals its element.
+ */
 function isSame(wanted: string, found: string | undefined): boolean {
   if (found === undefined) return false
   return wanted === found || normal(wanted) === normal(found)

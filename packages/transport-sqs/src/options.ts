@@ -18,62 +18,72 @@ import { wireHeaders } from '@litebus/core'
 /** Options of {@link sqsTransport}. */
 export interface SqsTransportOptions {
   /**
-   * Options of the SDK's client, passed through: `region`, `endpoint`, `credentials` … A `requestHandler` needs sockets for
-   * all receives that wait. @defaultValue none
+   * Options passed to the SDK client: `region`, `endpoint`, `credentials` … A custom `requestHandler` needs enough
+   * sockets for all concurrent long polls.
+   * @defaultValue none
    */
   readonly clientOptions?: SQSClientConfig
   /**
-   * A client of one's own instead. It stays open when the transport closes, and it needs sockets for all receives that
-   * wait beside its publishes. @defaultValue two clients of the transport's own
+   * Your own client, instead of `clientOptions`. It stays open when the transport closes, and needs enough sockets for
+   * all concurrent long polls plus its publishes.
+   * @defaultValue the transport creates two clients
    */
   readonly client?: SQSClient
   /**
-   * How long the queue hides a message after its last sign of life from here; it is extended for as long as the message is
-   * held, so that handlers may take longer. After a crash the message comes again once this time is over. Whole seconds.
+   * Visibility timeout of received messages, in milliseconds; must be whole seconds. It is extended for as long as a
+   * message is held, so handlers may take longer. After a crash, the message is redelivered when the timeout expires.
    * @defaultValue 30 000
    */
   readonly visibilityTimeoutMs?: number
-  /** How long one receive waits for a message, in whole seconds. @defaultValue 20 000 */
+  /**
+   * How long one receive waits for a message (long polling), in milliseconds; must be whole seconds.
+   * @defaultValue 20 000
+   */
   readonly receiveWaitMs?: number
-  /** Most receives of one subscription at a time, while there is much to receive. @defaultValue 4 */
+  /** Maximum number of concurrent receives per subscription, used when there is a backlog. @defaultValue 4 */
   readonly maxConcurrentReceives?: number
   /**
-   * Most bytes of one message with its attributes. A queue with a lower `MaximumMessageSize` has that one.
+   * Maximum message size in bytes, including attributes. If the queue's `MaximumMessageSize` is lower, that applies.
    * @defaultValue 1 048 576
    */
   readonly maxMessageBytes?: number
-  /** Most bytes of all messages of one request. @defaultValue 1 048 576 */
+  /** Maximum total size of the messages in one request, in bytes. @defaultValue 1 048 576 */
   readonly maxBatchBytes?: number
-  /** Most publishing requests of one queue at a time. @defaultValue 16 */
+  /** Maximum number of concurrent publish requests per queue. @defaultValue 16 */
   readonly maxConcurrentPublishes?: number
-  /** How long a publish may take, waiting for its turn and for a throttled queue included. @defaultValue 30 000 */
+  /**
+   * How long a publish may take, including the wait for a free request slot and for throttling to end.
+   * @defaultValue 30 000
+   */
   readonly publishTimeoutMs?: number
-  /** How long one request may take, beside what a receive waits. @defaultValue 10 000 */
+  /** How long one request may take, in addition to the long-poll wait of a receive. @defaultValue 10 000 */
   readonly requestTimeoutMs?: number
   /**
-   * Names whose message it is on a standard queue, so that one who sends much does not delay the others (fair queues);
-   * undefined for nobody's. @defaultValue the tenant
+   * Returns the fair-queue group of a message on a standard queue, so that a high-volume sender does not delay the
+   * others; undefined for no group.
+   * @defaultValue the tenant
    */
   readonly fairShareOf?: (message: OutboundMessage) => string | undefined
-  /** How long URL and attributes of a queue are remembered. @defaultValue 300 000 */
+  /** How long a queue's URL and attributes are cached. @defaultValue 300 000 */
   readonly metadataMaxAgeMs?: number
   /**
-   * Pause between attempts to receive again, which never end.
+   * Backoff between attempts to resume receiving. The consumer retries indefinitely.
    * @defaultValue `{ initialDelayMs: 100, multiplier: 2, maxDelayMs: 30_000, jitter: 'full' }`
    */
   readonly reconnect?: BackoffOptions
-  /** How long a consumer looks for a queue that is gone before it fails. @defaultValue 30 000 */
+  /** How long a consumer waits for a missing queue to reappear before it fails. @defaultValue 30 000 */
   readonly missingSourceGraceMs?: number
   /**
-   * How long a close waits for receives that are under way: what they bring goes back at once, and would come again only
-   * after its visibility timeout otherwise. @defaultValue 1000
+   * How long a close waits for in-flight receives, so that it can return their messages to the queue immediately.
+   * Otherwise these are redelivered only after their visibility timeout.
+   * @defaultValue 1000
    */
   readonly closeTimeoutMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
-  /** Time. @defaultValue the system clock */
+  /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
-  /** Uniform in [0, 1), for jitter. @defaultValue Math.random */
+  /** Random number source for jitter, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: () => number
 }
 

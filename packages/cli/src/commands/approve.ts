@@ -4,7 +4,7 @@ import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
-/** What an approval is made of. */
+/** The inputs of an approval. */
 interface Asking {
   readonly settings: Settings
   readonly options: { readonly approver?: string; readonly reason?: string; readonly confirm?: number }
@@ -12,7 +12,7 @@ interface Asking {
   readonly what: 'redrive' | 'purge'
 }
 
-/** Somebody says why, and types how many: nobody does that by mistake. */
+/** Requires a reason and the typed count of dead letters, so that nothing is redriven or purged by accident. */
 export async function approve(
   plan: RedrivePlan,
   terminal: Terminal,
@@ -21,7 +21,9 @@ export async function approve(
   const scope = [...new Set(plan.groups.map(({ place }) => place))]
   refuseApplication(settings, tool, { scope, terminal })
   for (const place of tool.withoutUser.filter((name) => scope.includes(name))) {
-    terminal.err(`${plain(place)} knows no users: the one of the database counts, who writes the audit`)
+    terminal.err(
+      `${plain(place)} has no broker user: the database user, who writes the audit log, is checked instead`,
+    )
   }
   const { approver = terminal.env['USER'], reason } = options
   if (approver === undefined || reason === undefined) {
@@ -44,7 +46,9 @@ export async function approve(
   return { approver, reason, scope, expiresAt: new Date(Date.now() + 3_600_000) }
 }
 
-/** Teams with one user for everything get what makes another one. */
+/**
+ * Rejects the application's own user, or a missing `--application`, and prints the SQL that creates a separate role.
+ */
 function refuseApplication(
   { application = [], schema = 'litebus' }: Settings,
   { places }: Pick<OpenTool, 'places'>,
@@ -54,7 +58,7 @@ function refuseApplication(
   const used = isMeant.find(({ principal }) => principal !== undefined && application.includes(principal))
   if (application.length > 0 && used === undefined) return
   const quoted = `"${schema.replaceAll('"', '""')}"`
-  terminal.err(`-- A role of its own for whoever redrives:
+  terminal.err(`-- A separate role for operators who redrive:
 create role litebus_admin login password '…';
 grant usage on schema ${quoted} to litebus_admin;
 grant select, insert, update, delete on all tables in schema ${quoted} to litebus_admin;

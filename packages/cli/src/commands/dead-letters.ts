@@ -11,7 +11,7 @@ import { ageOf, plain, json as toJson, table, type Terminal } from '../terminal.
 import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 
-/** Which letters a command means, as typed. */
+/** The command-line options that select dead letters. */
 export interface LetterOptions {
   readonly group?: readonly string[]
   readonly place?: readonly string[]
@@ -24,7 +24,7 @@ export interface LetterOptions {
   readonly limit?: number
 }
 
-/** How they are redriven or purged, as typed. */
+/** The command-line options of `redrive` and `purge`. */
 export interface ActOptions extends LetterOptions {
   readonly target?: string
   readonly resume?: string
@@ -39,7 +39,7 @@ export interface ActOptions extends LetterOptions {
   readonly confirm?: number
 }
 
-/** Dead letters by cause. */
+/** Prints dead letters grouped by cause. */
 export async function groups(
   settings: Settings,
   terminal: Terminal,
@@ -56,26 +56,26 @@ export async function groups(
   if (overview.groups.length > 0) terminal.out(groupTable(overview.groups, terminal))
   else if (overview.unread.length === 0) terminal.out(noneOf(options))
   for (const place of overview.cutOff)
-    terminal.err(`${plain(place)} has more than was looked at: raise --limit`)
+    terminal.err(`${plain(place)} has more dead letters than were read: raise --limit`)
   assertRead(overview)
 }
 
-/** Nobody should take those that were not asked for for none. */
+/** The text for an empty result. It distinguishes "no match for the filter" from "no dead letters at all". */
 function noneOf(options: LetterOptions): string {
   const isNarrowed = Object.keys(options).some((name) => name !== 'limit' && name !== 'place')
-  return isNarrowed ? 'No dead letter is like that.' : 'No dead letters.'
+  return isNarrowed ? 'No dead letters match the filter.' : 'No dead letters.'
 }
 
-/** A place that cannot be read is not an empty one. */
+/** Throws if a place could not be read, so that it is not mistaken for an empty one. */
 function assertRead({ unread }: Pick<DeadLetterOverview, 'unread'>): void {
   if (unread.length === 0) return
-  throw new Error(`expected to read all places, found that this failed: ${unread.join(', ')}`)
+  throw new Error(`expected to read all places, found that these could not be read: ${unread.join(', ')}`)
 }
 
-/** Letters that `list` shows where nothing else is asked for. */
+/** The default limit of `list`. */
 const listed = 100
 
-/** Letters one by one. */
+/** Prints one row per dead letter. */
 export async function list(
   settings: Settings,
   terminal: Terminal,
@@ -109,7 +109,7 @@ export async function list(
   }
 }
 
-/** Everything that is known about one letter, but its payload. */
+/** Prints all details of one dead letter except its payload. */
 export async function show(
   settings: Settings,
   terminal: Terminal,
@@ -139,7 +139,7 @@ export async function show(
   }
 }
 
-/** Redrives in stages. Answers whether everything that was meant has moved. */
+/** Redrives in stages. Returns whether all selected dead letters were moved. */
 export async function redrive(
   settings: Settings,
   terminal: Terminal,
@@ -161,7 +161,7 @@ export async function redrive(
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
     return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive' })
-  // Who is killed in the middle needs it.
+  // Printed first, so that the operator has the id if the process is killed.
   terminal.err(
     `Redrive ${plan.redriveId}: if it ends early, repeat this command with --resume ${plan.redriveId}`,
   )
@@ -190,16 +190,16 @@ export async function redrive(
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
   if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
-    // A resumed redrive leaves out what came back from it.
-    terminal.err('Once the cause is mended, start a new redrive')
+    // A resumed redrive skips the messages that were dead-lettered again during it.
+    terminal.err('Once the cause is fixed, start a new redrive')
     return false
   }
   const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
-  if (!isDone) terminal.err(`To go on later, repeat this command with --resume ${report.redriveId}`)
+  if (!isDone) terminal.err(`To continue later, repeat this command with --resume ${report.redriveId}`)
   return coversAll(plan, terminal) && isDone
 }
 
-/** Deletes letters. Answers whether everything that was meant is deleted. */
+/** Deletes dead letters. Returns whether all selected ones were deleted. */
 export async function purge(
   settings: Settings,
   terminal: Terminal,
@@ -220,14 +220,18 @@ export async function purge(
   return coversAll(plan, terminal) && purged === plan.count
 }
 
-/** Answers whether a plan has all letters that were meant, and says what to do about those that it has not seen. */
+/**
+ * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
+ */
 function coversAll({ cutOff, refusedCount }: RedrivePlan, terminal: Terminal): boolean {
   for (const place of cutOff)
-    terminal.err(`${plain(place)} has more than was looked at: repeat this command, or raise --limit`)
+    terminal.err(
+      `${plain(place)} has more dead letters than were read: repeat this command, or raise --limit`,
+    )
   return cutOff.length === 0 && refusedCount === 0
 }
 
-/** Shows a plan, and answers whether that is all: it was asked for, or there is nothing to do. */
+/** Prints a plan. Returns true if the command ends there: it is a dry run, or there is nothing to do. */
 function isOnlyPlan(
   plan: RedrivePlan,
   terminal: Terminal,
@@ -247,7 +251,7 @@ function isOnlyPlan(
   return isAll
 }
 
-/** Those that stay where they are, by reason. */
+/** Prints the dead letters that the plan excludes, grouped by reason. */
 function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Terminal): void {
   for (const reason of new Set(refused.map((one) => one.reason))) {
     const [first, ...others] = refused.filter((one) => one.reason === reason)
@@ -355,7 +359,7 @@ function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number]
 
 function dateOf(option: string, text: string): Date {
   const date = new Date(text)
-  // `Date` also takes `7` for July 2001, and `01/02/2026` for a day in January.
+  // `Date` would also parse `7` as July 2001, and `01/02/2026` as a day in January.
   if (/^\d{4}-\d{2}-\d{2}/u.test(text) && !Number.isNaN(date.getTime())) return date
   throw new UsageError(`expected ${option} to be a time such as 2026-01-31T08:00Z, found ${plain(text)}`)
 }

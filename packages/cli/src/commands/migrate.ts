@@ -2,7 +2,7 @@ import { openStorage } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, type Terminal } from '../terminal.ts'
 
-/** Brings the schema to the version of this package, or shows the SQL for that. */
+/** Migrates the schema to this package's version, or prints the SQL to do so. */
 export async function migrate(
   settings: Settings,
   terminal: Terminal,

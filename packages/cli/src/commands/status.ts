@@ -7,7 +7,7 @@ interface AxisStatus extends StatusCounts {
   readonly axis: string
 }
 
-/** Shows what waits, runs and is parked. */
+/** Prints the counts of waiting, running and dead-lettered messages. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
   await using storage = openStorage(settings)
   await storage.inbox.probe()

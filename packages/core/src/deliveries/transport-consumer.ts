@@ -15,9 +15,12 @@ export interface ManagedConsumer extends TransportConsumer {
   close(): Promise<void>
 }
 
-/** What an adapter is asked to subscribe with. */
+/** The subscribe request that an adapter receives. */
 export interface SubscribeRequest extends SubscribeOptions {
-  /** The subscription keeps no message that it has handed out, and hands out none twice. @defaultValue false */
+  /**
+   * Whether the subscription is a scan: it keeps no delivered message in memory, and delivers none twice.
+   * @defaultValue false
+   */
   readonly scans?: boolean
 }
 

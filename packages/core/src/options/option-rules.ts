@@ -24,7 +24,7 @@ export interface DefaultedRule {
   readonly kind: OptionKind
   /** The value used if the option is omitted. */
   readonly default: unknown
-  /** Computes the default from the other options, also for `null`. */
+  /** Computes the default from the other options. Also applied if the value is `null`. */
   readonly derive?: (options: never) => unknown
   /** Adds a fault if the value is out of range. `options` holds the other options of its group. */
   readonly check?: (checks: OptionChecks, name: string, value: never, options: never) => void

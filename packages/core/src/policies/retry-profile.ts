@@ -15,7 +15,10 @@ export interface RetryProfile {
   readonly mode?: RetryMode
   /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`, 10 otherwise */
   readonly maxAttempts?: number
-  /** Whether later messages may overtake a retried one. @defaultValue unset: modes that need either value are rejected */
+  /**
+   * Whether later messages may overtake a retried one.
+   * @defaultValue unset: modes that need either value are rejected
+   */
   readonly ordering?: 'preserve' | 'allowReorder'
   /** Whether the destination is ordered. @defaultValue false */
   readonly destinationOrdered?: boolean

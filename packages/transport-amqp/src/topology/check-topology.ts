@@ -4,10 +4,10 @@ import { withNamedArguments } from './named-arguments.ts'
 import { misnamed, queueDefaults, queueShape, topologyShape } from './topology-rules.ts'
 import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
-/** The broker takes a time to live of 32 bits. */
+/** The broker accepts a time to live of at most 32 bits. */
 const maxTtlMs = 4_294_967_295
 
-/** Every fault of a topology that can be seen without a broker. */
+/** Lists every fault of a topology that can be detected without a broker. */
 export function topologyFaults(topology: AmqpTopology): readonly string[] {
   const misspelt = misnamed(topology)
   if (misspelt.length > 0) return misspelt

@@ -1,7 +1,7 @@
 import { defaultsOf, optional, optionFaults, type OptionShape } from '@litebus/core/adapter'
 import type { AmqpBinding, AmqpDeadLetter, AmqpExchange, AmqpQueue, AmqpTopology } from './topology.ts'
 
-/** The rules of a topology. */
+/** Validation rules for a topology. */
 export const topologyShape: OptionShape<AmqpTopology> = {
   mode: optional.oneOf('assert', ['assert', 'verify']),
   queues: 'list?',
@@ -9,7 +9,7 @@ export const topologyShape: OptionShape<AmqpTopology> = {
   bindings: 'list?',
 }
 
-/** The rules of a queue. Kinds and overflow modes are left to the broker, which may know more of them. */
+/** Validation rules for a queue. The broker validates kinds and overflow modes, since it may support more. */
 export const queueShape: OptionShape<AmqpQueue> = {
   name: 'any?',
   kind: optional.any('quorum'),
@@ -65,8 +65,8 @@ export const exchangeDefaults = defaultsOf(exchangeShape) as Required<
 >
 
 /**
- * Reports unknown option names, and lists or objects of the wrong type: a misspelt limit would silently not be
- * declared.
+ * Reports unknown option names, and lists or objects of the wrong type. Otherwise a misspelt limit would be silently
+ * ignored.
  */
 export function misnamed(topology: AmqpTopology): readonly string[] {
   const faults = optionFaults('topology.', topology, { shape: topologyShape })
