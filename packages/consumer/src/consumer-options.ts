@@ -19,9 +19,10 @@ import {
   isolateTelemetry,
   portRules,
   retryProfileFaults,
-  checkTimeoutBudget,
+  timeoutBudgetRule,
   resolveTimeoutBudget,
   optional,
+  required,
   resolveOptions,
   type OptionShape,
   type TransportCapabilities,
@@ -118,7 +119,7 @@ const longestHoldMs = 20 * 60_000
 
 const shape: OptionShape<ConsumerOptions> = {
   transport: portRules.transport,
-  source: 'text',
+  source: required.text,
   handlers: 'list',
   dedup: 'object?',
   retry: optional.kind('object?', {}),
@@ -140,7 +141,7 @@ const shape: OptionShape<ConsumerOptions> = {
   allowLossyLimit: optional.any(false),
   contractOf: 'function?',
   trustApplicationHeaders: optional.any(false),
-  timeoutBudget: 'any?',
+  timeoutBudget: timeoutBudgetRule,
   restartDelayMs: optional.duration(5000),
   onError: 'function?',
   classifier: 'function?',
@@ -180,18 +181,10 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
     dedup: resolveDedup(checks, given.dedup, options),
   }
-  checks.text('source', resolved.source)
   checks.that(
     !(resolved.prefetch < resolved.concurrency),
     `expected prefetch of at least concurrency (${String(resolved.concurrency)}), found ${String(resolved.prefetch)}: so many are never handled at a time`,
   )
-  checks.that(
-    given.timeoutBudget === undefined ||
-      given.timeoutBudget === false ||
-      typeof given.timeoutBudget === 'object',
-    `expected timeoutBudget to be an object or false, found ${typeof given.timeoutBudget}`,
-  )
-  checkTimeoutBudget(checks, resolved.timeoutBudget)
   checkDeadLetterHeaders(checks, resolved.deadLetterHeaders)
   checks.that(
     resolved.retry.deadLetterDestination !== resolved.source,

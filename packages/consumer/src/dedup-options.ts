@@ -1,5 +1,6 @@
 import type { AnyMessageHandler, RetentionRequest, Transport } from '@litebus/core'
 import {
+  definedOptions,
   optional,
   resolveGroup,
   type DedupStore,
@@ -20,7 +21,7 @@ export interface ConsumerDedupOptions<TTransaction = unknown> {
   /**
    * How long a running handler has an exclusive claim on its message, in milliseconds. Must exceed `executionBudgetMs`
    * by at least a second.
-   * @defaultValue twice executionBudgetMs
+   * @defaultValue twice `executionBudgetMs`, and at least a second more than it
    */
   readonly leaseMs?: number
   /**
@@ -53,16 +54,16 @@ function dedupShape({
       ...optional.text(transport.readerOf?.(source) ?? JSON.stringify([transport.system, source])),
       kind: 'text?',
     },
-    leaseMs: optional.duration(2 * executionBudgetMs, { min: 1 }),
-    retention: {
-      ...optional.any(undefined),
-      check: (checks, name, retention: NonNullable<ConsumerDedupOptions['retention']> | null) => {
+    leaseMs: optional.duration(executionBudgetMs + Math.max(executionBudgetMs, claimMarginMs), { min: 1 }),
+    retention: optional.checked(
+      optional.any(undefined),
+      (checks, name, retention: NonNullable<ConsumerDedupOptions['retention']> | null) => {
         checks.that(
           typeof retention === 'boolean' || typeof retention?.dedupRetentionMs === 'number',
           `expected ${name} to be true, false or { dedupRetentionMs }, found another value`,
         )
       },
-    },
+    ),
   }
 }
 
@@ -88,7 +89,8 @@ export function resolveDedup(
     }
     return undefined
   }
-  const { options: dedup, faults } = resolveGroup('dedup.', given, dedupShape(context))
+  // Own properties only: stored records are keyed by scope, and an inherited `scope` has never been part of that key.
+  const { options: dedup, faults } = resolveGroup('dedup.', definedOptions(given), dedupShape(context))
   checks.faults.push(...faults)
   const leastMs = context.executionBudgetMs + claimMarginMs
   checks.that(

@@ -123,6 +123,7 @@ export {
   checkTimeoutBudget,
   createTimeoutBudget,
   resolveTimeoutBudget,
+  timeoutBudgetRule,
   type TimeoutBudget,
 } from './policies/timeout-budget.ts'
 export { unwrapException } from './policies/unwrap-exception.ts'
@@ -203,6 +204,7 @@ export {
   readPurge,
   readRequeue,
   readRetention,
+  retentionShape,
   type ResolvedMessageQuery,
 } from './stores/administration-arguments.ts'
 export { boundedDelayMs } from './stores/bounded-delay.ts'

@@ -74,15 +74,17 @@ const shape: OptionShape<HostOptions> = {
 }
 
 const partShape: OptionShape<HostedPart> = {
-  name: 'text',
+  name: optional.checked({ kind: 'text', default: undefined, required: true }, (checks, option, name) => {
+    checks.text(`part.${option}`, name)
+  }),
   start: 'function?',
   stop: 'function?',
-  stopBudgetMs: {
-    ...optional.any(undefined),
-    check: (checks, option, budgetMs: number, { name }: HostedPart) => {
+  stopBudgetMs: optional.checked(
+    optional.any(undefined),
+    (checks, option, budgetMs: number, { name }: HostedPart) => {
       checks.duration(`${option} of ${name}`, budgetMs)
     },
-  },
+  ),
   probe: 'function?',
 }
 
@@ -112,7 +114,6 @@ export function resolveHostOptions(given: HostOptions): Required<HostOptions> {
   if (misnamed.length > 0) throw new OptionsError('host', misnamed)
   for (const part of resolved.parts) {
     const { name } = part
-    checks.text('part.name', name)
     checks.that(!names.has(name), `expected unique part names, found ${name} twice`)
     names.add(name)
     checks.faults.push(...rangeFaults('', part, partShape))

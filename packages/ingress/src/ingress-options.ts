@@ -14,7 +14,6 @@ import {
   backoffRule,
   isolateLogger,
   isolateTelemetry,
-  optionFaults,
   portRules,
   optional,
   required,
@@ -141,7 +140,7 @@ export interface IngressBacklogOptions {
 
 const shape: OptionShape<IngressOptions> = {
   transport: portRules.transport,
-  source: 'text',
+  source: required.text,
   inbox: { members: ['accept', 'acceptBatch'] },
   contracts: 'list',
   probe: 'function?',
@@ -190,7 +189,7 @@ const backlogShape: OptionShape<IngressBacklogOptions> = {
   intervalMs: optional.duration(1000, { min: 1 }),
 }
 
-const discardShape: OptionShape<NonNullable<IngressOptions['onDiscard']>> = { deadLetter: 'text' }
+const discardShape: OptionShape<NonNullable<IngressOptions['onDiscard']>> = { deadLetter: required.text }
 
 type Optional =
   'contractOf' | 'probe' | 'authorizeDelivery' | 'onDiscard' | 'backlog' | 'pauseAfterConsecutiveDiscards'
@@ -223,7 +222,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     backlog: watched?.options,
   }
   const { batch, maxInFlightMessages } = resolved
-  checks.text('source', resolved.source)
   checks.that(
     options.inbox.requiresTransaction !== true,
     'expected an inbox that accepts without a transaction of the caller, found one with requireTransaction: make another one on the same store',
@@ -248,7 +246,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     )
   }
   if (options.onDiscard !== undefined) {
-    checks.text('onDiscard.deadLetter', options.onDiscard.deadLetter)
     checks.that(
       options.onDiscard.deadLetter !== resolved.source,
       `expected onDiscard.deadLetter other than the source, found ${resolved.source} for both: dead letters would come back`,
@@ -262,7 +259,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     ...(watched?.faults ?? []),
     ...(options.onDiscard === undefined
       ? []
-      : optionFaults('onDiscard.', options.onDiscard, { shape: discardShape })),
+      : resolveGroup('onDiscard.', options.onDiscard, discardShape).faults),
   ]
   if (faults.length > 0) throw new OptionsError('ingress', faults)
   return Object.freeze({

@@ -1,5 +1,5 @@
 import type { BackoffOptions } from '@litebus/core'
-import { backoffFaults, defaultsOf, optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 
 /** When the circuit breaker stops publishing to a failing destination, and for how long. */
 export interface CircuitBreakerOptions {
@@ -22,7 +22,11 @@ export interface ResolvedBreakerOptions {
 const shape: OptionShape<CircuitBreakerOptions> = {
   failureThreshold: optional.integer(5, { min: 1, max: 1_000_000 }),
   initialDelayMs: optional.duration(500, { min: 1 }),
-  maxDelayMs: optional.any(15_000),
+  maxDelayMs: optional.where(
+    optional.any(15_000),
+    (ms: number) => Number.isFinite(ms) && ms >= 0,
+    'to be a finite number of at least 0',
+  ),
 }
 
 /** Defaults of {@link CircuitBreakerOptions}. */
@@ -37,5 +41,5 @@ export function resolveBreakerOptions(
   // Equal jitter: the random half keeps processes from probing at the same time, and the fixed half guarantees a
   // minimum delay.
   const waits = { initialDelayMs, multiplier: 2, maxDelayMs, jitter: 'equal' } as const
-  return { failureThreshold, waits, faults: [...faults, ...backoffFaults('circuitBreaker', waits)] }
+  return { failureThreshold, waits, faults }
 }

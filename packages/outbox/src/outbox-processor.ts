@@ -8,7 +8,7 @@ import {
   portRules,
   rangeFaults,
   readOptions,
-  resolveOptions,
+  withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
@@ -87,7 +87,9 @@ const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTen
  * valid.
  */
 export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOptions<TTransaction>): Processor {
-  const { options } = resolveOptions<typeof given, Optional>('outbox processor', given, { shape })
+  const options: Required<Omit<typeof given, Optional>> & Pick<typeof given, Optional> = withDefaults<
+    typeof given
+  >(readOptions('outbox processor', given, { shape }), shape)
   const {
     transport,
     dispatcher,

@@ -12,17 +12,19 @@ import {
 } from '@litebus/core'
 import {
   backoffRule,
-  checkTimeoutBudget,
   guardClassifier,
   isolateLogger,
   isolateTelemetry,
+  leaseRequestDefaults,
   optionFaults,
   resolveTimeoutBudget,
   optional,
   resolveGroup,
   resolveOptions,
-  storeLimits,
+  retentionShape,
+  timeoutBudgetRule,
   type LeaseRequest,
+  type OptionChecks,
   type OptionShape,
   type PortRule,
 } from '@litebus/core/adapter'
@@ -170,9 +172,9 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   pollMs: optional.duration(processorDefaults.pollMs, { min: 1 }),
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
-  timeoutBudget: 'any?',
+  timeoutBudget: timeoutBudgetRule,
   maxPerKey: optional.integer(processorDefaults.maxPerKey, { min: 1, max: 10_000 }),
-  onKeyDeadLetter: optional.oneOf('block', ['block', 'park', 'skip']),
+  onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
   tenants: 'filter?',
   contracts: 'filter?',
   keepErrorText: optional.any(true),
@@ -183,7 +185,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   graceMs: optional.duration(processorDefaults.graceMs),
   executionBudgetMs: optional.duration(processorDefaults.executionBudgetMs, { min: 1 }),
   abortWaitMs: optional.duration(processorDefaults.abortWaitMs),
-  retention: 'any?',
+  retention: optional.checked(optional.any(undefined), checkRetention),
   classifier: 'function?',
   logger: optional.logger,
   telemetry: optional.telemetry,
@@ -198,22 +200,24 @@ export const processorStoreRule: PortRule = {
 
 const shape: OptionShape<ProcessorOptions<never>> = {
   ...processorTuningShape,
-  name: optional.derived(optional.text(undefined), ({ store }: ProcessorOptions<never>) => store.axis),
+  name: optional.derived(
+    optional.checked(optional.text(undefined), (checks, option, name: string) => {
+      checks.that(!(name.length > 100), `expected ${option} of at most 100 characters`)
+    }),
+    ({ store }: ProcessorOptions<never>) => store.axis,
+  ),
   store: processorStoreRule,
   dispatcher: { members: ['dispatch'] },
 }
 
-const retentionShape: OptionShape<Omit<RetentionRequest, 'limit'>> = {
-  retentionMs: optional.duration(undefined, { max: storeLimits.delayMs }),
-  dedupRetentionMs: optional.duration(undefined, { max: storeLimits.delayMs }),
-}
-
-function retentionFaults(retention: unknown): readonly string[] {
-  if (retention === undefined || typeof retention === 'boolean') return []
+function checkRetention(checks: OptionChecks, name: string, retention: unknown): void {
+  if (typeof retention === 'boolean') return
   if (typeof retention !== 'object' || retention === null) {
-    return [`expected retention to be true, false or an object, found ${typeof retention}`]
+    checks.faults.push(`expected ${name} to be true, false or an object, found ${typeof retention}`)
+    return
   }
-  return resolveGroup('retention.', retention, retentionShape).faults
+  const { retentionMs, dedupRetentionMs } = retentionShape
+  checks.faults.push(...resolveGroup(`${name}.`, retention, { retentionMs, dedupRetentionMs }).faults)
 }
 
 const hooksShape: OptionShape<DispatchHooks> = {
@@ -250,19 +254,13 @@ export function resolveProcessorOptions<TTransaction>(
     ...options,
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
-  checkTimeoutBudget(checks, resolved.timeoutBudget)
-  checks.that(resolved.name.length <= 100, 'expected name of at most 100 characters')
   checks.texts('tenants', resolved.tenants)
   checks.texts('contracts', resolved.contracts)
   checks.that(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
   )
-  const faults = [
-    ...checks.faults,
-    ...retentionFaults(given.retention),
-    ...optionFaults('hooks.', resolved.hooks, { shape: hooksShape }),
-  ]
+  const faults = [...checks.faults, ...optionFaults('hooks.', resolved.hooks, { shape: hooksShape })]
   if (faults.length > 0) throw new OptionsError('processor', faults)
   const logger = isolateLogger(resolved.logger)
   const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })

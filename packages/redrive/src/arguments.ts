@@ -57,14 +57,14 @@ const offsetsShape: OptionShape<OffsetRange> = {
 }
 
 const paceShape: OptionShape<RedrivePace> = {
-  stages: {
-    ...optional.kind('list?', Object.freeze([1, 10])),
-    check: (checks, name, sizes: unknown) => {
-      for (const size of Array.isArray(sizes) ? (sizes as number[]) : []) {
+  stages: optional.checked(
+    optional.kind('list?', Object.freeze([1, 10])),
+    (checks, name, sizes: readonly number[]) => {
+      for (const size of sizes) {
         checks.integer(name, size, { min: 1, max: 1_000_000 })
       }
     },
-  },
+  ),
   ratePerSecond: optional.where(optional.any(100), (rate: number) => rate > 0, 'above 0'),
   maxFailures: optional.integer(0, { max: 1_000_000 }),
   watchMs: optional.duration(30_000),

@@ -84,9 +84,9 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   principal: 'text?',
   inbox: { members: ['query'], optional: true },
   keepsReturned: optional.kind('boolean?', false),
-  maxHeldBytes: optional.any(64 * 1024 * 1024),
-  maxSpilledBytes: optional.any(4 * 1024 * 1024 * 1024),
-  quietMs: optional.any(1000),
+  maxHeldBytes: optional.integer(64 * 1024 * 1024, { or: Number.POSITIVE_INFINITY }),
+  maxSpilledBytes: optional.integer(4 * 1024 * 1024 * 1024, { or: Number.POSITIVE_INFINITY }),
+  quietMs: optional.duration(1000),
   retentionMs: optional.where(
     optional.any(7 * 86_400_000),
     (ms: number) => ms > 0,

@@ -11,3 +11,13 @@ it.each([null, -1, Number.NaN])(
     )
   },
 )
+
+it.each(['maxHeldBytes', 'maxSpilledBytes', 'quietMs'])(
+  'refuses a %s that is negative or no number',
+  (name) => {
+    const { transport } = bench()
+    for (const value of [-1, Number.NaN, 'x']) {
+      expect(() => brokerPlace({ transport, source, [name]: value })).toThrow(`expected ${name} to be`)
+    }
+  },
+)

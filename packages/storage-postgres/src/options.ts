@@ -4,6 +4,7 @@ import {
   isolateTelemetry,
   optional,
   resolveOptions,
+  type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { connectionFault, type PostgresConnection } from './connection.ts'
@@ -72,11 +73,18 @@ export type ResolvedOptions = Required<Omit<PostgresStorageOptions, Optional>> &
 /** Options without a default. */
 type Optional = 'pool' | 'connection' | 'maxPendingRows' | 'listen'
 
+function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
+  return optional.checked(rule, (checks, name, value: string) => {
+    const fault = identifierFault(name, value, maxBytes)
+    if (fault !== undefined) checks.faults.push(fault)
+  })
+}
+
 const shape: OptionShape<PostgresStorageOptions> = {
   pool: { members: ['connect'], optional: true },
   connection: 'any?',
-  schema: optional.any('litebus'),
-  tablePrefix: optional.any(''),
+  schema: identifier(optional.text('litebus'), 63),
+  tablePrefix: identifier(optional.any(''), 30),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   listen: 'any?',
   suspectPatienceMs: optional.duration(5000),
@@ -107,10 +115,6 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
       connection === undefined || connection === false ? undefined : connectionFault(name, connection)
     if (fault !== undefined) checks.that(false, fault)
   }
-  checks.text('schema', resolved.schema)
-  const schemaFault = identifierFault('schema', resolved.schema, 63)
-  const prefixFault = identifierFault('tablePrefix', resolved.tablePrefix, 30)
-  for (const fault of [schemaFault, prefixFault]) if (fault !== undefined) checks.that(false, fault)
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
   return {
     ...resolved,

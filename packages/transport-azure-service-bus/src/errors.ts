@@ -55,7 +55,7 @@ export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
 /** The entity's message size limit is below `maxMessageBytes`. */
 export function tooSmall(path: string, found: number, expected: number): Error {
   return new TopologyMismatchError(
-    `expected ${path} to take messages of ${String(expected)} bytes (maxMessageBytes), found a limit of ${String(found)}: lower maxMessageBytes, or raise the limit of the entity`,
+    `expected ${path} to take messages of ${String(expected)} bytes (maxMessageBytes), found a limit of ${String(found)}: lower maxMessageBytes, or raise the entity's limit`,
   )
 }
 

@@ -137,12 +137,12 @@ const shape: OptionShape<AzureServiceBusTransportOptions> = {
 
 const entityShape: OptionShape<ServiceBusEntity> = {
   name: 'text',
-  queue: 'any?',
-  sessions: 'any?',
+  queue: 'boolean?',
+  sessions: 'boolean?',
   maxDeliveryCount: optional.integer(10, { min: 1 }),
-  nativeDeadLetter: optional.any(true),
-  deduplicates: 'any?',
-  partitioned: 'any?',
+  nativeDeadLetter: optional.kind('boolean?', true),
+  deduplicates: 'boolean?',
+  partitioned: 'boolean?',
   lockDurationMs: optional.duration(undefined, { min: 100, max: 300_000 }),
 }
 

@@ -100,13 +100,20 @@ export type ResolvedKafkaOptions = Required<Omit<KafkaTransportOptions, Optional
   Pick<KafkaTransportOptions, Exclude<Optional, 'brokers'>> & {
     /** Broker addresses; empty if `client` is given. */
     readonly brokers: readonly string[]
+    /** The reconnect backoff with its defaults. */
+    readonly reconnect: typeof reconnectDefaults
   }
 
 const kafkaShape: OptionShape<KafkaTransportOptions> = {
   brokers: 'any?',
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: 'object?',
-  groupId: 'any?',
+  groupId: optional.checked(optional.any(undefined), (checks, name, groupId: unknown) => {
+    checks.that(
+      typeof groupId === 'function' || (typeof groupId === 'string' && groupId.trim() !== ''),
+      `expected ${name} to be a text that is not blank, or a function of the topic`,
+    )
+  }),
   onOffsetOutOfRange: optional.oneOf('fail', ['fail', 'earliest']),
   commitIntervalMs: optional.duration(50),
   commitCount: optional.integer(500, { min: 1 }),
@@ -143,18 +150,16 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     options,
     { shape: kafkaShape },
   )
-  const resolved: ResolvedKafkaOptions = { ...given, brokers: brokerList(given.brokers) }
+  const resolved: ResolvedKafkaOptions = {
+    ...given,
+    brokers: brokerList(given.brokers),
+    reconnect: resolveReconnect(given.reconnect),
+  }
   const ways = [given.brokers, given.client].filter((way) => way !== undefined)
   checks.that(ways.length === 1, `expected exactly one of brokers and client, found ${String(ways.length)}`)
   checks.that(
     given.brokers === undefined || (resolved.brokers.length > 0 && resolved.brokers.every(isAddress)),
     'expected brokers to be addresses like host:9092',
-  )
-  checks.that(
-    resolved.groupId === undefined ||
-      typeof resolved.groupId === 'function' ||
-      resolved.groupId.trim() !== '',
-    'expected groupId to be a text that is not blank, or a function of the topic',
   )
   checks.that(
     resolved.heartbeatIntervalMs * 2 <= resolved.sessionTimeoutMs,
@@ -165,7 +170,6 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
   if (faults.length > 0) throw new OptionsError('kafkaTransport', faults)
   return {
     ...resolved,
-    reconnect: resolveReconnect(resolved.reconnect),
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
   }

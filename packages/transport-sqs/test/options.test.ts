@@ -23,7 +23,7 @@ describe('options of declareSqsQueues', () => {
     [{ name: 'orders', deadletter: { queue: 'dead' } }, 'queues[0].deadletter'],
     [{ name: 'orders', deadLetter: { queue: 'dead', maxReceives: 3 } }, 'queues[0].deadLetter.maxReceives'],
     [{ name: 'orders', deadLetter: { queue: 'dead', maxReceiveCount: 1001 } }, 'from 1 to 1000, found 1001'],
-    [{ name: 'orders', deadLetter: {} }, 'expected queues[0].deadLetter.queue to be text'],
+    [{ name: 'orders', deadLetter: {} }, 'expected queues[0].deadLetter.queue, found none'],
   ])('reject %j before any request', async (queue, fault) => {
     const declared = declareSqsQueues({ client: client as never, queues: [queue as SqsQueue] })
     await expect(declared).rejects.toMatchObject({ code: 'OPTIONS_INVALID' })

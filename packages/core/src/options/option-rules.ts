@@ -82,6 +82,8 @@ export const optional: {
   readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
   /** Adds a default that is computed from the other options. */
   readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
+  /** Adds a check that words its own faults. */
+  readonly checked: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule
   /** Adds a condition, with the fault `expected {name} {expected}, found {value}; {advice}`. */
   readonly where: (
     rule: DefaultedRule,
@@ -101,24 +103,26 @@ export const optional: {
     const expected = `to be ${quoted.slice(0, -1).join(', ')} or ${String(quoted.at(-1))}`
     return optional.where(optional.any(value), (given: string) => choices.includes(given), expected)
   },
-  text: (value) => ({
-    ...optional.any(value),
-    check: (checks, name, given) => {
+  text: (value) =>
+    optional.checked(optional.any(value), (checks, name, given) => {
       checks.text(name, given)
-    },
-  }),
+    }),
   any: (value) => ({ kind: 'any?', default: value }),
   kind: (kind, value) => ({ kind, default: value }),
   derived: (rule, derive) => ({ ...rule, derive }),
-  where: (rule, accepts, expected, advice) => ({
+  checked: (rule, check) => ({
     ...rule,
-    check(checks, name, value, options) {
-      rule.check?.(checks, name, value, options)
+    check(...given) {
+      rule.check?.(...given)
+      check(...given)
+    },
+  }),
+  where: (rule, accepts, expected, advice) =>
+    optional.checked(rule, (checks, name, value, options) => {
       if (accepts(value, options)) return
       const fault = `expected ${name} ${valueOf(expected, options)}, found ${String(value)}`
       checks.faults.push(advice === undefined ? fault : `${fault}; ${advice}`)
-    },
-  }),
+    }),
   logger: { kind: portRules.logger, default: consoleLogger },
   telemetry: { kind: portRules.telemetry, default: noTelemetry },
   clock: { kind: portRules.clock, default: systemClock },
@@ -136,7 +140,7 @@ export const required: {
 } = Object.freeze({
   integer: (range) => ({ ...optional.integer(undefined, range), required: true }),
   duration: (range) => ({ ...optional.duration(undefined, range), required: true }),
-  text: { ...optional.text(undefined), required: true },
+  text: { ...optional.text(undefined), kind: 'text', required: true },
 })
 
 function numberRule(

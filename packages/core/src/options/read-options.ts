@@ -110,7 +110,14 @@ export function resolveGroup<T extends object>(
   const misnamed = optionFaults(prefix, given, { shape })
   if (kindOf(given) !== 'object') return { options: defaultsOf(shape) as Required<T>, faults: misnamed }
   const options = withDefaults(given, shape)
-  return { options, faults: [...misnamed, ...rangeFaults(prefix, options, shape)] }
+  // A value of the wrong type has its fault already, and range checks rely on the type.
+  const typed = Object.entries<OptionRule>(shape).filter(
+    ([name, rule]) => faultOf(name, Reflect.get(options, name), rule).length === 0,
+  )
+  return {
+    options,
+    faults: [...misnamed, ...rangeFaults<object>(prefix, options, Object.fromEntries(typed))],
+  }
 }
 
 /** Applies the defaults without validation. Options that have no default stay undefined. */
@@ -142,7 +149,8 @@ function isDefaulted(rule: OptionRule): rule is DefaultedRule {
 }
 
 function faultOf(name: string, value: unknown, rule: OptionRule): string[] {
-  if (isDefaulted(rule)) return value === undefined ? [] : faultOf(name, value, rule.kind)
+  if (isDefaulted(rule))
+    return value === undefined && rule.required !== true ? [] : faultOf(name, value, rule.kind)
   const optional = typeof rule === 'string' ? rule.endsWith('?') : rule.optional === true
   if (value === undefined) return optional ? [] : [`expected ${name}, found none`]
   if (typeof rule !== 'string') return portFaults(name, value, rule)

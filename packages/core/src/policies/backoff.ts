@@ -62,7 +62,7 @@ export function backoffFaults(name: string, options: BackoffOptions): string[] {
 }
 
 /** Default backoff between attempts to reconnect to a broker. */
-export const reconnectDefaults: BackoffOptions = Object.freeze({
+export const reconnectDefaults: Required<Omit<BackoffOptions, 'kind'>> = Object.freeze({
   initialDelayMs: 100,
   multiplier: 2,
   maxDelayMs: 30_000,
@@ -70,14 +70,14 @@ export const reconnectDefaults: BackoffOptions = Object.freeze({
 })
 
 /** Completes a `reconnect` option with {@link reconnectDefaults}. */
-export function resolveReconnect(given: BackoffOptions): BackoffOptions {
+export function resolveReconnect(given: BackoffOptions): BackoffOptions & typeof reconnectDefaults {
   return { ...reconnectDefaults, ...definedOptions(given) }
 }
 
 /** The rule of an option that holds `BackoffOptions`, with its default. */
 export function backoffRule(value: BackoffOptions = {}): DefaultedRule {
-  return {
-    ...optional.kind('object?', Object.freeze(value)),
-    check: (checks, name, given: BackoffOptions) => checks.faults.push(...backoffFaults(name, given)),
-  }
+  return optional.checked(
+    optional.kind('object?', Object.freeze(value)),
+    (checks, name, given: BackoffOptions) => checks.faults.push(...backoffFaults(name, given)),
+  )
 }

@@ -1,6 +1,6 @@
 import { definedOptions } from '../options/defined-options.ts'
 import { type OptionChecks } from '../options/option-checks.ts'
-import { optional, type OptionShape } from '../options/option-rules.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { defaultsOf, resolveGroup } from '../options/read-options.ts'
 import type { Clock } from '../ports/clock.ts'
 import { categoriesRule } from './categories-rule.ts'
@@ -94,3 +94,13 @@ export function checkTimeoutBudget(
   if (budget === undefined) return
   checks.faults.push(...resolveGroup('timeoutBudget.', budget, shape).faults)
 }
+
+/** The rule of a `timeoutBudget` option. */
+export const timeoutBudgetRule: DefaultedRule = optional.checked(
+  optional.any(undefined),
+  (checks, name, given: unknown) => {
+    if (given === false) return
+    if (typeof given === 'object') checkTimeoutBudget(checks, resolveTimeoutBudget(given ?? {}))
+    else checks.faults.push(`expected ${name} to be an object or false, found ${typeof given}`)
+  },
+)

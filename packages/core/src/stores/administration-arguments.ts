@@ -23,20 +23,18 @@ const filterShape: OptionShape<MessageFilter> = {
 
 const pageShape: OptionShape<Pick<MessageQuery, 'limit' | 'after'>> = {
   limit: optional.integer(100, { min: 1, max: 1000 }),
-  after: {
-    ...optional.any('0'),
-    check: (checks, name, after: unknown) => {
-      const isCursor = typeof after === 'string' && /^\d{1,18}$/.test(after)
-      checks.that(isCursor, `expected ${name} to be the cursor of a page, found another value`)
-    },
-  },
+  after: optional.checked(optional.any('0'), (checks, name, after: unknown) => {
+    const isCursor = typeof after === 'string' && /^\d{1,18}$/.test(after)
+    checks.that(isCursor, `expected ${name} to be the cursor of a page, found another value`)
+  }),
 }
 
 const requeueShape = { limit: optional.integer(1000, { min: 1 }) }
 
 const purgeShape = { all: optional.any(false), limit: optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 }) }
 
-const retentionShape: OptionShape<RetentionRequest> = {
+/** The rules of a {@link RetentionRequest}. */
+export const retentionShape: OptionShape<RetentionRequest> = {
   retentionMs: optional.duration(7 * day, { max: storeLimits.delayMs }),
   dedupRetentionMs: optional.duration(30 * day, { max: storeLimits.delayMs }),
   limit: optional.integer(10_000, { min: 1 }),

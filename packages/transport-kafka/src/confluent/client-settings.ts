@@ -28,8 +28,8 @@ function common({ reconnect }: ResolvedKafkaOptions): ClientSettings {
   const { initialDelayMs, maxDelayMs } = reconnect
   return {
     'socket.nagle.disable': true,
-    'reconnect.backoff.ms': Math.min(initialDelayMs ?? 100, maxDelayMs ?? 30_000),
-    'reconnect.backoff.max.ms': maxDelayMs ?? 30_000,
+    'reconnect.backoff.ms': Math.min(initialDelayMs, maxDelayMs),
+    'reconnect.backoff.max.ms': maxDelayMs,
   }
 }
 
