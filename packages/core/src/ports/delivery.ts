@@ -6,7 +6,8 @@ import type { InboundMessage } from './transport-message.ts'
  * - `settled`: the broker has it, as far as the protocol can tell.
  * - `notSent`: refused locally while the channel is still open; the delivery can still be settled.
  * - `unknown`: it may have reached the broker; it cannot be settled again, and may be redelivered.
- * - `revoked`: the delivery was already settled, or its channel, session or assignment is gone; nothing was sent.
+ * - `revoked`: nothing was sent, because an earlier call settled the delivery or may have, or because its channel,
+ *   session or assignment is gone.
  */
 export type SettlementResult = 'settled' | 'notSent' | 'unknown' | 'revoked'
 

@@ -27,8 +27,8 @@ export interface HeldTransaction {
    * Runs a statement that writes, and returns its value.
    *
    * @throws HeldTransactionEnded when the transaction has ended; nothing was written then.
-   * @throws HeldTransactionUnknown when the client is busy and no earlier write recorded the transaction id; nothing
-   * was written.
+   * @throws HeldTransactionUnknown when the transaction id is not recorded yet and the client was, at any statement
+   * of this call, busy or not in an open transaction; nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** Has to be called at the end of the call. */

@@ -52,7 +52,7 @@ export function createMetadataReader(): (text: string) => Metadata {
   return (text) => {
     if (last?.text === text) return last.metadata
     const metadata = decodeMetadata(text)
-    // Do not share metadata with headers: a handler could mutate that object.
+    // Metadata that has headers is not reused: a handler could mutate the headers object.
     last = metadata.headers === undefined ? { text, metadata } : undefined
     return metadata
   }

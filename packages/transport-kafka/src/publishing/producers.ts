@@ -28,7 +28,10 @@ export interface Producers {
     places: ReadonlySet<string>,
     write: (producer: KafkaDriverProducer, giveUp: () => void) => Promise<void>,
   ): Promise<void>
-  /** Retires the current producer, and waits for the producers that are closing. */
+  /**
+   * Retires the current producer, and waits for the producers that are closing. One with an open write is not awaited;
+   * it closes when its last write ends.
+   */
   close(): Promise<void>
 }
 
