@@ -1,7 +1,7 @@
 import type { PackageModel } from './package-model.ts'
 import type { ArchitectureRules } from './rules.ts'
 
-/** Breaches in what package.json files declare, over everything that comes along with a package. */
+/** Violations in the dependencies that package.json files declare, transitive ones included. */
 export function dependencyViolations(
   packages: readonly PackageModel[],
   rules: ArchitectureRules,
@@ -20,7 +20,7 @@ function runtimeDependencies(one: PackageModel): readonly string[] {
   return [...one.dependencies, ...one.optionalDependencies, ...one.peerDependencies]
 }
 
-/** Every package that comes along, each as the path by which it does. */
+/** Every transitive dependency, each as the path that leads to it. */
 function closureOf(
   start: PackageModel,
   byName: ReadonlyMap<string, PackageModel>,

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { ImportModel, PackageModel, SourceModel } from './package-model.ts'
 import type { ArchitectureRules } from './rules.ts'
 
-/** Breaches in what source files name. */
+/** Violations in the imports of source files. */
 export function importViolations(
   packages: readonly PackageModel[],
   rules: ArchitectureRules,
@@ -39,7 +39,7 @@ interface UsedImport {
   readonly rules: ArchitectureRules
 }
 
-/** What packages offer beside their name. */
+/** Subpath entry points of the packages. */
 const entryPoints = /^@litebus\/(?:core\/adapter|storage-postgres\/[a-z-]+)$/u
 
 function internalsViolations(

@@ -1,6 +1,6 @@
 export interface ImportModel {
   readonly specifier: string
-  /** Whether nothing of it is left at run time. */
+  /** Whether the import is erased at compile time. */
   readonly typeOnly: boolean
 }
 

@@ -1,4 +1,4 @@
-/** The architecture as data: who may exist, and who may depend on whom. */
+/** The architecture as data: the allowed roles, and which may depend on which. */
 interface RoleRule {
   /** Roles that a package of this role may depend on directly. */
   readonly mayDependOn: readonly string[]
@@ -23,7 +23,7 @@ export interface ArchitectureRules {
   readonly roles: Readonly<Record<string, RoleRule>>
   /** Third-party packages of which only types may be used, by package. */
   readonly typeOnly: Readonly<Record<string, readonly string[]>>
-  /** What a program carries, so that it runs for who has nothing else installed. */
+  /** Dependencies that a program ships with, so that it runs with nothing else installed. */
   readonly carriedBy: Readonly<Record<string, readonly string[]>>
   /** The third-party SDK that each adapter has as its peer. */
   readonly sdkPeers: Readonly<Record<string, readonly string[]>>

@@ -5,19 +5,19 @@ const folder = fileURLToPath(new URL('first/api/', import.meta.url))
 const declared = /^export (?:declare )?(?:abstract )?(function|const|class|interface|type) (\w+)(<)?/gm
 
 /**
- * What takes an object of an SDK, by the property that holds it: the SDK and not the user writes that object, so that
- * more of it may be asked for.
+ * Options that take an SDK object, by the property that holds it. The SDK implements that object, not the user, so a
+ * later version may require more of it.
  */
 const objectsOfSdks: Readonly<Record<string, string>> = { KafkaTransportOptions: 'client' }
 const takesObjectsOfSdks: ReadonlySet<string> = new Set(['kafkaTransport'])
 
-/** Packages that there were at first. */
+/** The packages of the first version. */
 export const firstPackages: readonly string[] = readdirSync(folder).map((file) => file.replace('.d.ts', ''))
 
 /**
- * A program that compiles for as long as everything that a package offered at first can be used as it could then: each
- * function takes the options of that time and answers with what callers of that time know. The compiler's complaint
- * stands in the line of the name that changed.
+ * A program that compiles as long as the first API of a package is still usable: each function accepts its original
+ * options and returns what its original callers expect. The compiler reports an error on the line of the name that
+ * changed.
  */
 export function apiProgram(name: string): string {
   const file = `${folder}${name}.d.ts`

@@ -17,7 +17,7 @@ export async function untilHeld({ consumer }: OpenConsumer, inFlight: number): P
   )
 }
 
-/** The ledger of a report adds up, and its time stays within the budget. */
+/** The settlement counts of a report add up, and its duration is within the budget. */
 export function expectSound({ settlements, elapsedMs }: DeliveryStopReport, budgetMs: number): void {
   const { deliveries, inFlight, ...terminals } = settlements
   expect(Object.values(terminals).reduce((sum, count) => sum + count, inFlight)).toBe(deliveries)

@@ -24,7 +24,7 @@ export interface OpenConsumerOptions extends Partial<
   readonly handle?: (order: Order, context: HandlerContext) => HandlerReturn
   /** Whether it runs in the transaction of the dedup store. @defaultValue false */
   readonly transactional?: boolean
-  /** Stands between consumer and broker. */
+  /** Wraps the transport of the consumer. */
   readonly wrap?: (transport: Transport) => Transport
 }
 

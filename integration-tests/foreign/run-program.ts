@@ -12,7 +12,7 @@ export async function runs(command: string, args: readonly string[]): Promise<bo
   }
 }
 
-/** Runs a program with an input to its end; anything but exit code 0 is an error with what it said. */
+/** Runs a program with an input until it exits; a non-zero exit code throws an error with its output. */
 export async function run(
   command: string,
   args: readonly string[],
@@ -24,7 +24,7 @@ export async function run(
   const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: ['pipe', 'ignore', 'pipe'] })
   let log = ''
   child.stderr.setEncoding('utf8').on('data', (text: string) => (log = (log + text).slice(-2000)))
-  // One that ends before it has read everything says why on its other channel.
+  // A program that exits before reading all input reports why on stderr.
   child.stdin.on('error', () => undefined).end(input)
   const [code] = (await once(child, 'close')) as [number | null]
   if (code !== 0) throw new Error(`expected ${command} to publish, it ended with ${String(code)}: ${log}`)

@@ -7,7 +7,7 @@ import type { PostgresStorage } from '@litebus/storage-postgres'
 import { orderPlaced, type MessagePath } from '../transports/message-path.ts'
 import { keepLog, openSource, type KeptLog, type OpenSource } from '../transports/open-source.ts'
 
-/** Stands between ingress and inbox: what it throws is what the inbox throws. Gets the source ids of one write. */
+/** A hook around inbox writes, called with the source ids of one write. If it throws, the write throws. */
 type BeforeAccept = (sourceIds: readonly string[]) => Promise<void> | void
 
 /** An ingress on a source, with everything that a test looks at. */
@@ -29,9 +29,9 @@ export interface OpenIngressOptions extends Partial<Omit<IngressOptions, 'transp
   readonly source?: DestinationKind | TestDestination
   /** Called before each write. */
   readonly before?: BeforeAccept
-  /** Called after each write, before the ingress hears of it. */
+  /** Called after each write, before the ingress gets the result. */
   readonly after?: BeforeAccept
-  /** Stands between ingress and broker. */
+  /** Wraps the transport of the ingress. */
   readonly wrap?: (transport: Transport) => Transport
   /** @defaultValue that of the path */
   readonly inboxStore?: InboxStore
@@ -62,7 +62,7 @@ export async function openIngress(
     probe: () => inboxStore.probe(),
     requeueBackoff: { initialDelayMs: 20, maxDelayMs: 100 },
     retryPollIntervalMs: 100,
-    // A log names a delivery by its place: tests know messages by the id that their publisher gave.
+    // A log-based broker identifies a delivery by its offset; tests use the message id that the publisher set.
     identity: 'message',
     logger: log.logger,
     telemetry: {

@@ -3,11 +3,11 @@ import pg from 'pg'
 import { startTcpProxy } from '../services/index.ts'
 import type { MessagePath } from '../transports/message-path.ts'
 
-/** A way in which a database stops working without being gone for good. */
+/** A kind of temporary database outage. */
 export interface StoreOutage {
   /** As it appears in the names of tests. */
   readonly name: string
-  /** Begins it; answers what ends it. */
+  /** Starts the outage and returns a function that ends it. */
   readonly begin: (parts: OutageParts) => Promise<() => Promise<void>>
 }
 
@@ -84,7 +84,7 @@ export const storeOutages: readonly StoreOutage[] = [
   },
 ]
 
-/** Opens the store of a path once more, behind a wire that can be cut and under a name that can be ended. */
+/** Opens the store of a path again, through a TCP proxy and under a name by which its sessions can be terminated. */
 export async function openFragileStore(
   path: MessagePath,
 ): Promise<OutageParts & { readonly storage: PostgresStorage }> {

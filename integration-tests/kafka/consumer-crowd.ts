@@ -6,7 +6,7 @@ import { brokersOf, committedOffsets, eventually, withKafkaAdmin } from '../serv
 import { workerEnvironment } from '../workers/worker-settings.ts'
 import type { ConsumerSettings } from './consumer-settings.ts'
 
-/** Consumers of one group in processes of their own, and the books of what they handled. */
+/** Consumers of one group, each in its own process, and a record of what they handled. */
 export interface ConsumerCrowd extends AsyncDisposable {
   /** How many run. */
   readonly size: number
@@ -19,8 +19,8 @@ export interface ConsumerCrowd extends AsyncDisposable {
   /** How often each record was handled, by delivery id. */
   handled(): Promise<ReadonlyMap<string, number>>
   /**
-   * Looks whether what the group has committed passes a record that nobody has handled: consumers write down what they
-   * handle before they accept it. Answers how many records are committed.
+   * Checks that the group has not committed past an unhandled record; consumers log each record before they accept it.
+   * Returns the number of committed records.
    */
   check(): Promise<number>
   /** Waits until so many more records are handled. */
@@ -47,7 +47,7 @@ export async function createConsumerCrowd(settings: CrowdSettings): Promise<Cons
 
   const handled = async (): Promise<ReadonlyMap<string, number>> => {
     const times = new Map<string, number>()
-    // The last line may be half of one: it is complete when the next look comes.
+    // The last line may be incomplete; the next read gets all of it.
     for (const line of (await readFile(journal, 'utf8')).split('\n').slice(0, -1))
       times.set(line, (times.get(line) ?? 0) + 1)
     return times
@@ -70,7 +70,7 @@ export async function createConsumerCrowd(settings: CrowdSettings): Promise<Cons
       const worker = take(index)
       worker.terminate()
       const code = await worker.ended
-      if (code !== 0) throw new Error(`expected a consumer to stop in order, it ended with ${String(code)}`)
+      if (code !== 0) throw new Error(`expected a consumer to stop cleanly, it exited with ${String(code)}`)
     },
     handled,
     async check() {

@@ -1,18 +1,18 @@
 import type { Transport } from '@litebus/core'
 import type { OutboundMessage } from '@litebus/core/adapter'
 
-/** Publishes without end until it is told to stop, each message until it is confirmed. */
+/** Publishes continuously until stopped, retrying each message until it is confirmed. */
 export interface Load {
   /** Ids that the broker confirmed. */
   readonly confirmed: ReadonlySet<string>
-  /** Publishes whose outcome is open: each of them may be a second copy. */
+  /** Publishes with an unknown outcome: each may have caused a duplicate. */
   readonly ambiguous: number
   /** Stops; resolves when what was begun is confirmed. */
   stop(): Promise<void>
 }
 
 const batchSize = 50
-/** As many as a batch has messages: each batch brings the same number to each partition, as a repetition would. */
+/** Equal to the batch size, so that every batch sends the same number of records to a partition, as a retry would. */
 const keys = batchSize
 
 /** Starts to publish; an error of it is thrown by `stop`. */
@@ -50,7 +50,7 @@ export function startLoad(transport: Transport, topic: string, { most }: { reado
           orderingKey: `key-${String((first + index) % keys)}`,
         })),
       )
-      // After a failure other messages go first: a broker that takes them for a repetition would lose them.
+      // After a failure, other messages go first: a broker that mistakes them for a retry would drop them.
       if ((first / batchSize) % 4 === 3) await publishOpen()
     }
     while (open.length > 0) await publishOpen()

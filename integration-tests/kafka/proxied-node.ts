@@ -1,13 +1,13 @@
 import { startKafkaNode, startTcpProxy, type ServiceNode, type TcpProxy } from '../services/index.ts'
 import { freePort } from '../services/free-port.ts'
 
-/** A Kafka that sends clients through a proxy: for those whose sockets a test cannot get at. */
+/** A Kafka node that advertises a proxy, for clients whose sockets a test cannot access. */
 export interface ProxiedNode extends AsyncDisposable {
-  /** The node; its URL goes past the proxy. */
+  /** The node; its URL bypasses the proxy. */
   readonly node: ServiceNode
-  /** Address to start from that stays behind the proxy. */
+  /** Bootstrap address that keeps all connections of a client on the proxy. */
   readonly address: string
-  /** What connections from there go through. */
+  /** The proxy of those connections. */
   readonly proxy: TcpProxy
 }
 

@@ -95,7 +95,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       expect(states).toEqual(['awaiting', undefined])
     })
 
-    it('takes it back with its rollback, a batch as well', async () => {
+    it('discards messages on rollback, batches included', async () => {
       const id = nextId()
       await expectUndone(
         library.transaction(async (transaction) => {
@@ -112,7 +112,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       expect(await messages()).not.toContain(id)
     })
 
-    it('takes back what a nested one wrote that was rolled back, and keeps the rest', async () => {
+    it('discards the writes of a nested transaction that was rolled back, and keeps the rest', async () => {
       const [outer, inner] = [nextId(), nextId()]
       await library.transaction(async (transaction) => {
         await outbox.enqueue(placed, { id: outer }, { transaction })
@@ -129,7 +129,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       expect(await messages()).not.toContain(inner)
     })
 
-    it('shares its fate with a message that nobody awaited', async () => {
+    it('rolls back an unawaited enqueue too', async () => {
       const id = nextId()
       let late: Promise<unknown> | undefined
       await expectUndone(
@@ -151,7 +151,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       ['outer', 'before the commit'],
       ['outer', 'after the commit'],
     ])(
-      'takes back with a nested one what nobody awaited in it, through its %s handle, ready %s',
+      'rolls back an unawaited enqueue with its nested transaction, through the %s handle, ready %s',
       async (which, when) => {
         const { nested } = library
         if (nested === undefined) return
@@ -178,7 +178,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       },
     )
 
-    it('keeps what was written in a nested one around another that was rolled back', async () => {
+    it('keeps the writes of a nested transaction when one nested inside it is rolled back', async () => {
       const { nested } = library
       if (nested === undefined) return
       const [before, after] = [nextId(), nextId()]
@@ -193,7 +193,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
     })
 
     it.each(['used', 'new'])(
-      'has what nobody awaited written after its commit, or says that it was dropped, by a %s store',
+      'writes an unawaited enqueue after the commit, or reports it as dropped, with a %s store',
       async (age) => {
         await using fresh = postgresStorage({ pool: admin, listen: false, logger: silentLogger })
         const writer =
@@ -205,7 +205,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         await library.transaction(async (transaction) => {
           late = writer.enqueue(slow, { id }, { transaction })
           await library.insert(transaction, id)
-          // A nested one that begins later has no part in it.
+          // A nested transaction that begins later does not affect it.
           const { nested } = library
           if (nested !== undefined) await expectUndone(nested(transaction, () => Promise.reject(undone)))
         })
@@ -267,7 +267,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         await library.insert(transaction, nextId())
         sent.mockClear()
         await outbox.enqueue(placed, { id: nextId() }, { transaction })
-        // Drizzle on pg lends us the client itself.
+        // With Drizzle on pg, the store uses the pg client directly.
         expect(sent.mock.calls.length).toBeLessThanOrEqual(name === 'Drizzle on pg' ? 1 : 2)
         expect(sent.mock.calls.length > 0).toBe(name !== 'Drizzle on postgres.js')
       })
@@ -319,7 +319,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         expect([failed, await isStored(other)]).toEqual(['retryScheduled', false])
       })
 
-      it('tries again where only the nested transaction was rolled back that completed the message', async () => {
+      it('retries when only the nested transaction that completed the message was rolled back', async () => {
         const { nested } = library
         if (nested === undefined) return
         const state = await handled(nextId(), ({ completeIn }) =>
@@ -334,7 +334,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         expect(state).toBe('retryScheduled')
       })
 
-      it('tries again where the transaction was rolled back although the handler succeeded', async () => {
+      it('retries when the transaction was rolled back although the handler succeeded', async () => {
         const id = nextId()
         const state = await handled(id, async ({ completeIn }) => {
           const work = library.transaction(async (transaction) => {

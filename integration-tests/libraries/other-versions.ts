@@ -69,7 +69,7 @@ const sequelize7 = library<SequelizeTransaction>(async (url) => {
   }
 })
 
-/** Versions that many have, or will have, besides those that are installed for the tests. */
+/** Widely used or upcoming versions, besides those installed for the tests. */
 export const otherVersions: readonly TestedLibrary[] = [
   { name: 'MikroORM 6', open: mikroOrm6 },
   { name: 'Sequelize 7', open: sequelize7 },

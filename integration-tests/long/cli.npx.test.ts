@@ -11,7 +11,7 @@ import { createOwnedHome } from '../services/owned-home.ts'
 import { runCommand } from '../services/run-command.ts'
 
 await describeWithServices('npx @litebus/cli', ['postgres'], ({ postgres }) => {
-  it('works for who has nothing else installed', async () => {
+  it('works with nothing else installed', async () => {
     await using home = await createOwnedHome('litebus-npx-')
     const registry = await startRegistry(home)
     await builtPackages()

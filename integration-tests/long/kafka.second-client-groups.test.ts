@@ -99,7 +99,7 @@ await describeWithServices(
       await Promise.all([two.stop({ budgetMs: 5000 }), three.stop({ budgetMs: 5000 })])
     })
 
-    test('pass over control records and aborted transactions, in order', async () => {
+    test('skip control records and aborted transactions, and keep the order', async () => {
       const topic = await createTopic('transactions', 1)
       await using transport = open(topic)
       const handled: string[] = []
@@ -121,7 +121,7 @@ await describeWithServices(
           await transaction.commit()
           expected.push(String(number))
         }
-        // One by one, so that a fetch starts behind what holds no record.
+        // One by one, so that a fetch starts after offsets that hold no record.
         await eventually(
           () => {
             expect(handled).toEqual(expected)
@@ -133,7 +133,7 @@ await describeWithServices(
       await subscription.stop({ budgetMs: 5000 })
     })
 
-    test('keep the place of a static member that comes back within its session timeout', async () => {
+    test('keep the assignment of a static member that returns within its session timeout', async () => {
       const topic = await createTopic('static', 1)
       const consumerOptions = { 'group.instance.id': 'instance-1' }
       const handled = new Set<string>()
@@ -156,13 +156,13 @@ await describeWithServices(
           space.url,
           async (admin) => (await admin.describeGroups([`${topic}-group`])).groups[0]?.members.length,
         )
-      // A static member does not leave when it stops: nothing is given away while it is restarted.
+      // A static member does not leave the group when it stops, so its partitions are not reassigned during a restart.
       expect(await members()).toBe(1)
       await run(100)
       expect(await members()).toBe(1)
     })
 
-    test('say so when a second member takes the place of a static one, and join again', async () => {
+    test('report when a second member replaces a static one, and rejoin', async () => {
       const topic = await createTopic('fenced', 1)
       const consumerOptions = { 'group.instance.id': 'instance-1' }
       const log = keepLog()

@@ -39,7 +39,7 @@ await describeWithServices(
         async () => {
           expect(await records()).toBe(2)
         },
-        { expectation: 'the client to have gone on trying', timeoutMs: 30_000 },
+        { expectation: 'the client to have kept retrying', timeoutMs: 30_000 },
       )
       expect(await publish('after')).toBe('confirmed')
     }, 90_000)

@@ -22,9 +22,9 @@ const ratePerSecond = 500
 
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
-/** Bytes that are in use, and not only not collected yet. */
+/** Bytes in use after garbage collection. */
 const inUse = (): number => {
-  // The second one ends the freeing of buffers, which the first leaves to another thread.
+  // The second collection finishes freeing buffers, which the first leaves to another thread.
   collect()
   collect()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
@@ -32,7 +32,7 @@ const inUse = (): number => {
 }
 
 await describeWithServices('a redrive of 10 000 dead letters', ['postgres'], ({ postgres }) => {
-  it('needs memory for what is known of them, not for their bodies, and writes each of them down', async () => {
+  it('keeps their metadata in memory but not their bodies, and audits each of them', async () => {
     await using database = await postgres.createDatabase()
     await using storage = postgresStorage({ connection: database.url, listen: false, logger: silentLogger })
     await storage.schema.migrate()
@@ -94,7 +94,7 @@ await describeWithServices('a redrive of 10 000 dead letters', ['postgres'], ({ 
     }
     await done
     expect(report.groups).toMatchObject([{ chosen: count, moved: count, completed: count, failedAgain: 0 }])
-    // What is known of the letters, and a few pages of bodies.
+    // The metadata of the dead letters, and a few pages of bodies.
     expect(most).toBeLessThan((count * bodyBytes) / 4)
     const settled = new Set<string>()
     for await (const { step, letterId } of storage.redriveAudit.read({ place: 'inbox' }))
@@ -149,13 +149,13 @@ function itHoldsOneWindow(withBroker: WithBroker): void {
               principal: 'operator',
               keepsReturned: true,
               maxHeldBytes,
-              // A reading ends after thirty times as long, and KafkaJS is slow within Jest.
+              // A read times out after 30 times this value, and KafkaJS is slow under Jest.
               quietMs: 5000,
             }),
           ],
           audit: {
             ...audit,
-            // It is asked while a place is open, also for a plan.
+            // Called while a dead-letter place is open, also during planning.
             countRedrives(...asked) {
               measure()
               return audit.countRedrives(...asked)
@@ -177,13 +177,13 @@ function itHoldsOneWindow(withBroker: WithBroker): void {
           watchMs: 0,
           ratePerSecond: 10_000,
           onProgress() {
-            // A collection takes long: about ten of them, however many batches there are.
+            // Garbage collection is slow: measure about ten times, however many batches there are.
             if (batches % Math.ceil(letters / 1000) === 0) measure()
             batches += 1
           },
           ...(limit < letters ? { stages: [] } : {}),
         })
-        // One window, the buffers of the client, and what is known and audited of each letter.
+        // One window, the client's buffers, and the metadata and audit records of each dead letter.
         expect(most).toBeLessThan(maxHeldBytes + 15_000_000 + letters * 5000)
         const moved = report.groups.reduce((sum, group) => sum + group.moved, 0)
         // Partitions are read in no fixed order, so the first letters of a topic differ a little each time.

@@ -6,7 +6,7 @@ import { snapshotRepository } from '../packaging/snapshot-repository.ts'
 import { createOwnedHome } from '../services/owned-home.ts'
 import { runCommand } from '../services/run-command.ts'
 
-test('a canary leaves nothing behind that `git checkout .` does not take back', async () => {
+test('a canary release changes nothing that `git checkout .` does not revert', async () => {
   await using home = await createOwnedHome('litebus-canary-')
   const cwd = join(home.path, 'repository')
   await mkdir(cwd)

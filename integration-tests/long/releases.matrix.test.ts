@@ -59,7 +59,7 @@ await describeWithServices('a message', ['postgres', 'rabbitmq', 'kafka', 'sqs']
   }
 
   test.each(remote.map((one) => [one.package, one] as const))(
-    'passes through %s as the only adapter for something outside',
+    'passes through %s as the only adapter for an external system',
     async (name, transport) => {
       const mix = { format: 'esm', storage: 'storage-memory' } as const
       const { folder } = await installFor(name, {
@@ -72,7 +72,7 @@ await describeWithServices('a message', ['postgres', 'rabbitmq', 'kafka', 'sqs']
     200_000,
   )
 
-  test('passes through storage-postgres as the only adapter for something outside', async () => {
+  test('passes through storage-postgres as the only adapter for an external system', async () => {
     const mix = { storage: 'storage-postgres', transports: ['transport-memory'] } as const
     const { folder } = await installFor(mix.storage, { ...mix, format: 'esm' })
     const sent = send([], mix.storage, (run) =>
@@ -91,7 +91,7 @@ await describeWithServices('a message', ['postgres', 'rabbitmq', 'kafka', 'sqs']
     100_000,
   )
 
-  // As npm puts them where two packages ask for versions that exclude each other.
+  // The layout that npm creates when two packages require incompatible versions.
   test.each(['outbox', 'storage-postgres', 'transport-amqp'])(
     'passes between %s with a core of its own and all others',
     async (name) => {

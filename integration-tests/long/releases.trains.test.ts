@@ -22,7 +22,7 @@ const changed = '@litebus/transport-amqp'
 const used = ['core', 'inbox', 'ingress', 'outbox', 'storage-postgres', 'transport-amqp']
 const sideBySideMs = Number(process.env['LITEBUS_TRAINS_SECONDS'] ?? 600) * 1000
 
-await describeWithServices('two trains', ['postgres', 'rabbitmq'], (services) => {
+await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (services) => {
   let home: OwnedHome
   let registry: PackageRegistry
   let repository: ReleaseRepository
@@ -57,7 +57,7 @@ await describeWithServices('two trains', ['postgres', 'rabbitmq'], (services) =>
     expect(await runQuickStart(await readQuickStart(), first, services)).toEqual(['7'])
   }, 400_000)
 
-  test('move only the adapter that changed, for those who update it', async () => {
+  test('release only the adapter that changed, and only projects that update it get it', async () => {
     await repository.change('transport-amqp', "export const train = 'second' as const\n")
     await repository.release('stable')
     const expected = names.map((name) => [name, name === changed ? ['1.0.0', '1.1.0'] : ['1.0.0']])
@@ -72,7 +72,7 @@ await describeWithServices('two trains', ['postgres', 'rabbitmq'], (services) =>
     expect(await runQuickStart(await readQuickStart(), second, services)).toEqual(['7'])
   }, 400_000)
 
-  test('go on while a canary is out, which only those get who ask for it', async () => {
+  test('are unaffected by a canary release, which is installed only on request', async () => {
     await repository.change('transport-amqp', "export const canary = 'yes' as const\n")
     await repository.release('canary')
     expect(await registry.taggedVersion(changed, 'canary')).toMatch(/^1\.2\.0-canary\.\d+$/)

@@ -25,7 +25,7 @@ await describeWithServices('retention beside processors', ['startPostgresNode'],
     'levels off the size of a store at 1000 messages a second, and costs less than a tenth of the throughput',
     async () => {
       await using scope = new AsyncDisposableStack()
-      // Vacuum makes room again where rows were deleted: servers that are tuned for tests may do without.
+      // Vacuum reclaims the space of deleted rows; servers tuned for tests may have it turned off.
       const { url } = scope.use(await startPostgresNode({ settings: { autovacuum: 'on' } }))
       const pool = new pg.Pool({ connectionString: url, max: 20 })
       scope.defer(() => pool.end())
@@ -46,7 +46,7 @@ await describeWithServices('retention beside processors', ['startPostgresNode'],
         return { rows: Number(rows[0]?.rows), bytes: Number(rows[0]?.bytes) }
       }
 
-      /** Accepts and handles for a while, and answers how many a second, and the size at several moments. */
+      /** Accepts and handles messages for a while; returns the rate per second and samples of the store's size. */
       const load = async (
         forMs: number,
         retention: NonNullable<InboxProcessorOptions<PostgresTransaction>['retention']>,
@@ -93,7 +93,7 @@ await describeWithServices('retention beside processors', ['startPostgresNode'],
         { state: 'leased', payload: 'stored' },
       ])
       expect(beside.throughput / without.throughput).toBeGreaterThan(0.9)
-      // Looks of the second third reach over several rounds of the loop, as those of the last do.
+      // The samples of the second third span several retention rounds, as do those of the last third.
       const third = Math.floor(beside.looks.length / 3)
       for (const what of ['rows', 'bytes'] as const) {
         const sizes = beside.looks.map((each) => each[what])

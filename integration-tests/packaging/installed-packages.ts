@@ -17,7 +17,7 @@ export async function installedPackages(folder: string): Promise<readonly string
   return [...new Set([...direct, ...nested.flat()])].sort()
 }
 
-/** What SDKs bring along themselves, which is theirs to answer for; themselves included. */
+/** The SDKs and their own dependencies, which LiteBus does not control. */
 export async function broughtBy(folder: string, sdks: readonly string[]): Promise<ReadonlySet<string>> {
   const found = new Set<string>()
   const walk = async (name: string): Promise<void> => {

@@ -7,7 +7,7 @@ import { userEnvironment } from './installed-project.ts'
 import { commitAll, snapshotRepository } from './snapshot-repository.ts'
 import type { PackageRegistry } from './start-registry.ts'
 
-/** A copy of this repository from which trains go to a registry of a test. */
+/** A copy of this repository that publishes release trains to a test registry. */
 export interface ReleaseRepository {
   /** Changes a package in a way that its users can see, with the changeset for it. */
   readonly change: (folder: string, code: string) => Promise<void>

@@ -1,6 +1,6 @@
 /**
- * How many kilobytes the tarball of each package may have: a third more than it had when its number was written. More than
- * that is a decision, and changes the number here.
+ * Size limit of each package's tarball in kilobytes: a third above its size when the limit was set. Growing beyond it
+ * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 20,

@@ -9,7 +9,7 @@ import { userEnvironment } from './installed-project.ts'
 const program = 'verdaccio'
 const version = '6.10.4'
 
-/** A registry of npm packages on this machine, which knows no other one. */
+/** A local npm registry without uplinks. */
 export interface PackageRegistry {
   readonly url: string
   /** Lines of an `.npmrc` that take our packages from here, and all others from where they always come. */
@@ -54,7 +54,7 @@ export async function startRegistry(home: OwnedHome): Promise<PackageRegistry> {
   }
   return {
     url,
-    // npm wants a token before it publishes; this one says nothing, and everybody may publish here.
+    // npm requires a token to publish. This one is a dummy: the registry lets anyone publish.
     settings: `@litebus:registry=${url}\n//127.0.0.1:${port}/:_authToken=none\n`,
     versionsOf: async (name) => Object.keys((await read(name)).versions),
     taggedVersion: async (name, tag) => (await read(name))['dist-tags'][tag],

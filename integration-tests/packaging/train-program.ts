@@ -1,6 +1,6 @@
 /**
- * A service that shares its database, its queues and its tables with others of its kind: it enqueues numbered messages
- * of its own ordering keys, half of them to each queue, relays and handles what it gets hold of, and reads one queue.
+ * A service that shares its database, queues and tables with other instances. It enqueues numbered messages under its
+ * own ordering keys, half to each queue, relays and handles the messages it leases, and consumes one queue.
  */
 export const trainProgram: string = `
 import { defineContract, defineTransactionalHandler } from '@litebus/core'

@@ -76,13 +76,13 @@ export function describeValues<TTransaction>(open: () => MessageStore<TTransacti
     expect(warnings).toEqual([])
   })
 
-  test('a property that is undefined arrives as one that is not there', async () => {
+  test('an undefined property arrives as a missing one', async () => {
     const message = { a: 1, b: undefined }
     const { arrived } = await carry(open(), { contract: json, message }, { strictPayloads: true })
     expect(arrived).toStrictEqual([{ a: 1 }])
   })
 
-  test('a date arrives as a date where the schema makes one of its text', async () => {
+  test('a date arrives as a Date when the schema converts its string', async () => {
     const message: Appointment = { at, note: undefined }
     const contract = dated as MessageContract<unknown>
     const { arrived, warnings } = await carry(open(), { contract, message }, { strictPayloads: true })
@@ -90,7 +90,7 @@ export function describeValues<TTransaction>(open: () => MessageStore<TTransacti
     expect(warnings).toEqual([])
   })
 
-  test('a serializer of the contract carries what JSON does not', async () => {
+  test('a serializer of the contract preserves values that JSON cannot', async () => {
     const message = { at, counts: new Map([['a', 2n ** 80n]]), total: Number.NaN, tags: new Set(['ž']) }
     const { arrived } = await carry(open(), { contract: structured, message }, { strictPayloads: true })
     expect(arrived).toStrictEqual([message])
@@ -100,7 +100,7 @@ export function describeValues<TTransaction>(open: () => MessageStore<TTransacti
   const losses =
     'message.at: a Date becomes text, message.counts: a Map becomes {}, message.total: NaN becomes null, message.list[0]: undefined becomes null'
 
-  test('what JSON changes is reported with every place, and written', async () => {
+  test('values that JSON changes are reported with each path, and still written', async () => {
     const { arrived, warnings } = await carry(open(), { contract: json, message: changed })
     expect(arrived).toStrictEqual([{ at: at.toISOString(), counts: {}, total: null, list: [null] }])
     expect(warnings).toEqual([{ contractName: 'json', contractVersion: 1, loss: losses }])

@@ -7,8 +7,8 @@ import { startService } from './service-process.ts'
 export const orders = 50
 
 /**
- * Places orders with the example's services over the broker that `environment` names, and answers for how many of them an
- * invoice was written once both have ended.
+ * Places orders with the example's services over the broker that `environment` names. Returns how many were invoiced
+ * once both services have exited.
  */
 export async function orderAndBill(
   postgres: Pick<PostgresService, 'createDatabase'>,
@@ -39,7 +39,7 @@ export async function orderAndBill(
       const { rows } = await pool.query('select count(*)::int as n from invoices')
       expect(rows).toEqual([{ n: orders }])
     },
-    { expectation: 'one invoice an order' },
+    { expectation: 'one invoice per order' },
   )
   expect(await billing.terminate()).toBe(0)
   expect(await ordersService.terminate()).toBe(0)

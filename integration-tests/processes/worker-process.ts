@@ -7,13 +7,13 @@ import { onSources } from './on-sources.ts'
 export interface WorkerProcess extends AsyncDisposable {
   /** Resolves with the code or the signal that ended it. */
   readonly ended: Promise<number | string>
-  /** Tells it to go on. */
+  /** Tells it to continue. */
   goOn(): void
-  /** Sends it a question and answers what it says next. */
+  /** Sends it a request and returns its next message. */
   ask(question: string): Promise<unknown>
   /** Asks it to end, without waiting. */
   terminate(): void
-  /** Stops it where it stands, with its connections open, until it is told to go on living. */
+  /** Suspends the process, with its connections open, until it is resumed. */
   freeze(): void
   thaw(): void
   /** Ends it as a crash does. */

@@ -37,7 +37,7 @@ export async function createExampleProject(): Promise<ExampleProject> {
     join(folder, 'tsconfig.json'),
     JSON.stringify({
       extends: join(root, 'tsconfig.test.json'),
-      // A README shows what comes back without doing anything with it.
+      // README examples declare results without using them.
       compilerOptions: { typeRoots: [join(root, 'node_modules/@types')], noUnusedLocals: false },
       include: ['src'],
     }),

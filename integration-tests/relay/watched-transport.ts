@@ -1,7 +1,7 @@
 import type { Transport } from '@litebus/core'
 import type { Delivery, PublishOutcome, Subscription } from '@litebus/core/adapter'
 
-/** A transport that keeps the books of a test: what was sent, what came, and what was open when the wire broke. */
+/** A transport that records what was published, what was delivered, and what was in flight at each disconnect. */
 export interface WatchedTransport {
   /** The transport to use. */
   readonly transport: Transport
@@ -9,9 +9,9 @@ export interface WatchedTransport {
   readonly deliveries: ReadonlyMap<string, number>
   /** Confirmed publishes. */
   readonly confirmed: number
-  /** Publishes that were sent and whose answer never came: each of them may be a second copy. */
+  /** Publishes that were sent but never confirmed: each may have caused a duplicate. */
   readonly unanswered: number
-  /** What was open at each loss of the consuming connection. */
+  /** What was in flight at each loss of the consuming connection. */
   readonly losses: readonly Loss[]
   /** Deliveries that the broker itself marks as delivered before. */
   readonly redelivered: number

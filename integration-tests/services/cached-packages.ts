@@ -5,8 +5,8 @@ import { cacheFolder } from './cache-folder.ts'
 import { runCommand, type CommandOptions } from './run-command.ts'
 
 /**
- * Installs a package of npm once for all runs, and not with the workspace, whose install it would make longer for
- * everybody. Answers its folder. Its scripts do not run.
+ * Installs an npm package once for all runs, outside the workspace so that it does not slow every install. Returns its
+ * folder. Its scripts do not run.
  */
 export async function cachedPackage(
   name: string,

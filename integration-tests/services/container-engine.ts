@@ -17,7 +17,7 @@ export interface ContainerRequest {
   readonly environment: Readonly<Record<string, string>>
   /** Printed once the server is ready. */
   readonly readyLog: RegExp
-  /** How often that line is printed before it means it. */
+  /** How many times that line is printed before the server is really ready. */
   readonly readyTimes: number
 }
 

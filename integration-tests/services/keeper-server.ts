@@ -10,7 +10,7 @@ export interface KeeperServer extends AsyncDisposable {
 /** Offers a keeper to other processes of this machine: one POST each, answered with JSON, errors with status 500. */
 export async function serveKeeper(keeper: ServiceKeeper): Promise<KeeperServer> {
   const server = createServer((request, response) => {
-    // A connection kept for the next question may be closed here at the moment in which it is asked.
+    // A keep-alive connection might be closed here just as the client sends its next request.
     response.shouldKeepAlive = false
     answer(keeper, request).then(
       (body) => response.writeHead(200).end(JSON.stringify(body ?? null)),

@@ -12,7 +12,7 @@ interface OwnedCommand {
   readonly env?: NodeJS.ProcessEnv
   readonly uid?: number
   readonly gid?: number
-  /** Asks the server to end in order, with its clients cut. */
+  /** Asks the server to shut down cleanly, disconnecting its clients. */
   readonly stopSignal: NodeJS.Signals
 }
 

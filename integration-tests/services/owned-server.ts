@@ -8,7 +8,7 @@ export interface OwnedServerSetup {
   readonly probe: () => Promise<unknown>
   /** What is waited for, as it shall appear after "expected" in an error. */
   readonly expectation: string
-  /** Ends it in order, and as a crash would. */
+  /** The signals for a clean shutdown and for a simulated crash. */
   readonly signals: { readonly stop: NodeJS.Signals; readonly kill: NodeJS.Signals }
 }
 

@@ -11,8 +11,8 @@ export interface ResolveOptions {
 }
 
 /**
- * Environment, local port, container, own server, in this order. A server that the environment names and that does
- * not answer is an error: whoever names one means it.
+ * Tries the environment, a local port, a container and an own server, in this order. If the environment names a server
+ * that does not respond, it throws instead of falling back.
  */
 export async function resolveService(
   definition: ServiceDefinition,
@@ -35,7 +35,7 @@ export async function resolveService(
   return { status: 'missing', notRun: `NOT RUN: ${definition.title}: ${definition.howToGet}` }
 }
 
-/** A developer's own server is not touched unless that was asked for; a CI machine is there to be used. */
+/** Uses a server already running on a developer's machine only on request; on CI, by default. */
 function mayUseLocal(environment: NodeJS.ProcessEnv): boolean {
   return environment.CI === 'true' || environment.LITEBUS_TEST_LOCAL === '1'
 }

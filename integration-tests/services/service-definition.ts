@@ -1,4 +1,4 @@
-/** How a service was found: the order of the words is the order in which it is looked for. */
+/** How a service was found; the values are listed in lookup order. */
 export type ServiceSource = 'environment' | 'local' | 'docker' | 'own'
 
 /** A server that answers, and what it takes to keep test files apart on it. */
@@ -10,7 +10,7 @@ export interface RunningService extends AsyncDisposable {
 /** What one test file has to itself: a database, a vhost, or only names that begin with `prefix`. */
 export interface ServiceSpace extends AsyncDisposable {
   readonly url: string
-  /** Begin the name of everything made on the server with it. Empty where the space is closed in itself. */
+  /** Prefix for the name of everything created on the server. Empty if the space is already isolated. */
   readonly prefix: string
 }
 

@@ -2,7 +2,7 @@
 export interface ServiceNode extends AsyncDisposable {
   readonly url: string
   readonly port: number
-  /** Ends it in order: clients are cut, data is kept. */
+  /** Shuts it down cleanly: clients are disconnected, data is kept. */
   stop(): Promise<void>
   /** Starts it again on the same port with the same data, after `stop` or `kill`. */
   start(): Promise<void>

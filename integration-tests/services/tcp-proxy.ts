@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 
-/** A wire between a client and a server that a test can cut, hold or unplug. */
+/** A TCP proxy between a client and a server, whose connections a test can cut, stall or refuse. */
 export interface TcpProxy extends AsyncDisposable {
   readonly port: number
   /** How many client connections are open now. */
@@ -16,7 +16,7 @@ export interface TcpProxy extends AsyncDisposable {
   stallOpen(): void
   /** Holds what the server sends on the connections open now; what clients send still arrives. */
   holdAnswers(): void
-  /** Lets held bytes go on. */
+  /** Forwards the held bytes. */
   resume(): void
   /** Drops what the server answers on the connections open now; what clients send still arrives. Cut them afterwards. */
   loseAnswers(): void

@@ -5,7 +5,7 @@ import { generate } from 'selfsigned'
 
 /** A server that speaks TLS to its clients and plain TCP to its target. */
 export interface TlsProxy extends AsyncDisposable {
-  /** Its certificate, signed by nobody but itself, for 127.0.0.1. */
+  /** Its self-signed certificate for 127.0.0.1. */
   readonly certificate: string
   /** A key pair that a client may present; the proxy trusts it. */
   readonly client: { readonly key: string; readonly cert: string }

@@ -9,7 +9,7 @@ await describeWithServices(
   'an outbox that relays to a broker with a memory alarm',
   ['postgres', 'startRabbitNode'],
   ({ postgres, startRabbitNode }) => {
-    it('waits, spends no attempt, and goes on when the alarm is over', async () => {
+    it('waits, spends no attempt, and resumes when the alarm clears', async () => {
       await using node = await startRabbitNode()
       await using orders = await openOrdersOutbox(postgres)
       const waits: string[] = []

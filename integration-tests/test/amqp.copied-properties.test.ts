@@ -8,7 +8,7 @@ import { eventually } from '../services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../transports/message-path.ts'
 
 await describeWithServices('the copy that RabbitMQ delays', ['rabbitmq'], ({ rabbitmq }) => {
-  it('keeps what the publisher said of the message, and so does its dead letter', async () => {
+  it('keeps the properties that the publisher set, and so does its dead letter', async () => {
     await using vhost = await rabbitmq.createVhost()
     const [work, dead] = [`${vhost.prefix}work`, `${vhost.prefix}dead`]
     await using transport = amqpTransport({

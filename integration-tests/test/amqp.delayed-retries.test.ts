@@ -55,7 +55,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
     expect(waits.filter((wait) => wait < 298)).toEqual([])
   })
 
-  it('whose queue is full holds the original, stops intake and says why, and goes on once there is room', async () => {
+  it('whose queue is full holds the original, pauses intake with the reason, and resumes once there is room', async () => {
     await using vhost = await rabbitmq.createVhost()
     const [work, dead] = [`${vhost.prefix}work`, `${vhost.prefix}dead`]
     const topology = { mode: 'verify', queues: [{ name: work, delays: [600_000] }, { name: dead }] } as const
@@ -118,14 +118,14 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       () => {
         expect(impatient.pausedBy).toEqual(['handoff'])
       },
-      { expectation: 'intake to stand still', intervalMs: 5 },
+      { expectation: 'intake to pause', intervalMs: 5 },
     )
     expect(log.text()).toMatch(/handoff failed.*BROKER_REFUSED/u)
     await eventually(
       () => {
         expect(impatient.counts().returned).toBeGreaterThan(0)
       },
-      { expectation: 'the original to go back' },
+      { expectation: 'the original to be returned' },
     )
     await impatient.stop({ budgetMs: 5000 })
     expect(impatient.counts()).toMatchObject({ acked_retry: 0, acked_dead_letter: 0 })
@@ -141,7 +141,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
         expect(patient.pausedBy).toEqual(['handoff'])
         expect(patient.counts().inFlight).toBe(1)
       },
-      { expectation: 'intake to stand still again' },
+      { expectation: 'intake to pause again' },
     )
     expect(await send('good', 0)).toBe('confirmed')
     await eventually(
@@ -171,7 +171,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
     await admin.close()
   }, 90_000)
 
-  it('whose queue is gone holds the original, stops intake and says why; in the end it goes back, and is retried when the queue is there again', async () => {
+  it('whose queue is gone holds the original, pauses intake with the reason, later returns it, and retries once the queue exists again', async () => {
     await using vhost = await rabbitmq.createVhost()
     const [work, dead] = [`${vhost.prefix}work`, `${vhost.prefix}dead`]
     const topology = { queues: [{ name: work, delays: [300] }, { name: dead }] }
@@ -205,7 +205,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       () => {
         expect(consumer.state).toBe('paused')
       },
-      { expectation: 'intake to stand still' },
+      { expectation: 'intake to pause' },
     )
     expect(log.text()).toMatch(/handoff failed.*DESTINATION_MISSING|UNROUTABLE/u)
     await eventually(
@@ -213,9 +213,9 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
         expect(consumer.counts()).toMatchObject({ returned: 1, acked_retry: 0, acked_dead_letter: 0 })
         expect(consumer.state).toBe('suspended')
       },
-      { expectation: 'the original to go back' },
+      { expectation: 'the original to be returned' },
     )
-    // The queue of work is there all the time: it is that of the delay which a new subscription waits for.
+    // The work queue exists throughout; a new subscription waits for the delay queue.
     const before = consumer.counts().deliveries
     await transport.probe(work)
     await expect(transport.probe(work, { delayMs: 300 })).rejects.toMatchObject({ code: 'TOPOLOGY_MISMATCH' })

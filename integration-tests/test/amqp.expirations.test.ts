@@ -26,7 +26,7 @@ await describeWithServices(
   ({ rabbitmq }) => {
     const order = { messageId: 'a', body: orderBody('a'), headers: contractHeaders }
 
-    it('is not that of their dead letters, which wait for an operator', async () => {
+    it('does not apply to their dead letters, which wait for an operator', async () => {
       await using vhost = await rabbitmq.createVhost()
       const [work, dead] = [`${vhost.prefix}work`, `${vhost.prefix}dead`]
       await using transport = amqpTransport({
@@ -54,7 +54,7 @@ await describeWithServices(
         topology: { queues: [{ name: work, delays: [600_000] }] },
       })
       await transport.publisher.publish([{ ...order, destination: work, delayMs: 600_000 }])
-      // The shorter one of its own and that of the queue would count.
+      // RabbitMQ would apply the shorter of the message's and the queue's TTL.
       expect((await firstOf(vhost.url, `${work}.delay.600000`)).properties.expiration).toBeUndefined()
     })
   },

@@ -85,13 +85,13 @@ await describeWithServices(
         proxy.cut()
       }
       await arrivals(before)
-      // Every key stands before its stray message, however often that was tried.
+      // Every key is blocked at its unroutable message, however often that was retried.
       await eventually(
         async () => {
           const { records } = await orders.storage.outbox.query({ limit: 1000 })
           expect(records.filter(({ state }) => state === 'awaiting').length).toBe(keys * perKey - before)
         },
-        { expectation: 'every stray message to be rejected' },
+        { expectation: 'every unroutable message to be rejected' },
       )
       expect([...arrived.values()].map((numbers) => numbers.length)).toEqual(
         [...arrived.keys()].map((key) => strays[Number(key.slice('key-'.length))]),

@@ -10,7 +10,7 @@ import { contractHeaders, orderBody, orderPlaced } from '../transports/message-p
 const channelClose = '20.40'
 
 await describeWithServices('a consumer whose connection breaks', ['rabbitmq'], ({ rabbitmq }) => {
-  it('while the broker answers the close of a channel consumes again, and its probe tells meanwhile', async () => {
+  it('while the broker confirms a channel close consumes again, and its probe reports the outage meanwhile', async () => {
     await using resources = new AsyncDisposableStack()
     const vhost = resources.use(await rabbitmq.createVhost())
     let armed = false
@@ -37,8 +37,8 @@ await describeWithServices('a consumer whose connection breaks', ['rabbitmq'], (
         topology: { queues: [{ name: source }] },
         logger: {
           ...silentLogger,
-          // The consumer looks for its queue next, on a channel that it closes afterwards. One such loss is enough: what
-          // opened before it may be told of only after it.
+          // Next the consumer checks its queue, on a channel that it then closes. Break the connection only once: a
+          // connection that opened before the break may be logged after it.
           info: (text, { role } = {}) => {
             const isOpen = role === 'consume' && text === 'the AMQP connection is open'
             if (reconnected && broken === 0 && isOpen) armed = true

@@ -10,7 +10,7 @@ const orderPlaced = defineContract({ name: 'order-placed', version: 1 })
 const refusal = "ACCESS_REFUSED - read access to queue 'orders' in vhost '/' refused for user 'billing'"
 const inUse = "ACCESS_REFUSED - queue 'orders' in vhost '/' in exclusive use"
 
-/** A consumer whose broker answers each subscription with 403 as long as there is a text for it. */
+/** A consumer whose broker refuses each subscription with 403 while a refusal text is set. */
 function arrange(text: string) {
   const answer: { text: string | undefined } = { text }
   const broker = scriptBroker({
@@ -36,7 +36,7 @@ function arrange(text: string) {
 }
 
 describe('a consumer that RabbitMQ refuses', () => {
-  it('does not start without the permission to read, and says so in the words of the broker', async () => {
+  it('does not start without read permission, and reports the error text of the broker', async () => {
     const { transport, consumer } = arrange(refusal)
     await expect(consumer.start()).rejects.toMatchObject({
       code: 'TOPOLOGY_MISMATCH',
@@ -45,7 +45,7 @@ describe('a consumer that RabbitMQ refuses', () => {
     await transport.close()
   })
 
-  it('starts, and waits until another one that has the queue for itself is gone', async () => {
+  it('starts, and waits until an exclusive consumer of the queue is gone', async () => {
     const { answer, transport, consumer } = arrange(inUse)
     await consumer.start()
     expect(consumer.state).toBe('recovering')
@@ -60,7 +60,7 @@ describe('a consumer that RabbitMQ refuses', () => {
     await transport.close()
   })
 
-  it('goes on when a permission that it lost while it ran is back', async () => {
+  it('resumes when a permission that was revoked while it ran is restored', async () => {
     const { answer, broker, transport, consumer } = arrange(refusal)
     answer.text = undefined
     await consumer.start()

@@ -9,11 +9,11 @@ import { eventually, startTcpProxy } from '../services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../transports/message-path.ts'
 
 await describeWithServices(
-  'what RabbitMQ has sent of a key before it hears that the first of it goes back',
+  'a prefetched RabbitMQ message whose predecessor with the same key is returned',
   ['rabbitmq'],
   ({ rabbitmq }) => {
     it.each(['quorum', 'classic'] as const)(
-      'is accepted behind that one, from a %s queue with a single active consumer',
+      'is accepted after that predecessor, from a %s queue with a single active consumer',
       async (kind) => {
         await using resources = new AsyncDisposableStack()
         const vhost = resources.use(await rabbitmq.createVhost())
@@ -92,7 +92,7 @@ await describeWithServices(
           () => {
             expect(ingress.counts().returned).toBe(1)
           },
-          { expectation: 'the first to go back' },
+          { expectation: 'the first to be returned' },
         )
         await publish('e')
         proxy.resume()

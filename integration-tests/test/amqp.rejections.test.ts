@@ -9,10 +9,10 @@ import { eventually } from '../services/index.ts'
 const quick = { initialDelayMs: 50, maxDelayMs: 200 } as const
 
 await describeWithServices(
-  'a message that the broker does not take, relayed from an outbox,',
+  'a message that the broker rejects, relayed from an outbox,',
   ['postgres', 'rabbitmq'],
   ({ postgres, rabbitmq }) => {
-    it('waits with its attempts while no queue takes it, and is taken when its queue has appeared', async () => {
+    it('keeps its attempts while it is unroutable, and is published once its queue exists', async () => {
       await using vhost = await rabbitmq.createVhost()
       await using orders = await openOrdersOutbox(postgres)
       await using transport = amqpTransport({ url: vhost.url })
@@ -40,7 +40,7 @@ await describeWithServices(
       await admin.close()
     })
 
-    it('waits alone when its exchange does not exist, and when its exchange vanishes between two publishes', async () => {
+    it('waits without blocking others when its exchange does not exist, or is deleted between two publishes', async () => {
       await using vhost = await rabbitmq.createVhost()
       await using orders = await openOrdersOutbox(postgres)
       await using transport = amqpTransport({
@@ -79,7 +79,7 @@ await describeWithServices(
       expect(await orders.allStand(name('vanishing'))).toEqual(['succeeded'])
       await channel.deleteExchange(name('vanishing'))
       await fill()
-      // The broker closes the channel over the exchange that is gone; whatever else was open there goes out again.
+      // The broker closes the channel because the exchange is gone; other unconfirmed publishes on it are sent again.
       expect(await relay.processPending()).toMatchObject({ leased: 90, succeeded: 30 })
       expect(await orders.allStand(name('good'))).toEqual(['succeeded'])
       expect(await orders.allStand(name('vanishing'))).toEqual(['succeeded', 'awaiting 0'])

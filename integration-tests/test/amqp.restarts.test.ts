@@ -20,7 +20,7 @@ await describeWithServices(
   'an outbox that relays to a broker',
   ['postgres', 'startRabbitNode'],
   ({ postgres, startRabbitNode }) => {
-    it(`which is restarted ${String(restarts)} times loses none of ${String(messages)} messages, and repeats only what was open`, async () => {
+    it(`which is restarted ${String(restarts)} times loses none of ${String(messages)} messages, and duplicates only those in flight`, async () => {
       const random = seededRandom(printedSeed('broker restarts'))
       await using resources = new AsyncDisposableStack()
       const node = resources.use(await startRabbitNode())
@@ -42,8 +42,8 @@ await describeWithServices(
       const { transport } = watched
       resources.defer(() => transport.close())
       await transport.probe('orders')
-      // A node that is killed forgets what was declared a moment before, and a quorum queue that is half remembered
-      // answers nobody for a minute: an orderly stop writes all of it down.
+      // A killed node loses recent declarations, and a partly persisted quorum queue is unresponsive for a minute. A
+      // clean stop persists all of them.
       await node.stop()
       await node.start()
       await eventually(() => transport.probe('orders'), { expectation: 'the node to be back' })
@@ -95,7 +95,7 @@ await describeWithServices(
             expect(watched.confirmed).toBeGreaterThan(confirmed)
             expect(watched.subscription?.state).toBe('consuming')
           },
-          { expectation: 'both sides to go on', timeoutMs: 60_000 },
+          { expectation: 'both sides to continue', timeoutMs: 60_000 },
         )
       }
       const duplicates = (): number =>
@@ -127,8 +127,8 @@ await describeWithServices(
         )
       }
       process.stderr.write(`${String(messages)} messages: 0 lost, ${String(duplicates())} delivered twice\n`)
-      // An acknowledgement has no answer, so what left here may not have arrived: the broker counts by its prefetch. One
-      // that is killed on a busy machine may also forget what it took and had answered with further deliveries already.
+      // Acks are not confirmed, so a sent ack may not have arrived: the bound is the broker's prefetch. A broker killed
+      // on a busy machine may also lose acks for which it had already sent further deliveries.
       for (const { redelivered } of outages.filter(({ orderly }) => orderly))
         expect(redelivered).toBeLessThanOrEqual(prefetch)
       expect(duplicates()).toBeLessThanOrEqual(watched.unanswered + watched.redelivered)

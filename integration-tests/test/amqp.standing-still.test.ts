@@ -19,7 +19,7 @@ await describeWithServices(
       ['quorum', 'stops'],
       ['classic', 'stops'],
     ] as const)(
-      'the second accepts nothing before what the first holds (%s queue), when the first %s',
+      'the second accepts nothing ahead of the messages that the first holds (%s queue), when the first %s',
       async (kind, what) => {
         await using resources = new AsyncDisposableStack()
         const vhost = resources.use(await rabbitmq.createVhost())
@@ -82,7 +82,7 @@ await describeWithServices(
         await publish('a', 'b')
         await eventually(
           () => {
-            // What comes while it stands still waits unseen.
+            // Deliveries that arrive while it is paused are buffered and not counted.
             expect(first.counts().deliveries).toBeGreaterThan(stops ? 1 : 0)
             expect(first.pausedBy).toEqual(stops ? [] : ['store'])
           },
@@ -107,7 +107,7 @@ await describeWithServices(
             expect(written).toEqual(['a', 'b', 'c', 'd', 'e'])
             expect(second.counts().acked).toBe(stops ? 3 : 1)
           },
-          { expectation: 'the second one to go on' },
+          { expectation: 'the second one to continue' },
         )
       },
     )

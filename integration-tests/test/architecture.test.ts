@@ -17,7 +17,7 @@ function packageOf(name: string): PackageModel {
 
 const standing = findViolations(real, architectureRules)
 
-/** What a change of one of the real packages adds to the violations that stand. */
+/** The new violations that a change to one of the real packages causes. */
 function violationsWith(name: string, change: Partial<PackageModel>): readonly string[] {
   const changed = { ...packageOf(name), ...change }
   const found = findViolations([...real.filter((one) => one.name !== name), changed], architectureRules)
@@ -29,7 +29,7 @@ function violationsOfSource(name: string, text: string, path = 'src/planted.ts')
   return violationsWith(name, path.startsWith('test/') ? { tests: [planted] } : { sources: [planted] })
 }
 
-test('the packages keep the architecture', () => {
+test('the packages follow the architecture rules', () => {
   expect(real.length).toBeGreaterThan(0)
   expect(standing).toEqual([])
 })
@@ -61,7 +61,7 @@ describe('the check of dependencies refuses', () => {
     )
   })
 
-  test('what comes along through another package', () => {
+  test('a transitive dependency through another package', () => {
     const change = { dependencies: ['@litebus/core', '@litebus/storage-memory'] }
     expect(violationsWith('@litebus/processing', change)).toContainEqual(
       expect.stringContaining(

@@ -22,7 +22,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
     ['migration', [/migrate first/]],
     ['database and broker', [/PostgreSQL/, /AMQP|broker/]],
   ])(
-    'misses its %s: one line for each, and it works when they come',
+    'lacks its %s: logs one line for each, and works once they exist',
     async (missing, expected) => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
@@ -37,7 +37,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
       await using bus = createBus({
         storage,
         migrate: isCutOff,
-        // Retention begins at once, and meets what is missing as well.
+        // Retention starts at once, and runs into the missing resource too.
         worker: { random: () => 0 },
         transport: amqpTransport({
           url: toBroker.through(vhost.url),
@@ -86,7 +86,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
     ['database', /PostgreSQL/, 'store is unavailable: intake is paused, deliveries are held'],
     ['broker', /AMQP|broker/, 'destination is unavailable: its messages wait'],
   ])(
-    'misses its %s while a message waits: still one line',
+    'lacks its %s while a message waits: still logs one line',
     async (missing, expected, consequence) => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()

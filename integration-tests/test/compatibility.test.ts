@@ -22,7 +22,7 @@ import { createExampleProject, type ExampleProject } from '../readmes/example-pr
 const first = fileURLToPath(new URL('../compatibility/first', import.meta.url))
 const programs = readdirSync(`${first}/programs`).map((file) => file.replace(/\.ts$/u, ''))
 
-/** Compiles only because the compiler refuses what a broken API would lead to. */
+/** Compiles only if the compiler detects each of these breaking changes. */
 const brokenApi = `
 import * as Now from '@litebus/core'
 // @ts-expect-error: an option that is not there any more
@@ -48,7 +48,7 @@ afterAll(async () => {
 })
 
 describe('programs of the first READMEs', () => {
-  it('still have strict types, and so has every use of what the packages offered', async () => {
+  it('still type-check strictly, as does every use of the first API', async () => {
     await expect(project.check()).resolves.toBeUndefined()
   }, 150_000)
 
@@ -67,7 +67,7 @@ const renamed: Readonly<Record<string, string>> = {
     'suspects: costs every other message of a batch at most two attempts when one ends its process again and again',
 }
 
-/** The cases of a suite that there were then. */
+/** The cases that a suite had in the first version. */
 function casesOf(suite: BoundSuite, titles: readonly string[]): BoundSuite {
   const known = new Set(titles.map((title) => renamed[title] ?? title))
   const missing = [...known].filter((title) => !suite.cases.some((one) => one.title === title))

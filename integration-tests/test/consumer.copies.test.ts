@@ -15,7 +15,7 @@ const hops: readonly [string, 'again' | 'dead', () => HandlerReturn, string][] =
 
 await describeTransports('the copies of a consumer', ({ profile, withPath }) => {
   it.each(hops)(
-    '%s is in its place at the broker before its original is acknowledged',
+    '%s is stored at the broker before its original is acknowledged',
     (_name, place, handle, as) =>
       withPath(async (path) => {
         let accepted = 0
@@ -25,7 +25,8 @@ await describeTransports('the copies of a consumer', ({ profile, withPath }) => 
             withDeliveries(transport, (delivery) => ({
               ...delivery,
               async accept() {
-                // Held here, an original that is acknowledged first would wait for its copy in vain.
+                // The accept blocks here, so this wait times out if the original is acknowledged before its copy is
+                // published.
                 await eventually(
                   async () => {
                     expect(await path.fixture.count(subject[place].source)).toBe(1)
@@ -68,7 +69,7 @@ await describeTransports('the copies of a consumer', ({ profile, withPath }) => 
       expect(seen.slice(1)).toEqual([seen[0], seen[0]])
     }))
 
-  it('that were parked begin with their first attempt when somebody moves them back', () =>
+  it('that were parked restart at attempt one when they are moved back', () =>
     withPath(async (path) => {
       const attempts: number[] = []
       const again = await path.fixture.createDestination('plain')
@@ -95,7 +96,7 @@ await describeTransports('the copies of a consumer', ({ profile, withPath }) => 
     }))
 
   if (profile.kinds.deadLetter?.nativeDeadLetter !== true) return
-  it('are not needed where the broker parks, which leaves a line with category and code', () =>
+  it('are not needed where the broker dead-letters natively, which is logged with category and code', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, {
         source: 'deadLetter',

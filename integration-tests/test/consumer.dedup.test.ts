@@ -59,7 +59,7 @@ await describeTransports('a consumer that deduplicates', ({ withPath }) => {
       }
     }))
 
-  it('holds a duplicate while the first one is at work, spends no attempt on it, and accepts it then', () =>
+  it('holds a duplicate while the original is being handled, spends no attempt on it, and then accepts it', () =>
     withPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const { runs, handle } = counting(() => end)
@@ -77,7 +77,7 @@ await describeTransports('a consumer that deduplicates', ({ withPath }) => {
           expect(subject.consumer.counts()).toMatchObject({ deliveries: 2, inFlight: 2 })
           expect(runs()).toBe(1)
         },
-        { expectation: 'one at work and one held' },
+        { expectation: 'one being handled and one held' },
       )
       resolve(undefined)
       await expectTerminals(path, subject, { deliveries: 2, acked: 2 })
@@ -86,7 +86,7 @@ await describeTransports('a consumer that deduplicates', ({ withPath }) => {
       expect(await path.fixture.count(subject.again.source)).toBe(0)
     }))
 
-  it('runs a duplicate of what failed, since nothing was done', () =>
+  it('handles a duplicate of a failed message, since nothing was completed', () =>
     withPath(async (path) => {
       let refuses = true
       const { runs, handle } = counting(() => (refuses ? reject({ code: 'NO' }) : undefined))
@@ -122,7 +122,7 @@ await describeTransports('a consumer that deduplicates', ({ withPath }) => {
       expect(rows.map(({ id }) => id)).toEqual(['a', 'b'])
     }))
 
-  it('stands still while its store is out of reach, parks nothing, spends nothing, and goes on by itself', () =>
+  it('pauses while its store is unreachable, parks nothing, spends no attempt, and resumes automatically', () =>
     withPath(async (path) => {
       const { storage, proxy } = await openFragileStore(path)
       const { runs, handle } = counting()
@@ -137,7 +137,7 @@ await describeTransports('a consumer that deduplicates', ({ withPath }) => {
         () => {
           expect(subject.consumer.pausedBy).toEqual(['store'])
         },
-        { expectation: 'intake to stand still' },
+        { expectation: 'intake to pause' },
       )
       expect(runs()).toBe(1)
       proxy.accept()

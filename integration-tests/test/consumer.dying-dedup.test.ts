@@ -8,7 +8,7 @@ import { testedTransports } from '../transports/tested-transports.ts'
 import { ship, type DedupSettings, type DedupStep } from '../workers/dedup-settings.ts'
 import { workerEnvironment } from '../workers/worker-settings.ts'
 
-/** Runs of the next process, and what is there in the end: a plain handler alone may have worked in vain. */
+/** Handler runs in the next process, and total effects: only a non-transactional handler may repeat its effect. */
 const deaths: readonly {
   readonly step: DedupStep
   readonly transactional: boolean

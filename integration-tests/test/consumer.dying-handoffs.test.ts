@@ -11,8 +11,8 @@ import { retryByCopy, type HandoffSettings, type HandoffStep } from '../workers/
 import { workerEnvironment } from '../workers/worker-settings.ts'
 
 /**
- * Copies that may exist in the end: two only where the confirm was, or may have been, before the death. The next
- * process makes one of them wherever the original was not accepted.
+ * The possible numbers of copies at the end: two only if the copy was, or may have been, confirmed before the crash.
+ * The next process publishes one whenever the original was not accepted.
  */
 const steps: readonly {
   readonly step: HandoffStep
@@ -33,7 +33,7 @@ await describeTransports(
   'a process that dies by SIGKILL in a handoff',
   ({ address, profile, share, withPath }) => {
     const { delayedDelivery, maxDelayMs, deduplication } = profile.kinds.plain
-    // The next process makes the same hop, which a place that deduplicates takes once.
+    // The next process repeats the hop, which a deduplicating destination stores once.
     const copiesOf = ({ copies }: (typeof steps)[number]): readonly number[] => (deduplication ? [1] : copies)
     const cases = hops.flatMap((hop, index) =>
       share(index === 0 ? steps : steps.toReversed()).map((step) => ({
@@ -43,7 +43,7 @@ await describeTransports(
       })),
     )
     it.each(cases)(
-      'by a $hop copy, $step, leaves $copies copies, and the original no more',
+      'by a $hop copy, $step, leaves $copies copies and no original',
       ({ hop, terminal, step, copies, madeNext }) =>
         withPath(async (path) => {
           const { target, order } = await openSource(path)

@@ -18,7 +18,7 @@ await describeTransports(
   ({ profile, withPath }) => {
     const { limited } = profile.kinds
 
-    it('declares it, and is refused without a dead-letter target unless that is wanted', () =>
+    it('declares it, and is refused without a dead-letter target unless that is explicitly allowed', () =>
       withPath(async (path) => {
         expect(limited?.deliveryLimit).toBe(3)
         // Service Bus has no source without a limit.

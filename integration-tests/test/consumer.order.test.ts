@@ -12,9 +12,9 @@ const ids = Array.from({ length: 12 }, (_, index) => `order-${String(index)}`)
 const attempts = 3
 
 await describeTransports('a consumer that preserves order', ({ profile, withPath }) => {
-  it('lets nothing overtake what fails, with and without keys, and counts its attempts', () =>
+  it('lets no message overtake a failing one, with and without keys, and counts its attempts', () =>
     withPath(async (path) => {
-      /** What each belongs to: a partition where there are any, else what has the same key, or none. */
+      /** The lane of each message: its partition if there are partitions, else its key or the lack of one. */
       const lanes = new Map<string, string>()
       const runs: { readonly id: string; readonly attempt: number }[] = []
       const subject = await openConsumer(path, {

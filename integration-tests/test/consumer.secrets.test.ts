@@ -151,7 +151,7 @@ await describeTransports('a secret in errors, headers and bodies', ({ withPath }
     }))
 })
 
-/** What a plant throws. */
+/** The error that a function with a planted secret throws, or the value it returns. */
 async function failureOf(plant: (() => HandlerReturn) | undefined): Promise<unknown> {
   try {
     return await plant?.()

@@ -58,7 +58,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
       expect(copy).toMatchObject({ 'msg.retry-attempt': '3', 'msg.failure-code': 'LATER' })
     }))
 
-  it('parks what is permanent at once, with reserved headers and nothing of the error', () =>
+  it('parks a permanent failure at once, with reserved headers and no error text', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, {
         handle: ({ id }) => {
@@ -87,7 +87,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
       expect(JSON.stringify(textHeaders(copy)) + subject.text()).not.toContain('hunter2')
     }))
 
-  it('never settles the original away while its copy cannot be routed', () =>
+  it('never removes the original while its copy cannot be routed', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, { handle: () => reject({ code: 'NO' }), holdLimitMs: 60_000 })
       await path.fixture.deleteSource(subject.dead.source)
@@ -97,7 +97,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
         () => {
           expect(subject.consumer.state).toBe('paused')
         },
-        { expectation: 'intake to stand still' },
+        { expectation: 'intake to pause' },
       )
       const report = await subject.consumer.stop({ budgetMs: 5000, graceMs: 500 })
       expect(report.settlements).toMatchObject({
@@ -132,7 +132,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
       expect(hops).toHaveLength(2)
       expect(new Set(hops).size).toBe(1)
       expect(hops[0]).toBeDefined()
-      // Both publishes reached the broker: a copy too many is the price of losing none.
+      // Both publishes reached the broker: a duplicate is accepted so that nothing is lost.
       const copies = profile.kinds.plain.deduplication ? 1 : 2
       expect(await readAll(path, subject.dead, copies)).toHaveLength(copies)
     }))
@@ -196,9 +196,9 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
   /** More than the transports of the matrix publish, and less than their brokers hold. */
   const unpublishable = Buffer.alloc(profile.kinds.plain.maxMessageBytes + 1000, 0x20)
 
-  // A log keeps the record itself, so that a reference to it is copy enough there.
+  // A log-based broker retains the record, so a reference to it serves as the copy.
   if (profile.kinds.plain.perMessageAck) {
-    it('holds what is too large for any copy, stops intake and says why, gives it back once, and takes nothing more', () =>
+    it('holds a message too large to copy, pauses intake with the reason, returns it once, and consumes nothing more', () =>
       withPath(async (path) => {
         const subject = await openConsumer(path, { maxMessageBytes: 0, holdLimitMs: 1500 })
         await subject.put({ messageId: 'large', body: unpublishable })
@@ -207,7 +207,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
           () => {
             expect(subject.consumer.pausedBy).toEqual(['handoff'])
           },
-          { expectation: 'intake to stand still', intervalMs: 5 },
+          { expectation: 'intake to pause', intervalMs: 5 },
         )
         expect(subject.text()).toMatch(/handoff failed.*MESSAGE_TOO_LARGE/u)
         await eventually(
@@ -216,7 +216,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
             expect(subject.consumer.state).toBe('suspended')
             expect(await path.fixture.count(subject.target.source)).toBe(1)
           },
-          { expectation: 'the original to go back' },
+          { expectation: 'the original to be returned' },
         )
         expect(subject.text()).toContain('raise the size limit of the destination')
         await subject.consumer.stop({ budgetMs: 5000 })
@@ -226,7 +226,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
   }
 
   if (profile.kinds.deadLetter === undefined) return
-  it('leaves what is too large for any copy to the dead-letter place of its source', () =>
+  it('discards a message too large to copy, so that its source dead-letters it', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, { source: 'deadLetter', maxMessageBytes: 0 })
       await subject.put({ messageId: 'large', body: unpublishable })

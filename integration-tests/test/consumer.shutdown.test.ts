@@ -13,7 +13,7 @@ const lostConfirm: PublishOutcome = {
 }
 
 await describeTransports('stopping a consumer', ({ withPath }) => {
-  it('that is idle is graceful, and leaves to the next one what comes afterwards', () =>
+  it('that is idle is graceful, and leaves later messages to the next consumer', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path)
       await subject.consumer.start()
@@ -53,7 +53,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       await expectRedelivered(path, subject, ['b'])
     }))
 
-  it('finishes what was pushed ahead while there is time, or gives it back, and loses none of it', () =>
+  it('handles prefetched messages while there is time, or returns them, and loses none', () =>
     withPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const handled: string[] = []
@@ -81,7 +81,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       )
     }))
 
-  it('gives back what was pushed ahead behind a handler that does not end, unhandled', () =>
+  it('returns prefetched messages unhandled when they wait behind a stuck handler', () =>
     withPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const handled: string[] = []
@@ -104,7 +104,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       resolve(undefined)
     }))
 
-  it('tells a handler that does not end, takes its end for no failure, and reports it as forced', () =>
+  it('aborts a handler that does not finish, does not count that as a failure, and reports a forced stop', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, {
         handle: (_order, { signal }) =>
@@ -130,7 +130,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       await expectRedelivered(path, subject, ['a'])
     }))
 
-  it('leaves a stuck handler behind at the deadline, revokes its authority, and names what is unresolved', () =>
+  it('abandons a stuck handler at the deadline, revokes its right to settle, and lists the unresolved deliveries', () =>
     withPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const late: Promise<SettlementResult>[] = []
@@ -158,7 +158,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       })
       expectSound(report, 500)
       expect(await subject.consumer.stop({ budgetMs: 1 })).toBe(report)
-      // The handler ends after all: what it wants to settle reaches the broker no more.
+      // The handler finishes late: its settlement no longer reaches the broker.
       resolve(undefined)
       await eventually(
         () => {
@@ -206,7 +206,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       expect(await path.fixture.count(subject.dead.source)).toBe(1)
     }))
 
-  it('leaves the original of a handoff that may have been taken to redelivery', () =>
+  it('leaves the original to redelivery when the outcome of its handoff is unknown', () =>
     withPath(async (path) => {
       const subject = await openConsumer(path, {
         handle: () => reject({ code: 'NO' }),
@@ -222,7 +222,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
         () => {
           expect(subject.consumer.pausedBy).toEqual(['handoff'])
         },
-        { expectation: 'intake to stand still' },
+        { expectation: 'intake to pause' },
       )
       const report = await subject.consumer.stop({ budgetMs: 3000, graceMs: 300 })
       expect(report).toMatchObject({

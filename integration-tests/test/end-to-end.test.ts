@@ -13,7 +13,7 @@ const orders = process.env['LITEBUS_LONG'] === '1' ? 200 : 80
 const traceparent = (index: number): string =>
   `00-0af7651916cd43dd8448eb211c80${index.toString(16).padStart(4, '0')}-b7ad6b7169203331-01`
 
-/** Publishes every message twice, as a relay does that did not hear the confirm of the first publish. */
+/** Publishes every message twice, like a relay that missed the confirm of the first publish. */
 function publishingTwice(transport: Transport): Transport {
   return {
     ...transport,
@@ -26,7 +26,7 @@ function publishingTwice(transport: Transport): Transport {
   }
 }
 
-/** Loses the answers of the first settles, as a connection does that breaks after a publish. */
+/** Loses the responses to the first settles, like a connection that breaks after a publish. */
 function losingSettles(store: MessageStore<PostgresTransaction>): MessageStore<PostgresTransaction> {
   let lost = 0
   return {
@@ -64,7 +64,7 @@ await describeTransports(
   'outbox to broker to ingress to inbox to handler, in two services',
   ({ withPath, profile }) => {
     it(
-      'runs each handler once a logical send, whatever is published or delivered twice, with trace and correlation intact',
+      'runs each handler once per logical send, despite duplicate publishes and deliveries, with trace and correlation intact',
       () =>
         withPath(async (path) => {
           const { pool, scope, fixture, storage } = path
@@ -130,7 +130,7 @@ await describeTransports(
               const leastEach = profile.kinds.plain.deduplication ? 1 : 2
               expect(deliveries).toBeGreaterThanOrEqual(ids.length * leastEach)
             },
-            { expectation: 'one effect a committed order', timeoutMs: 60_000 },
+            { expectation: 'one effect per committed order', timeoutMs: 60_000 },
           )
           const { rows } = await pool.query<{ order_id: string; correlation: string; trace: string }>(
             'select order_id, correlation, trace from effects',

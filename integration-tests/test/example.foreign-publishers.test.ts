@@ -22,7 +22,7 @@ await describeWithServices(
   'publishers that are not LiteBus',
   ['postgres', 'rabbitmq', 'foreignPublishers'],
   ({ postgres, rabbitmq, foreignPublishers: { pika, amqpTools } }) => {
-    it('are handled when they send id and contract, and otherwise discarded with event 3005 while the service goes on', async () => {
+    it('are handled when they send id and contract, and otherwise discarded with event 3005 while the service keeps running', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
       const queue = `${vhost.prefix}billing.orders`

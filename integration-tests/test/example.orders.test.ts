@@ -89,7 +89,7 @@ await describeWithServices(
         async () => {
           expect(await handled()).toBe(orders)
         },
-        { expectation: 'one invoice an order', timeoutMs: 90_000 },
+        { expectation: 'one invoice per order', timeoutMs: 90_000 },
       )
 
       const storage = cleanup.use(postgresStorage({ pool, schema: 'billing_messages', listen: false }))
@@ -109,7 +109,7 @@ await describeWithServices(
       )
       expect(invoices[0]).toEqual({ n: orders, orders, messages: orders })
 
-      // Every repeated run began again because the first one ended with its process, before it could commit.
+      // Every repeated run is due to a process that died before the first run could commit.
       const { rows: runs } = await pool.query<Run>(
         'select message_id, attempt, began_at from handler_runs order by began_at',
       )
@@ -135,7 +135,7 @@ await describeWithServices(
       expect(await ordersService.terminate()).toBe(0)
     }, 240_000)
 
-    it('answers health requests, refuses what is no order, and ends with 0 on SIGTERM', async () => {
+    it('answers health requests, refuses invalid orders, and exits with 0 on SIGTERM', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
       const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, QUEUE: `${vhost.prefix}billing.orders` }
@@ -186,7 +186,7 @@ await describeWithServices(
       expect(stopped).toEqual(['http', 'relay', 'broker', 'database'])
     }, 60_000)
 
-    it('is not ready while its loops cannot do their work, and says which', async () => {
+    it('is not ready while its loops cannot do their work, and names those loops', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
       const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, QUEUE: `${vhost.prefix}billing.orders` }

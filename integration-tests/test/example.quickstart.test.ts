@@ -29,7 +29,7 @@ function startQuickstart(...args: readonly string[]): Quickstart {
   return { child, output: () => output, ended }
 }
 
-/** Processes that run a worker of the quickstart, by the list of the system; elsewhere nothing can be said. */
+/** The quickstart's worker processes, found in /proc; empty on systems without it. */
 async function workers(): Promise<readonly string[]> {
   const ids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name))
   const commands = await Promise.all(ids.map((id) => readFile(`/proc/${id}/cmdline`, 'utf8').catch(() => '')))
@@ -38,7 +38,7 @@ async function workers(): Promise<readonly string[]> {
 
 await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], ({ rabbitmq }) => {
   it.each(['memory', 'rabbitmq'])(
-    'shows the main job with everything that goes wrong on the way, over %s, and counts right',
+    'runs the main scenario with all its injected faults, over %s, and reports correct counts',
     async (kind) => {
       await using vhost = await rabbitmq.createVhost()
       const broker = kind === 'memory' ? [] : ['--broker', vhost.url]
@@ -63,7 +63,7 @@ await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], 
     90_000,
   )
 
-  it('ends with 1 and the reason when its broker cannot be used, and shows no password', async () => {
+  it('exits with 1 and the reason when its broker cannot be used, and prints no password', async () => {
     const url = new URL((await rabbitmq.createVhost()).url)
     url.username = 'nobody'
     url.password = 'hunter2'

@@ -42,11 +42,11 @@ const transport = transportMemory.memoryTransport({ broker })
 
 interface Row {
   readonly build: Factory
-  /** What has to be given, each of which is named when it is not. */
+  /** Required options; the error names each one that is missing. */
   readonly needs: readonly string[]
   /** Options that are complete. */
   readonly complete: Readonly<Record<string, unknown>>
-  /** True for building blocks that are handed the options of a whole, so that they leave other names alone. */
+  /** True for components that receive the options of their parent, and so ignore unknown names. */
   readonly open?: boolean
   /** True where nothing has to be given at all. */
   readonly optional?: boolean
@@ -223,14 +223,14 @@ describe.each(rows)('%s', (_name, { build, needs, complete, open = false, option
     expect(faults.length > 0).toBe(!optional)
   })
 
-  it('names an option that does not exist, unless it is handed the options of a whole', () => {
+  it('names an unknown option, unless it receives the options of its parent', () => {
     const unknown = expect.stringMatching(
       /^expected no option lease_ms(?:, there are: |: did you mean leaseMs)/,
     )
     expect(faultsOf(build, { ...complete, lease_ms: 1 })).toEqual(open ? [] : [unknown])
   })
 
-  it('takes an option given as undefined for one that is left out', () => {
+  it('treats an undefined option as omitted', () => {
     const left = Object.fromEntries(needs.map((name) => [name, undefined]))
     expect(faultsOf(build, { ...complete, ...left })).toHaveLength(needs.length)
   })

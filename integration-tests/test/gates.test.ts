@@ -51,7 +51,7 @@ describe('the runner of the gates', () => {
     expect(describeResult(result)).toMatch(/^FAILED {2}fail .* s\n(?: {4}(?:seen|why)\n){2}$/)
   })
 
-  test('shows of a gate that passed only what was not run', async () => {
+  test('shows only the NOT RUN lines of a gate that passed', async () => {
     const [result] = await run(
       gate('pass', 'console.log("fine"); console.error("NOT RUN: Kafka: set KAFKA_URL")'),
     )
@@ -59,7 +59,7 @@ describe('the runner of the gates', () => {
     expect(describeResult(result)).toMatch(/^passed {2}pass .* s\nNOT RUN: Kafka: set KAFKA_URL\n$/)
   })
 
-  test('counts a gate as failed whose need failed, without running it', async () => {
+  test('fails a gate without running it when its prerequisite failed', async () => {
     const results = await run(fail, { ...pass, needs: ['fail'] })
     expect(results[1]).toMatchObject({ passed: 0, failed: 1, output: 'not run, because it needs: fail\n' })
   })
@@ -93,7 +93,7 @@ describe('the runner of the gates', () => {
     ['a failure outside of tests', { ...none, numPassedTests: 7 }, 1, '7 passed, 1 failed'],
     ['no test at all', none, 0, '0 passed, 1 failed'],
     ['no result at all', undefined, 0, '0 passed, 1 failed'],
-  ])('counts of Jest %s', async (...[title, results, code, summary]) => {
+  ])('counts Jest results: %s', async (...[title, results, code, summary]) => {
     const jestResults = join(folder, `${title}.json`)
     if (results !== undefined) await writeFile(jestResults, JSON.stringify(results))
     expect(summarize(await run(gate('jest', `process.exit(${String(code)})`, { jestResults })))).toBe(summary)

@@ -28,11 +28,11 @@ interface Watched extends OpenIngress {
   readonly mostHeld: () => number
 }
 
-/** An ingress that looks at its backlog often, in front of more messages than it may take. */
+/** An ingress that checks its backlog often, on a source with more messages than the backlog limit. */
 async function openWatched(path: MessagePath): Promise<Watched> {
   let held = 0
   let mostHeld = 0
-  // Writes wait for a look that is under way: a slow one would let in any number of them.
+  // Writes wait for a running backlog check; otherwise a slow check would let in any number of them.
   let looking: Promise<unknown> = Promise.resolve()
   const look = <T>(answer: Promise<T>): Promise<T> => {
     looking = answer.catch(() => undefined)
@@ -82,7 +82,7 @@ function openWorker(
 }
 
 await describeTransports('back-pressure of ingress', ({ withPath }) => {
-  it('stops intake above high, holds it still, and goes on below low until everything is handled', () =>
+  it('pauses intake above high, stays paused, and resumes below low until everything is handled', () =>
     withPath(async (path) => {
       const subject = await openWatched(path)
       await subject.ingress.start()
@@ -91,7 +91,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
           expect(subject.ingress.pausedBy).toEqual(['backlog'])
           expect(subject.ingress.counts().inFlight).toBe(0)
         },
-        { expectation: 'intake to stand still' },
+        { expectation: 'intake to pause' },
       )
       const stored = subject.ingress.counts().acked
       expect(stored).toBeGreaterThan(high)
@@ -134,7 +134,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
           expect(subject.ingress.counts().inFlight).toBe(0)
           expect(running).toBe(concurrency)
         },
-        { expectation: 'handlers at work and intake standing still' },
+        { expectation: 'running handlers and a paused intake' },
       )
       const { acked, deliveries } = subject.ingress.counts()
       expect(acked).toBeLessThanOrEqual(high + overshoot)
@@ -159,7 +159,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
       )
     }))
 
-  it('holds no more deliveries and bytes than it may while the store never answers, however many wait', () =>
+  it('stays within its delivery and byte limits while the store never responds, however many messages wait', () =>
     withPath(async (path) => {
       const { storage, proxy } = await openFragileStore(path)
       const filler = 'x'.repeat(20_000)
@@ -194,7 +194,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
           expect(subject.ingress.pausedBy).toEqual(['store'])
           expect(held.size).toBe(maxInFlight)
         },
-        { expectation: 'as many held as may be' },
+        { expectation: 'the held deliveries to reach their limit' },
       )
       proxy.resume()
       await eventually(
@@ -221,7 +221,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
         proxy.stall()
       },
     ],
-  ])('stops intake while the store %s, and goes on when its probe is green again', (_name, begin) =>
+  ])('pauses intake while the store %s, and resumes when its probe succeeds again', (_name, begin) =>
     withPath(async (path) => {
       const { storage, proxy } = await openFragileStore(path)
       const subject = await openIngress(path, {
@@ -242,7 +242,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
         () => {
           expect(subject.ingress.pausedBy).toEqual(['backlog'])
         },
-        { expectation: 'intake to stand still with nothing to take in' },
+        { expectation: 'intake to pause with no message waiting' },
       )
       await subject.order('meanwhile')
       proxy.accept()
@@ -252,7 +252,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
           expect(subject.ingress.counts()).toMatchObject({ deliveries: 2, acked: 2, returned: 0 })
           expect(subject.ingress.pausedBy).toEqual([])
         },
-        { expectation: 'intake to go on by itself' },
+        { expectation: 'intake to resume automatically' },
       )
       expect(await path.inboxRows()).toHaveLength(2)
     }),

@@ -55,7 +55,7 @@ async function expectCounts(
 
 await describeTransports('accepting in batches', ({ withPath }) => {
   describe.each(testedStores)('with the $name store', ({ open }) => {
-    it('writes whenever a batch is full, and holds what does not fill one', () =>
+    it('writes each full batch, and holds a partial one', () =>
       withPath(async (path) => {
         const store = open(path)
         const batch = { enabled: true, size: 5, maxWaitMs: never }
@@ -66,7 +66,7 @@ await describeTransports('accepting in batches', ({ withPath }) => {
         expect(await ordersIn(store)).toHaveLength(10)
       }))
 
-    it('writes what does not fill a batch once it has waited long enough', () =>
+    it('writes a partial batch once it has waited long enough', () =>
       withPath(async (path) => {
         const store = open(path)
         const batch = { enabled: true, size: 50, maxWaitMs: 500 }
@@ -77,7 +77,7 @@ await describeTransports('accepting in batches', ({ withPath }) => {
         expect(await ordersIn(store)).toEqual(names(12))
       }))
 
-    it('writes what does not fill a batch when it stops', () =>
+    it('writes a partial batch when it stops', () =>
       withPath(async (path) => {
         const store = open(path)
         const batch = { enabled: true, size: 50, maxWaitMs: never }
@@ -100,7 +100,7 @@ await describeTransports('accepting in batches', ({ withPath }) => {
         )
       }))
 
-    it('loses nothing of 50 to one that the store refuses, and discards that one alone', () =>
+    it('discards only the one of 50 messages that the store refuses, and loses no other', () =>
       withPath(async (path) => {
         const store = open(path)
         const poison = 'order-25'
@@ -174,7 +174,7 @@ await describeTransports('accepting in batches', ({ withPath }) => {
         expect(await ordersIn(store)).toEqual(names(6))
       }))
 
-    it('stops while a flush is under way, and accepts or returns each of it', () =>
+    it('stops during a flush, and accepts or returns each of its deliveries', () =>
       withPath(async (path) => {
         const store = open(path)
         const { promise: end, resolve } = Promise.withResolvers<undefined>()

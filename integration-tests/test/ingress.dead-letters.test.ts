@@ -49,7 +49,7 @@ const unavailable: PublishOutcome = { status: 'unavailable', failure: publishFai
 const ambiguous: PublishOutcome = { status: 'ambiguous', failure: publishFailures.timeout }
 
 await describeTransports('the dead letters of ingress', ({ profile, withPath }) => {
-  it('are confirmed copies with the reserved headers, and nothing leaves its source before', () =>
+  it('are confirmed copies with the reserved headers, and no original is removed before the confirm', () =>
     withPath(async (path) => {
       const { promise: confirm, resolve } = Promise.withResolvers<undefined>()
       const { promise: sent, resolve: send } = Promise.withResolvers<undefined>()
@@ -85,7 +85,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
       expect(await path.inboxRows()).toEqual([])
     }))
 
-  describe('whose place', () => {
+  describe('whose destination', () => {
     interface Trouble {
       readonly name: string
       /** Copies that may be there in the end. */
@@ -117,7 +117,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
       },
     ]
     it.each(troubles)(
-      '$name hold their source and stop intake, which says why and goes on by itself',
+      '$name stay at their source and pause intake, which reports the reason and resumes automatically',
       ({ around, copies }) =>
         withPath(async (path) => {
           let over = false
@@ -132,7 +132,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
             () => {
               expect(subject.ingress.pausedBy).toEqual(['handoff'])
             },
-            { expectation: 'intake to stand still' },
+            { expectation: 'intake to pause' },
           )
           await expect(subject.ingress.probe()).rejects.toThrow('paused by handoff')
           await subject.order('behind')
@@ -150,7 +150,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
     )
   })
 
-  it('that a stop finds without a confirm stay at their source', () =>
+  it('that are unconfirmed at a stop stay at their source', () =>
     withPath(async (path) => {
       const subject = await openParking(path, {
         around: () => (messages) => Promise.resolve(messages.map(() => unavailable)),
@@ -161,7 +161,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
         () => {
           expect(subject.ingress.pausedBy).toEqual(['handoff'])
         },
-        { expectation: 'intake to stand still' },
+        { expectation: 'intake to pause' },
       )
       const report = await subject.ingress.stop({ budgetMs: 10_000 })
       expect(report.settlements).toMatchObject({
@@ -218,7 +218,7 @@ await describeTransports('the dead letters of ingress', ({ profile, withPath }) 
         ])
       }))
 
-    // A log keeps the record itself, so that a reference to it is copy enough there.
+    // A log-based broker retains the record, so a reference to it serves as the copy.
     if (profile.kinds.plain.perMessageAck) {
       it('of the transport itself are discarded, not held and returned for ever', () =>
         withPath(async (path) => {

@@ -11,7 +11,7 @@ import { workerEnvironment } from '../workers/worker-settings.ts'
 
 const orders = Array.from({ length: 20 }, (_, index) => `order-${String(index).padStart(2, '0')}`)
 
-/** Whether the dead process leaves rows, and whether the broker has heard of any of them. */
+/** Whether the dead process leaves rows, and whether the broker received an ack for any of them. */
 const steps: readonly { readonly step: IngressStep; readonly writes: boolean; readonly hears: boolean }[] = [
   { step: 'before the store has anything', writes: false, hears: false },
   { step: 'after the commit, before the broker hears of it', writes: true, hears: false },
@@ -62,7 +62,7 @@ await describeTransports(
             )
             const { deliveries, acked } = next.ingress.counts()
             expect(acked).toBe(deliveries)
-            // What the broker has not heard of comes again, and meets the rows that are there.
+            // Unacknowledged messages are redelivered, and deduplicated against the existing rows.
             expect(deliveries).toBeGreaterThanOrEqual(orders.length - (hears ? left.length : 0))
             expect(deliveries).toBeLessThanOrEqual(orders.length)
           }),

@@ -48,7 +48,7 @@ async function ingestTen(
 }
 
 await describeTransports(
-  'ingress and ten messages of one key, the first of which goes back',
+  'ingress and ten messages of one key, the first of which is returned',
   ({ profile, withPath }) => {
     it('accepts them in their order from an ordered source', () =>
       withPath(async (path) => {
@@ -58,7 +58,7 @@ await describeTransports(
         })
       }))
 
-    it('spends the deliveries of none of them on the way', () =>
+    it('does not exhaust the delivery limit of any of them', () =>
       withPath(async (path) => {
         const source = profile.kinds.limited === undefined ? 'plain' : 'limited'
         const { written, dead } = await ingestTen(path, { source })

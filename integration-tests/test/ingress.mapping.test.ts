@@ -30,7 +30,7 @@ const cases: Readonly<Record<string, readonly [Readonly<Record<string, HeaderVal
 const claims = { 'litebus-idempotency-key': 'key', 'tenant-id': 'tenant' }
 
 await describeTransports('the mapping of headers to rows', ({ withPath }) => {
-  it('reads what any publisher can send, byte for byte, and nothing that it may not decide', () =>
+  it('maps what any publisher may set, byte for byte, and ignores what only a trusted one may', () =>
     withPath(async (path) => {
       const subject = await openIngress(path)
       for (const [messageId, [headers]] of Object.entries(cases)) {
@@ -59,7 +59,7 @@ await describeTransports('the mapping of headers to rows', ({ withPath }) => {
       }
     }))
 
-  it('lets a trusted publisher decide about id, key and tenant', () =>
+  it('lets a trusted publisher set id, key and tenant', () =>
     withPath(async (path) => {
       const subject = await openIngress(path, { trustApplicationHeaders: true })
       const headers = { ...contractHeaders, ...claims, 'litebus-message-id': 'm' }
@@ -78,7 +78,7 @@ await describeTransports('the mapping of headers to rows', ({ withPath }) => {
       expect(rows[0]?.message).toMatchObject({ idempotencyKey: 'key', tenantId: 'tenant' })
     }))
 
-  it('makes a message due when its headers say, the delay before the time, and ignores what cannot be read', () =>
+  it('schedules a message by its headers, prefers the delay to the time, and ignores unreadable values', () =>
     withPath(async (path) => {
       const subject = await openIngress(path)
       const inTwoDays = new Date(Date.now() + 48 * 3600_000).toISOString()

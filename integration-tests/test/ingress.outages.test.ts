@@ -13,7 +13,7 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
   const kind = profile.kinds.limited === undefined ? 'plain' : 'limited'
 
   it.concurrent.each(storeOutages)(
-    'of the kind "$name" loses nothing, dead-letters nothing, redelivers nothing, and goes on by itself in the same subscription',
+    'of the kind "$name" loses nothing, dead-letters nothing, redelivers nothing, and resumes automatically in the same subscription',
     ({ begin }) =>
       withPath(async (path) => {
         const fragile = await openFragileStore(path)
@@ -42,7 +42,7 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
           () => {
             expect(subject.ingress.pausedBy).toContain('store')
           },
-          { expectation: 'intake to stand still' },
+          { expectation: 'intake to pause' },
         )
         const before = await membership(subject.target.source)
         await new Promise((resolve) => setTimeout(resolve, outageMs))
@@ -53,7 +53,7 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
           () => {
             expect(subject.ingress.counts()).toMatchObject({ acked: messages, discarded: 0, inFlight: 0 })
           },
-          { expectation: 'intake to go on by itself', timeoutMs: 60_000 },
+          { expectation: 'intake to resume automatically', timeoutMs: 60_000 },
         )
         expect(await membership(subject.target.source)).toEqual(before)
         expect(subscriptions).toBe(1)
@@ -62,7 +62,7 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
         const dead = subject.target.deadLetterSource
         expect(dead === undefined ? 0 : await path.fixture.count(dead)).toBe(0)
         expect(handed.size).toBe(messages)
-        // Held throughout, and given back by nobody: well below the three redeliveries that the limit allows.
+        // Held throughout and never returned: well below the three redeliveries that the limit allows.
         // The counts tell a return by the ingress from a lock that the broker took back.
         expect({ ...subject.ingress.counts(), mostHanded: Math.max(...handed.values()) }).toMatchObject({
           mostHanded: 1,

@@ -60,7 +60,7 @@ async function expectCounts(
 
 await describeTransports('the policy of ingress', ({ withPath }) => {
   describe('with requeueOnFailure', () => {
-    it('discards every terminal family, bare and in wrappers of one, without a row, and goes on', () =>
+    it('discards on every kind of terminal error, bare or as the only error in a wrapper, writes no row, and continues', () =>
       withPath(async (path) => {
         const subject = await openIngress(path, {
           before: ([id = '']) => {
@@ -82,7 +82,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
         ])
       }))
 
-    it('returns whatever may pass, an aggregate of two included, and accepts it in the end', () =>
+    it('returns a delivery on any possibly transient error, an aggregate of two included, and finally accepts it', () =>
       withPath(async (path) => {
         const failures = new Map<string, number>()
         const subject = await openIngress(path, {
@@ -120,7 +120,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
       expect(await path.inboxRows()).toHaveLength(1)
     }))
 
-  it('never writes what is wrong with the delivery itself, and says what it was', () =>
+  it('never stores an invalid delivery, and reports the reason', () =>
     withPath(async (path) => {
       const subject = await openIngress(path, { maxMessageBytes: 1000 })
       const wrong = [
@@ -161,7 +161,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
     withPath(async (path) => {
       const subject = await openIngress(path, { requeueOnFailure: false, maxInFlightMessages: 10 })
       const { perMessageAck } = subject.transport.capabilitiesOf(subject.target.source)
-      // More than are held at a time; where a settlement is a place, those would be in the way of everything behind them.
+      // More than the in-flight limit, except where settling commits an offset: there they would block all later ones.
       const early = Array.from({ length: perMessageAck ? 25 : 5 }, (_, index) => `newer-${String(index)}`)
       const headers = { ...contractHeaders, 'litebus-contract-version': '2' }
       for (const messageId of early) await subject.put({ messageId, headers })
@@ -177,7 +177,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
       expect(subject.about(3005)).toEqual([])
       await eventually(
         async () => {
-          // Behind the first of them, a log keeps the valid one too.
+          // A log-based broker also keeps the valid one, since it comes after the first unsettled record.
           const kept = early.length + (perMessageAck ? 0 : 1)
           expect(await path.fixture.count(subject.target.source)).toBe(kept)
         },
@@ -185,7 +185,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
       )
     }))
 
-  it('lets authorization refuse for good, and treats its failures like those of the store', () =>
+  it('lets authorization refuse permanently, and treats its failures like those of the store', () =>
     withPath(async (path) => {
       let asked = 0
       const subject = await openIngress(path, {
@@ -209,7 +209,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
       expect(await path.inboxRows()).toHaveLength(1)
     }))
 
-  it('holds what comes while the inbox is full, until there is room', () =>
+  it('holds deliveries while the inbox is full, until there is room', () =>
     withPath(async (path) => {
       const full = path.scope.use(postgresStorage({ pool: path.pool, maxPendingRows: 1, listen: false }))
       const subject = await openIngress(path, { inboxStore: full.inbox, maxInFlightMessages: 1 })

@@ -5,8 +5,8 @@ import { withDeliveries } from '../transports/altered-transport.ts'
 import { describeTransports } from '../transports/describe-transports.ts'
 
 await describeTransports('the settlement of ingress', ({ profile, withPath }) => {
-  describe('when the broker cannot be told that the inbox has accepted', () => {
-    it('counts and logs 3004, and redelivery meets the row that is there', () =>
+  describe('when the ack to the broker fails after the inbox has accepted', () => {
+    it('counts and logs 3004, and deduplicates the redelivery against the existing row', () =>
       withPath(async (path) => {
         let accepts = 0
         const subject = await openIngress(path, {
@@ -32,7 +32,7 @@ await describeTransports('the settlement of ingress', ({ profile, withPath }) =>
         expect(subject.counted.get('ingress.ack_failed_after_accept') ?? 0).toBe(failures)
       }))
 
-    it('returns the delivery once where nothing was sent, and leaves it to redelivery where that is unknown', () =>
+    it('returns the delivery once if the ack was not sent, and leaves it to redelivery if that is unknown', () =>
       withPath(async (path) => {
         const refused: string[] = []
         const subject = await openIngress(path, {

@@ -13,7 +13,7 @@ import {
 } from '../services/index.ts'
 import { workerEnvironment } from '../workers/worker-settings.ts'
 
-/** A topic, and a way to Kafka on which everything can fall silent without being closed. */
+/** A topic, and a proxy to Kafka whose connections can stall without being closed. */
 async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {
   const space = resources.use(await kafka.createTopics())
   const topic = `${space.prefix}topic`
@@ -23,7 +23,7 @@ async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {
   return { brokers, topic, proxy }
 }
 
-await describeWithServices('connections to Kafka that die without a word', ['kafka'], ({ kafka }) => {
+await describeWithServices('connections to Kafka that die silently', ['kafka'], ({ kafka }) => {
   it('are replaced, for consuming and for publishing', async () => {
     await using resources = new AsyncDisposableStack()
     const { brokers, topic, proxy } = await arrange(kafka, resources)

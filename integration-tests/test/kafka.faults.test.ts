@@ -14,7 +14,7 @@ import {
 } from '../services/index.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-// One node can only come back; of three, one can be missing while its groups move to another.
+// A single node can only be restarted; with three, one can stay down while its groups move to another.
 const nodes = long ? 3 : 1
 const changes = long ? 20 : 5
 const outages = long ? 6 : 3
@@ -30,7 +30,7 @@ await describeWithServices('consumers of a Kafka group', ['startKafkaCluster'], 
     await cluster[Symbol.asyncDispose]()
   })
 
-  /** A topic on all nodes, somebody who publishes to it, and a crowd that consumes it. */
+  /** A topic on all nodes, with a publisher and a group of consumers. */
   const arrange = async (resources: AsyncDisposableStack, topic: string) => {
     await withKafkaAdmin(cluster.url, (admin) =>
       createKafkaTopic(admin, { topic, numPartitions: 6, replicationFactor: nodes }),
@@ -53,7 +53,7 @@ await describeWithServices('consumers of a Kafka group', ['startKafkaCluster'], 
     return { crowd, load }
   }
 
-  /** What is confirmed and not in the log, and what is in the log and was not handled by anyone, when all is committed. */
+  /** Once all is committed: confirmed messages missing from the log, and records in the log that were never handled. */
   const lostOf = async (topic: string, crowd: ConsumerCrowd, load: Load): Promise<readonly string[]> => {
     await load.stop()
     const log = await readLog(cluster.url, topic)

@@ -13,7 +13,7 @@ const contract = { 'litebus-contract-name': 'orders', 'litebus-contract-version'
 /** Of a sender without message ids. */
 const foreign = (number: number): Message => ({ value: JSON.stringify({ number }), headers: contract })
 
-await describeWithServices('what a Kafka record is known by', ['postgres', 'kafka'], (services) => {
+await describeWithServices('the identity of a Kafka record', ['postgres', 'kafka'], (services) => {
   const open = async (resources: AsyncDisposableStack) => {
     const space = resources.use(await services.kafka.createTopics())
     const { storage } = resources.use(await openOrdersOutbox(services.postgres))
@@ -37,7 +37,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
       },
       makeAgain: async (): Promise<void> => {
         await withKafkaAdmin(url, (admin) => admin.deleteTopics({ topics: [topic] }))
-        await eventually(create, { expectation: 'the topic to be made again' })
+        await eventually(create, { expectation: 'the topic to be recreated' })
       },
       /** As operators do, and as versions before this one did with every commit. */
       commitWithoutMark: (offset: number) =>
@@ -69,7 +69,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     }
   }
 
-  it('tells it from the one at its place in a topic that was deleted and recreated', async () => {
+  it('differs from that of the record at the same offset of a deleted and recreated topic', async () => {
     await using resources = new AsyncDisposableStack()
     const { topic, storage, connect, send, makeAgain, ingest, numbers } = await open(resources)
     const handled: number[] = []
@@ -107,7 +107,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     expect(handled.toSorted((a, b) => a - b)).toEqual([1, 2, 3, 11, 12, 13, 14])
   }, 120_000)
 
-  it('absorbs what a relay publishes twice, without an option', async () => {
+  it('deduplicates what a relay publishes twice, by default', async () => {
     await using resources = new AsyncDisposableStack()
     const { send, ingest, numbers } = await open(resources)
     const own = { ...foreign(7), headers: { ...contract, 'litebus-message-id': 'order-7' } }
@@ -116,7 +116,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     expect(await numbers()).toEqual([7, 8])
   }, 60_000)
 
-  it('absorbs what an earlier version has stored and not committed, and what is read again by hand', async () => {
+  it('deduplicates records that an earlier version stored but did not commit, and those replayed manually', async () => {
     await using resources = new AsyncDisposableStack()
     const { topic, inbox, send, ingest, numbers, commitWithoutMark } = await open(resources)
     const own = { ...foreign(2), headers: { ...contract, 'litebus-message-id': 'order-2' } }
@@ -172,7 +172,7 @@ await describeWithServices('what a Kafka record is known by', ['postgres', 'kafk
     expect(handled).toEqual([2])
   }, 60_000)
 
-  it('lets a running consumer begin anew when its topic is made again, in a log that is longer than the old one was', async () => {
+  it('lets a running consumer start over when its topic is recreated with a longer log than before', async () => {
     await using resources = new AsyncDisposableStack()
     const { topic, url, send, makeAgain } = await open(resources)
     const lines: string[] = []

@@ -33,12 +33,12 @@ await describeWithServices('a publisher to Kafka', ['kafka'], ({ kafka }) => {
     const load = startLoad(transport, topic, { most: messages })
     for (let cut = 0; cut < cuts; cut++) {
       await reached(() => load.confirmed.size, (messages / cuts) * (cut + random() * 0.8))
-      // The request arrives and is stored, and its answer never comes: until then nobody knows.
+      // The request arrives and is stored, but its response never comes, so the outcome is unknown.
       proxy.loseAnswers()
       await new Promise((resolve) => setTimeout(resolve, random() * 20))
       proxy.cut()
       if (cut % 3 !== 0) continue
-      // Every third time it lasts until the client has given up: the next write must not look like its repetition.
+      // Every third outage lasts until the client gives up: the next write must not look like a retry of that request.
       proxy.refuse()
       await reached(() => load.ambiguous, load.ambiguous + 1)
       proxy.accept()

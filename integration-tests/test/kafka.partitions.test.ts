@@ -13,7 +13,7 @@ import {
   type KafkaService,
 } from '../services/index.ts'
 
-// Longer than the session: without heartbeats the group would have given the partitions away.
+// Longer than the session timeout: without heartbeats the group would have reassigned the partitions.
 const sessionTimeoutMs = 6000
 const pauseMs = process.env['LITEBUS_LONG'] === '1' ? 60_000 : sessionTimeoutMs + 1500
 
@@ -50,7 +50,7 @@ function idsOf(deliveries: readonly Delivery[]): string[] {
 }
 
 await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka }) => {
-  it(`stand still for a return of ${String(pauseMs)} ms, in order, while others go on and the member stays in its group`, async () => {
+  it(`pause for a return delayed by ${String(pauseMs)} ms and keep their order, while others continue and the member stays in its group`, async () => {
     await using resources = new AsyncDisposableStack()
     const { space, topic, group, connect, message, lag } = await arrange(kafka, resources, 2)
     const transport = connect()
@@ -85,7 +85,7 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
       () => {
         expect(paused).toHaveLength(1)
       },
-      { expectation: 'the record that goes back' },
+      { expectation: 'the returned record' },
     )
     await transport.publisher.publish([message('b'), message('c')])
     // 'key' and 'other' have different partitions of two.
@@ -95,7 +95,7 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
         () => {
           expect(others).toHaveLength(sent)
         },
-        { expectation: 'the other partition to go on' },
+        { expectation: 'the other partition to continue' },
       )
       await new Promise((resolve) => setTimeout(resolve, 200))
     }
@@ -104,7 +104,7 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
         expect(idsOf(paused)).toEqual(['a', 'a', 'b', 'c'])
         expect(await lag()).toBe(0)
       },
-      { expectation: 'the paused partition to go on' },
+      { expectation: 'the paused partition to resume' },
     )
     expect(resumedAt - returnedAt).toBeGreaterThanOrEqual(pauseMs - 500)
     expect(othersMeanwhile).toBeGreaterThan(0)
@@ -147,7 +147,7 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
     )
   }, 60_000)
 
-  it('are committed over control records and aborted transactions, of which nothing is handed out', async () => {
+  it('are committed past control records and aborted transactions, which are never delivered', async () => {
     await using resources = new AsyncDisposableStack()
     const { space, topic, connect, lag } = await arrange(kafka, resources, 1)
     const producer = kafkaClient(space.url).producer({ transactionalId: topic, maxInFlightRequests: 1 })
@@ -204,7 +204,7 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
   }, 60_000)
 
   it.each([1, 4])(
-    'are refused to a member of a group that consumes another topic, while the others go on: %i of them',
+    'are refused to a member of a group that consumes another topic, while the others continue: %i of them',
     async (count) => {
       await using resources = new AsyncDisposableStack()
       const { space, topic, group, connect, message } = await arrange(kafka, resources, count)

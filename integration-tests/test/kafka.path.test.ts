@@ -35,7 +35,7 @@ await describeWithServices('orders over Kafka', ['postgres', 'kafka'], ({ postgr
         })),
       )
     }
-    // A relay that is cut off before it writes down what it has published publishes it again.
+    // A relay that is cut off before it records a publish repeats that publish.
     const twice = await storage.outbox.query({ limit: 20 })
     await transport.publisher.publish(
       twice.records.map(({ message }) => ({
@@ -105,7 +105,7 @@ await describeWithServices('orders over Kafka', ['postgres', 'kafka'], ({ postgr
     const readme = fileURLToPath(new URL('../../packages/transport-kafka/README.md', import.meta.url))
     const [quickStart] = await readExamples(readme, 'quick-start')
     const project = resources.use(await createExampleProject())
-    // The group of the README may be somebody's: it gets the prefix of this test.
+    // The README's group name may be in use, so it gets the prefix of this test.
     const code = quickStart?.code.replace("'billing'", `'${space.prefix}billing'`) ?? ''
     expect((await readFile(readme, 'utf8')).includes("groupId: 'billing'")).toBe(true)
     await project.add({

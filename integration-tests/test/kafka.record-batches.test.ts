@@ -46,7 +46,7 @@ async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {
 }
 
 await describeWithServices('record batches of a Kafka topic', ['kafka'], ({ kafka }) => {
-  it('are passed over where transactions that overlap were aborted, whatever their keys', async () => {
+  it('are skipped where overlapping transactions were aborted, whatever their keys', async () => {
     await using resources = new AsyncDisposableStack()
     const { topic, texts, subscribe, begin, send } = await arrange(kafka, resources)
     const [first, second] = [await begin('first'), await begin('second')]
@@ -66,7 +66,7 @@ await describeWithServices('record batches of a Kafka topic', ['kafka'], ({ kafk
     expect(texts).toEqual(['last'])
   }, 60_000)
 
-  it('end a subscription aloud where KafkaJS has no codec for them, with what to do', async () => {
+  it('fail the subscription when KafkaJS has no codec for them, with an error that says what to do', async () => {
     await using resources = new AsyncDisposableStack()
     const { texts, failures, subscribe, send } = await arrange(kafka, resources)
     const { CompressionCodecs: codecs, CompressionTypes } = kafkajs

@@ -12,7 +12,7 @@ await describeWithServices(
   'a Kafka topic without enough replicas in sync',
   ['startKafkaCluster'],
   ({ startKafkaCluster }) => {
-    it('keeps the messages of an outbox waiting, spends none of their attempts, and is said to take nothing', async () => {
+    it('keeps the messages of an outbox waiting, spends none of their attempts, and is logged as refusing messages', async () => {
       await using resources = new AsyncDisposableStack()
       const cluster = resources.use(await startKafkaCluster({ nodes: 3 }))
       const topic = 'orders'
@@ -48,7 +48,7 @@ await describeWithServices(
         () => {
           expect(lines).toContain('destination refuses messages: they wait, and no attempt is spent')
         },
-        { expectation: 'the destination to be left alone' },
+        { expectation: 'a log line that the destination refuses messages' },
       )
       await cluster.nodes[1]?.start()
       await eventually(

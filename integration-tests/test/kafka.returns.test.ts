@@ -7,8 +7,8 @@ import { orderPlaced } from '../relay/orders-outbox.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { brokersOf, createKafkaTopic, eventually, withKafkaAdmin } from '../services/index.ts'
 
-await describeWithServices('a Kafka record that always goes back', ['kafka'], ({ kafka }) => {
-  it('holds up its key, and nothing else of its partition', async () => {
+await describeWithServices('a Kafka record that is always returned', ['kafka'], ({ kafka }) => {
+  it('blocks its key, but no other record of its partition', async () => {
     await using resources = new AsyncDisposableStack()
     const space = resources.use(await kafka.createTopics())
     const topic = `${space.prefix}orders`

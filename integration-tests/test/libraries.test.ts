@@ -29,7 +29,7 @@ await describeWithServices('a transaction of', ['postgres'], ({ postgres }) => {
   describe.each(testedLibraries.filter(({ name }) => ['Drizzle on pg', 'Kysely', 'Knex'].includes(name)))(
     '$name that a transactional handler is given',
     ({ open }) => {
-      it('commits with the completion, or takes everything back', async () => {
+      it('commits with the completion, or rolls everything back', async () => {
         await using scope = new AsyncDisposableStack()
         const { url } = scope.use(await postgres.createDatabase())
         const admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
@@ -161,9 +161,9 @@ await describeWithServices('a handler that works through a library', ['postgres'
   })
 
   describe('and does not await completeIn', () => {
-    // The others do not say what became of their transaction, or let its commit overtake the first statement.
+    // The other libraries do not expose the outcome of a transaction, or may commit before the first statement runs.
     it.each(['Drizzle on pg', 'Kysely', 'Knex', 'TypeORM', 'MikroORM'])(
-      'has its message share the fate of its transaction: %s',
+      'has its message completed only if its transaction commits: %s',
       async (name) => {
         const forgetful =
           (then: 'throws' | 'returns'): Handle =>
@@ -185,7 +185,7 @@ await describeWithServices('a handler that works through a library', ['postgres'
     )
 
     it.each(testedLibraries.map(({ name }) => name).filter((name) => /^(Prisma|Sequelize)/u.test(name)))(
-      'is told so where the commit overtakes it: %s',
+      'logs an error if the commit overtakes that call: %s',
       async (name) => {
         const { state, isStored } = await handled(name, ({ completeIn }, library, id) =>
           library.transaction(async (transaction) => {
@@ -200,7 +200,7 @@ await describeWithServices('a handler that works through a library', ['postgres'
   })
 
   it.each(testedLibraries.map(({ name }) => name))(
-    'and meets a database that is read-only has met an outage: %s',
+    'treats a read-only database as an outage: %s',
     async (name) => {
       const { failures } = await handled(name, (_, library) =>
         library.transaction(async (transaction) => {

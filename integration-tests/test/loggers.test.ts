@@ -7,7 +7,7 @@ import { pino } from 'pino'
 
 const orderPlaced = defineContract<object>({ name: 'order-placed', version: 1 })
 
-/** Has a message become a dead letter. */
+/** Makes a message a dead letter. */
 async function failOnce(logger?: Logger): Promise<void> {
   const { inbox: store } = memoryStorage()
   const inbox = createInbox({ store, contracts: [orderPlaced] })
@@ -33,7 +33,7 @@ afterEach(() => {
 })
 
 describe('a dead letter', () => {
-  it('is told on the console by default, in one line and without the text of its error', async () => {
+  it('is logged to the console by default, in one line and without the text of its error', async () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => undefined)
     await failOnce()
     const lines = warn.mock.calls.map((parts) => parts.join(' '))
@@ -46,7 +46,7 @@ describe('a dead letter', () => {
     expect(warn).not.toHaveBeenCalled()
   })
 
-  it('is told to pino as it is, with every field', async () => {
+  it('is logged to a plain pino logger, with every field', async () => {
     const lines: Record<string, unknown>[] = []
     const stream = new Writable({
       write(chunk: Buffer, _, done) {

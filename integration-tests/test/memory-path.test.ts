@@ -35,7 +35,7 @@ interface Path {
 
 interface PathOptions {
   readonly handle?: (order: Order, context: HandlerContext, parts: Path) => Promise<HandlerResult>
-  /** Loses the first settle of the relay, as a connection does that breaks after the publish. */
+  /** Loses the first settle of the relay, like a connection that breaks after the publish. */
   readonly loseFirstSettle?: boolean
 }
 
@@ -121,7 +121,7 @@ describe('outbox to broker to ingress to inbox to handler', () => {
     expect(ingress.counts()).toMatchObject({ deliveries: 1, acked: 1, inFlight: 0 })
   })
 
-  it('absorbs what the relay publishes again after its settle was lost', async () => {
+  it('deduplicates what the relay publishes again after its settle was lost', async () => {
     const { clock, handled, ingress, outbox, relay, storage, worker } = path({ loseFirstSettle: true })
     const { id } = await outbox.enqueue(orderPlaced, { id: '1' })
     await ingress.start()

@@ -67,7 +67,7 @@ describe.each(names)('%s from its tarball', (name) => {
       ...(await broughtBy(consumerOf(name), sdks)),
     ])
     expect((await installedPackages(consumerOf(name))).filter((found) => !allowed.has(found))).toEqual([])
-    // A program carries them, and other packages leave the choice to who installs them.
+    // A program ships with its SDKs; other packages leave the choice to the user.
     const { dependencies, peerDependencies } = packed.get(name) ?? {}
     const declared = Object.keys({ ...dependencies, ...peerDependencies })
     expect(sdks.filter((sdk) => !declared.includes(sdk))).toEqual([])
@@ -86,7 +86,7 @@ describe.each(names)('%s from its tarball', (name) => {
 describe('all packages', () => {
   beforeAll(() => installConsumer({ folder: consumerOf('all'), names, packed }), 120_000)
 
-  test('compile as CommonJS without exports, and run in Jest as it comes', async () => {
+  test('compile as CommonJS without exports, and run in Jest with its default settings', async () => {
     const folder = consumerOf('all')
     await checkClassicTypes(folder, program)
     const { code } = await transform(program, {

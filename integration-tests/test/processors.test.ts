@@ -67,7 +67,7 @@ describe('a terminal settle that is skipped since another owner took the lease',
   })
 })
 
-it('a host that stops waits for the handler at work and for its terminal state', async () => {
+it('a stopping host waits for the running handler and for its terminal state', async () => {
   const clock = manualClock()
   const storage = memoryStorage({ clock })
   const started = Promise.withResolvers<undefined>()

@@ -58,7 +58,7 @@ describe('each runnable block does what its README says', () => {
 
 describe('every README of a package', () => {
   test.each(readmes.map(({ name, file }) => [name, file] as const))(
-    '%s says what it is, how to install it, and shows it at work',
+    '%s says what it is and how to install it, and has an example',
     async (name, file) => {
       const text = await readFile(file, 'utf8')
       expect(text.startsWith(`# @litebus/${name}\n`)).toBe(true)

@@ -10,12 +10,12 @@ const contract = defineContract<{ readonly cause: string }>({ name: 'order-place
 const causes = ['MENDED_A', 'MENDED_B', 'BROKEN_A', 'BROKEN_B']
 const isLong = process.env.LITEBUS_LONG === '1'
 const each = isLong ? 250 : 15
-/** How long each stage waits for letters that come back: all of it where they do not. */
+/** How long each stage watches for dead letters that fail again; it waits the full time if none does. */
 const pace = isLong ? { watchMs: 2000 } : { watchMs: 1000, stages: [1] }
 
 await describeTransports('the dead letters of a broker', ({ withPath }) => {
   it(
-    'are listed by cause, and redriven as far as their cause is mended',
+    'are listed by cause, and redriven where their cause is fixed',
     () =>
       withPath(async (path) => {
         const [orders, dead] = [
@@ -68,7 +68,8 @@ await describeTransports('the dead letters of a broker', ({ withPath }) => {
           principal: 'operator',
           keepsReturned: true,
         })
-        // Time stands while a letter is watched that will fail again, so that it is back in time on a busy machine.
+        // Freeze the clock while watching a dead letter that will fail again, so that it returns in time on a busy
+        // machine.
         let standsAtMs: number | undefined
         const redrive = createRedrive({
           clock: { ...systemClock, monotonic: () => standsAtMs ?? systemClock.monotonic() },
@@ -106,7 +107,7 @@ await describeTransports('the dead letters of a broker', ({ withPath }) => {
           () => {
             expect(new Set(handled).size).toBe(2 * each)
           },
-          { expectation: 'the mended letters to be handled' },
+          { expectation: 'the fixed dead letters to be handled' },
         )
         await consumer.stop()
         const stopped = report.groups.filter(({ stoppedBecause }) => stoppedBecause !== undefined)

@@ -15,12 +15,12 @@ import {
 } from '../services/index.ts'
 import { connectTo, type BrokerAddress } from '../transports/broker-address.ts'
 
-/** No text, so that whoever reads it as one spoils it. */
+/** Binary, so that decoding it as text corrupts it. */
 const body = Buffer.from([0, 255, 128, 10, 13, 34])
 const own = { tenant: 'café', 'x-own': '7' }
 const typed = { ...own, count: 7, share: 0.5, urgent: true, signed: body }
 
-/** Redrives everything that lies in a place, and answers its groups as they were before. */
+/** Redrives all dead letters of a place, and returns their groups from before the redrive. */
 async function redriveAll(
   address: BrokerAddress,
   source: string,
@@ -53,7 +53,7 @@ function nextOf(channel: Channel, queue: string): Promise<GetMessage> {
 }
 
 await describeWithServices('dead letters of other programs', ['rabbitmq'], ({ rabbitmq }) => {
-  it('that began in a queue for delays go back to where they failed, and not to wait there for ever', async () => {
+  it('that began in a delay queue go back to the queue where they failed, instead of waiting forever', async () => {
     await using vhost = await rabbitmq.createVhost()
     const connection = await connectAmqp(vhost.url)
     const channel = await connection.createConfirmChannel()

@@ -23,7 +23,7 @@ const { letters, killedIn, before, batch } = isLong
   : { letters: 5, killedIn: 1, before: 0, batch: 3 }
 const timeoutMs = isLong ? 180_000 : undefined
 
-/** Names of a moment for people and for the worker, and how many letters it leaves of which nobody knows. */
+/** Each kill point: its title, its name for the worker, and how many dead letters it leaves with an unknown outcome. */
 const steps: readonly (readonly [title: string, killedAt: string, unknown: number])[] = [
   ['before it publishes', 'intended', 0],
   ['between a confirmation and the line that says so', 'confirmed', batch],
@@ -53,7 +53,7 @@ await describeTransports(
   'a redrive that is killed',
   ({ withPath, address }) => {
     it.each(steps)(
-      '%s loses nothing, and publishes twice only what it did not know of',
+      '%s loses nothing, and republishes only messages whose outcome was unknown',
       (_, killedAt, unknown) =>
         withPath(async (path) => {
           const { fixture } = path
@@ -86,7 +86,7 @@ await describeTransports(
           expect(await redrive({ ...settings, killedAt, killedIn })).toBe('SIGKILL')
           expect((await audited(redriveAudit, dead.source, 'intended')).size).toBe(before + batch)
           expect(await redrive(settings)).toBe(0)
-          // Some brokers give back what a process held only some time after its end.
+          // Some brokers release the deliveries of a dead process only after a delay.
           for (let round = 0; round < 10 && (await fixture.count(dead.source)) > 0; round += 1)
             expect(await redrive(settings)).toBe(0)
           expect(await fixture.count(dead.source)).toBe(0)
@@ -104,9 +104,9 @@ await describeTransports(
 )
 
 await describeWithServices('a redrive of an inbox that is killed', ['postgres'], ({ postgres }) => {
-  // One statement takes a row off its place and makes it wait again: the other steps are the same here.
+  // One statement moves a row from the dead letters back to the queue, so the other steps do not differ here.
   it.each(isLong ? steps : steps.slice(0, 2))(
-    '%s loses and doubles nothing',
+    '%s loses and duplicates nothing',
     async (...[, killedAt]) => {
       await using database = await postgres.createDatabase()
       await using storage = postgresStorage({ connection: database.url, listen: false, logger: silentLogger })

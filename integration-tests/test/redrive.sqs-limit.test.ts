@@ -5,7 +5,7 @@ import { describeWithServices } from '../services/describe-with-services.ts'
 import { createSqsQueue } from '../services/index.ts'
 
 await describeWithServices('dead letters in a queue of SQS with a redrive policy', ['sqs'], ({ sqs }) => {
-  it('are not looked at, also by a transport that has not asked for the queue yet', async () => {
+  it('are not received for inspection, even by a transport that has not looked up the queue yet', async () => {
     await using further = await arrangeQueue(sqs)
     const { client, name, proxy, transport } = further
     const deadLetterTargetArn = await createSqsQueue(client, { name: `${name}-last` })

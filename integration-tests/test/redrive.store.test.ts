@@ -11,7 +11,7 @@ const causes = ['MENDED_A', 'MENDED_B', 'BROKEN_A', 'BROKEN_B']
 const each = 250
 
 await describeWithServices('the dead letters of PostgreSQL', ['postgres'], ({ postgres }) => {
-  it('are listed by cause, and redriven as far as their cause is mended', async () => {
+  it('are listed by cause, and redriven where their cause is fixed', async () => {
     await using database = await postgres.createDatabase()
     await using storage = postgresStorage({ connection: database.url, logger: silentLogger })
     await storage.schema.migrate()

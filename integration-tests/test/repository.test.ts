@@ -38,7 +38,7 @@ function findForbidden(file: string, text: string): readonly string[] {
 }
 
 describe('the repository', () => {
-  test('contains no paths of a workplace and no hosts of registries', () => {
+  test('contains no local workspace paths and no registry hosts', () => {
     const text = files.map((file) => [file, readFileSync(join(root, file), 'utf8')] as const)
     expect(text.flatMap(([file, content]) => findForbidden(file, content))).toEqual([])
   })
@@ -61,7 +61,7 @@ describe('the repository', () => {
   })
 
   test.each([
-    // Put together here, so that this file may be looked at as well.
+    // Assembled at run time, so that this file passes the check too.
     ['a checkout', ['see ', 'work', 'litebus', 'packages'].join('/')],
     ['a home', ['', 'home', 'someone', 'litebus'].join('/')],
     ['a registry', ['https://registry', 'npmjs', 'org/pg'].join('.')],

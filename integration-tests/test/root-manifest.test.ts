@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-test('the root asks for what the packages ask for, because an install from git reads nothing else', async () => {
+test('the root declares the dependencies of all packages, because an install from git reads nothing else', async () => {
   type Ranges = Record<string, string>
   const read = async (file: string): Promise<{ dependencies?: Ranges; peerDependencies?: Ranges }> =>
     JSON.parse(await readFile(join(root, file), 'utf8')) as object
@@ -15,7 +15,7 @@ test('the root asks for what the packages ask for, because an install from git r
     Object.assign(all.dependencies, dependencies)
     Object.assign(all.peerDependencies, peerDependencies)
   }
-  // What the command line brings is the user's own to install for the others.
+  // The SDKs that the CLI depends on are peers of the other packages, which users install themselves.
   const foreign = Object.entries(all.dependencies).filter(
     ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),
   )

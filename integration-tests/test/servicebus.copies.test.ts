@@ -62,7 +62,7 @@ describe('a duplicate detection that nobody has declared', () => {
   })
 })
 
-test('a dead letter keeps where its answer goes, the session included', async () => {
+test('a dead letter keeps its reply-to address and reply session', async () => {
   await using arranged = await arrange()
   const { server, transport } = arranged
   server.createQueue('dead')

@@ -113,7 +113,7 @@ it(
   outageMs + 90_000,
 )
 
-it('takes a message once whose lock was lost while it was stored', async () => {
+it('stores a message once when its lock was lost during the write', async () => {
   const stored = Promise.withResolvers<undefined>()
   await using arranged = await arrange(() => stored.promise)
   const { server, storage, ingress, handed, warnings } = arranged

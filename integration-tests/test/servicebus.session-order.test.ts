@@ -41,7 +41,7 @@ test('a session keeps its order where a lost link counts no delivery, and anothe
   firstAnswer.reject(new Error('not now'))
   await until({ pending_redelivery: 2 })
 
-  // As an instance does that stops while it handles the first one.
+  // Like an instance that stops while it handles the first message.
   const other = await client.acceptSession('q', 'key')
   for (const later of (await other.receiveMessages(2)).slice(1)) await other.abandonMessage(later)
   await other.close()

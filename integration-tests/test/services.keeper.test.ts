@@ -19,7 +19,7 @@ const testCommand = `
 const startsItsOwn = { ...process.env, DATABASE_URL: '', CI: '', LITEBUS_TEST_LOCAL: '', NODE_OPTIONS: '' }
 
 describe('a test command that is killed', () => {
-  test('takes its servers with it', async () => {
+  test('also ends its servers', async () => {
     const command = spawn(process.execPath, ['--input-type=module', '-e', testCommand], {
       env: startsItsOwn,
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -10,7 +10,7 @@ describe('a command that a service needs', () => {
     expect(timers()).toBe(before)
   })
 
-  it('is ended after its time', async () => {
+  it('is killed after its timeout', async () => {
     await expect(runCommand('sleep', ['30'], { timeoutMs: 50 })).rejects.toThrow('it was ended by SIGKILL')
   })
 })

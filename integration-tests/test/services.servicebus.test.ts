@@ -75,7 +75,7 @@ describe('Service Bus for tests, through the SDK', () => {
     expect(dead).toMatchObject({ messageId: 'failing', deadLetterReason: 'MaxDeliveryCountExceeded' })
   })
 
-  test('keeps the reason of a dead letter by call', async () => {
+  test('keeps the reason of an explicitly dead-lettered message', async () => {
     const queue = createQueue()
     await client.createSender(queue).sendMessages({ body: 'x' })
     const receiver = client.createReceiver(queue, withoutRenewal)
@@ -178,7 +178,7 @@ describe('Service Bus for tests, through the SDK', () => {
     })
   })
 
-  test('asks for the right of each key, and knows what does not exist', async () => {
+  test('enforces the rights of each key, and reports missing entities', async () => {
     const queue = createQueue()
     await using listener = asDisposable(
       new ServiceBusClient(server.connectionString('listener'), { retryOptions }),

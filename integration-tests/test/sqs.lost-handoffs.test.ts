@@ -7,7 +7,7 @@ import { createSqsQueue, eventually } from '../services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../transports/message-path.ts'
 
 await describeWithServices('a consumer of SQS', ['sqs'], ({ sqs }) => {
-  it('goes on after an outage that left a dead letter unanswered and its original visible again', async () => {
+  it('resumes after an outage that left a dead-letter publish unanswered and its original visible again', async () => {
     await using queue = await arrangeQueue(sqs, { options: { visibilityTimeoutMs: 2000 } })
     const { name, proxy, transport, client } = queue
     const dead = `${name}-dead`

@@ -51,7 +51,7 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
           () => {
             expect(subject.ingress.pausedBy).toContain('store')
           },
-          { expectation: 'intake to stand still' },
+          { expectation: 'intake to pause' },
         )
         await new Promise((resolve) => setTimeout(resolve, outageMs))
         await endOutage?.()

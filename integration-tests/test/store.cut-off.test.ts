@@ -8,7 +8,7 @@ import { describeWithServices } from '../services/describe-with-services.ts'
 const placed = defineContract<{ readonly isGood: boolean }>({ name: 'order-placed', version: 1 })
 
 await describeWithServices('a worker that is cut off from PostgreSQL', ['postgres'], ({ postgres }) => {
-  it('reports no outcome as stored whose message another one has taken meanwhile', async () => {
+  it('reports no outcome as stored for a message that another worker has leased meanwhile', async () => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await postgres.createDatabase())
     const direct = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
@@ -42,7 +42,7 @@ await describeWithServices('a worker that is cut off from PostgreSQL', ['postgre
     })
     const pass = worker.processPending()
     await refused.promise
-    // What others do within seconds, long before the leases have expired.
+    // Simulates the takeover that other workers do within seconds, long before the leases expire.
     await direct.query("update litebus.inbox_queue set owner = 'another', generation = generation + 1")
     isCutOff = false
     expect(await pass).toMatchObject({ succeeded: 0, deadLettered: 0, leaseLost: 2 })

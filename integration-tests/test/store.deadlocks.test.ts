@@ -16,7 +16,7 @@ function shuffled<T>(list: readonly T[]): T[] {
     .map(({ value }) => value)
 }
 
-/** Lets the others have a turn, also where a call has nothing to do. */
+/** Yields to the event loop, even when a call has nothing to do. */
 function aTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
@@ -45,7 +45,7 @@ class Held {
 
 await describeWithServices('heartbeats and settles of the same rows', ['postgres'], ({ postgres }) => {
   it(
-    `for ${String(durationMs / 1000)} s do not deadlock, in whatever order they name them`,
+    `for ${String(durationMs / 1000)} s do not deadlock, in whatever order they list the rows`,
     async () => {
       await using scope = new AsyncDisposableStack()
       const database = scope.use(await postgres.createDatabase())
@@ -115,7 +115,7 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
 
       expect(Math.min(counts.renewals, counts.settles, counts.releases)).toBeGreaterThan(durationMs / 1000)
       expect(counts.applied).toBeGreaterThan(counts.settles)
-      // Sessions hand their figures in when they end, at the latest.
+      // Sessions flush their statistics when they end, at the latest.
       await pool.query('select pg_stat_force_next_flush()')
       const { deadlocks, commits } = await eventually(
         async () => {
@@ -128,7 +128,7 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
           expect(figures.commits).toBeGreaterThan(counts.settles)
           return figures
         },
-        { expectation: 'the figures of the server' },
+        { expectation: 'the statistics of the server' },
       )
       expect(deadlocks).toBe(0)
       process.stdout.write(

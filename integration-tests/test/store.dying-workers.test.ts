@@ -84,7 +84,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
   })
 
   it.each([1, 3])(
-    'of %d messages lose those alone: the others of the batch of 500 lose at most two attempts',
+    'because of %d messages lose only those: the others of the batch of 500 lose at most two attempts',
     async (count) => {
       await using scope = new AsyncDisposableStack()
       const { accept, counts, runs, start, storage } = await bench(postgres, scope)
@@ -141,7 +141,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
     90_000,
   )
 
-  it('by SIGTERM finish what runs and give the rest back, which another one takes at once', async () => {
+  it('by SIGTERM finish running handlers and release the other messages, which another worker leases at once', async () => {
     await using scope = new AsyncDisposableStack()
     const { accept, counts, runs, start } = await bench(postgres, scope)
     await accept(...Array.from({ length: 100 }, (): Job['does'] => 'finish'))

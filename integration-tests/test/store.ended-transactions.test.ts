@@ -16,7 +16,7 @@ async function query(transaction: PostgresTransaction, ...texts: readonly string
   for (const text of texts) await transaction.query(text)
 }
 
-/** Handles one message and answers where it stands, with how many effects there are. */
+/** Handles one message and returns its state and the number of effects. */
 async function handled(postgres: PostgresService, work: Work): Promise<readonly unknown[]> {
   await using scope = new AsyncDisposableStack()
   const database = scope.use(await postgres.createDatabase())
@@ -60,17 +60,17 @@ await describeWithServices(
         },
         1,
       ],
-    ])('and %s is parked instead of being taken for success, or run again', async (_, work, effects) => {
+    ])('and %s is parked, and neither counted as a success nor run again', async (_, work, effects) => {
       expect(await handled(postgres, work)).toEqual(['parked', 'INVALID_OPERATION', effects])
     })
 
-    it('is no handler that uses savepoints', async () => {
+    it('is not confused with a handler that uses savepoints', async () => {
       const withSavepoint: Work = (transaction) =>
         query(transaction, 'savepoint a', insert, 'rollback to savepoint a', insert)
       expect(await handled(postgres, withSavepoint)).toEqual(['succeeded', undefined, 1])
     })
 
-    it('is no handler that fails', async () => {
+    it('is not confused with a handler that fails', async () => {
       const failing: Work = async (transaction) => {
         await query(transaction, insert, 'select 1 / 0')
       }

@@ -138,7 +138,7 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
       await client.query('savepoint a')
       const written = write(storage, client)
       await client.query('rollback to savepoint a')
-      // Who does not await the write does not wait before the commit either.
+      // A caller that does not await the write does not wait before the commit either.
       await client.query('commit')
       await Promise.allSettled([written])
       expect(await stored()).toBe(awaited)
@@ -226,7 +226,7 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
       expect(await stored()).toBe(60)
     }))
 
-  it('shares the fate of its transaction also on a client that is only like one of pg', () =>
+  it('commits or rolls back with its transaction also on a client that only resembles that of pg', () =>
     within(true, async ({ client, storage, stored }) => {
       // Takes one statement at a time, and does not tell whether a transaction is open.
       const query = (statement: { readonly text: string }): Promise<unknown> => {

@@ -99,7 +99,7 @@ const outages: readonly {
   },
 ]
 
-/** Lines of one processor about one kind of work: they tell a change, or the same trouble ten seconds later. */
+/** Log lines that repeat the previous line of the same processor and kind of work within ten seconds. */
 function excessLines(lines: readonly LogLine[]): string[] {
   const last = new Map<string, LogLine>()
   return lines.flatMap((line) => {
@@ -113,7 +113,7 @@ function excessLines(lines: readonly LogLine[]): string[] {
 
 await describeWithServices('while the database', ['startPostgresNode'], ({ startPostgresNode }) => {
   it.each(outages)(
-    '$title, producers and processors come through by themselves and nothing is lost',
+    '$title, producers and processors recover automatically and nothing is lost',
     async ({ title, begin }) => {
       await using scope = new AsyncDisposableStack()
       const node = scope.use(await startPostgresNode({ settings: { max_connections: '30' } }))

@@ -69,9 +69,9 @@ await describeWithServices('of two workers with default settings', ['postgres'],
   ]
   const axes = isLong ? (['inbox', 'outbox'] as const) : (['inbox'] as const)
   it.each(axes.flatMap((axis) => ways.map((way) => ({ axis, ...way }))))(
-    `one that is killed leaves its ${String(count)} messages of a second in the $axis to the other, which $how`,
+    `one that is killed leaves its ${String(count)} one-second messages in the $axis to the other, which $how`,
     async ({ axis, over, waitMs }) => {
-      // Where others use the machine, it is at least less than a lease of a minute.
+      // On a shared machine, require only less than the one-minute lease.
       const mostMs = isLong ? waitMs + 1.3 * allMs : 55_000
       await using scope = new AsyncDisposableStack()
       const { store, pool, runs, start } = await bench(postgres, scope)
@@ -90,7 +90,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
       await first.kill()
       const killedAt = performance.now()
       const second = await start('second', { axis, ...over })
-      // A process takes its time to start. What it takes longer than the lease is not time of the recovery.
+      // Process startup beyond the lease duration does not count as recovery time.
       const lateMs = Math.max(0, performance.now() - killedAt - waitMs)
       await eventually(
         async () => {
@@ -101,7 +101,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
           timeoutMs: mostMs + lateMs - (performance.now() - startedAt),
         },
       )
-      // One by one, each of those that the first held would begin at least a second after the one before.
+      // If the first worker's messages ran sequentially, each would start at least a second after the previous one.
       const sideBySide = await pool.query(
         `select 1 from runs a join runs b on a.message_id <> b.message_id
         where a.attempt > 1 and b.attempt > 1 and b.at between a.at and a.at + interval '900 ms'`,

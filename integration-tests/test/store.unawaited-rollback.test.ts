@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { onSources } from '../processes/on-sources.ts'
 import { runCommand } from '../services/run-command.ts'
 
-it('a write that was rolled back before anybody awaited it does not end the process, other faults do', async () => {
+it('a write that is rolled back before it is awaited does not crash the process, but other faults do', async () => {
   const program = (contracts: string): string => `
     import { createBus } from '@litebus/bus'
     import { createOutbox } from '@litebus/outbox'

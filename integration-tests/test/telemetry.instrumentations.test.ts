@@ -11,7 +11,7 @@ const liteBus = [
   'LiteBus.Inbox: send orders > process order-placed',
 ]
 
-/** What the application has asked for, and nothing of what processors do to find work. */
+/** The application's own operations, without the polling of processors. */
 const statements = [
   'pg: POST /orders > pg-pool.connect',
   'pg: POST /orders > pg.query:BEGIN',
@@ -35,7 +35,7 @@ const among = (...names: readonly string[]): readonly TestedTransport[] =>
   testedTransports.filter(({ name }) => names.some((start) => name.startsWith(start)))
 
 await describeTransports(
-  'openTelemetry() beside all instrumentations as they come',
+  'openTelemetry() beside all instrumentations with their defaults',
   (transport) => {
     it('records each message and each statement of the application once, and nothing else', async () => {
       const spans = await recordService(transport, { adapted: true, instrumented: true })
@@ -46,9 +46,9 @@ await describeTransports(
 )
 
 await describeTransports(
-  'one of both alone',
+  'either of the two alone',
   (transport) => {
-    it('openTelemetry() records the way of the message', async () => {
+    it('openTelemetry() records the path of the message', async () => {
       const spans = await recordService(transport, { adapted: true, instrumented: false })
       expect(spans).toEqual([...service, ...liteBus].toSorted())
     }, 180_000)

@@ -3,11 +3,11 @@ import { expect, test } from '@jest/globals'
 import { allInstruments } from '@litebus/core/adapter'
 import { instrumentsPage, instrumentsPageUrl } from '../specification/instruments-page.ts'
 
-test('the reference page of the instruments is that of the catalogue', async () => {
+test('the reference page of the instruments matches the catalogue', async () => {
   expect(await readFile(instrumentsPageUrl, 'utf8')).toBe(await instrumentsPage())
 })
 
-test('no instrument stands in the catalogue twice', () => {
+test('no instrument is in the catalogue twice', () => {
   const names = allInstruments.map(({ name }) => name)
   expect(names).toEqual([...new Set(names)])
 })

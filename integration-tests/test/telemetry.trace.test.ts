@@ -83,7 +83,7 @@ await describeTransports('a trace', ({ withPath }) => {
           expect(handled.toSorted()).toEqual(ids.toSorted())
           expect(sdk.ways().toSorted()).toEqual(expected.map((way) => way.join(' > ')).toSorted())
         },
-        { expectation: 'three spans a request' },
+        { expectation: 'three spans per request' },
       )
       expect(new Set(sdk.spans().map((span) => span.spanContext().traceId)).size).toBe(all.length)
       const senders = sdk.spans().filter((span) => sentOn.includes(span.spanContext().spanId))

@@ -17,7 +17,7 @@ describe('every transport of the repository', () => {
     expect(tests.some((file) => readFileSync(file, 'utf8').includes('transportConformance('))).toBe(true)
   })
 
-  it('is measured, where it has a broker of its own', () => {
+  it('is benchmarked, if it has a broker of its own', () => {
     const measured = readFileSync(join(root, 'benchmarks/src/benchmarks.ts'), 'utf8')
     const remote = testedTransports
       .filter(({ remote }) => remote)

@@ -16,7 +16,9 @@ export interface TransportUnderTest {
   readonly address: () => BrokerAddress
   /** What the broker knows of those who consume a source; see {@link PreparedBroker.membership}. */
   readonly membership: (source: string) => Promise<unknown>
-  /** Of cases that each start a process: all in long mode, else every second one, and the others with the next transport. */
+  /**
+   * Selects among cases that each start a process: all in long mode, else every second one, alternating by transport.
+   */
   readonly share: <T>(cases: readonly T[]) => readonly T[]
   /** Opens a broker and an empty PostgreSQL schema, hands both to `work`, and closes everything afterwards. */
   readonly withPath: (work: (path: MessagePath) => Promise<void>) => Promise<void>

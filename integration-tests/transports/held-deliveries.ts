@@ -12,8 +12,8 @@ export interface HeldDeliveries {
 }
 
 /**
- * A log does not know what is handed out: the suite asks for what waits apart from that, so it is counted here. A lost
- * connection, a rebalance and a stop take what they revoke, by the state that they lead to.
+ * A log-based broker does not track unsettled deliveries, and the suite needs the waiting count without them, so they
+ * are counted here. A lost connection, a rebalance or a stop clears the deliveries it revokes, on the state change.
  */
 export function countHeldDeliveries(
   revokes = (state: SubscriptionState): boolean => state !== 'consuming' && state !== 'paused',
@@ -62,7 +62,7 @@ export function countHeldDeliveries(
                   returnToQueue: (how) => settling(delivery.returnToQueue(how)),
                 })
               } catch (error) {
-                // The transport gives it back itself.
+                // The transport returns the delivery itself.
                 deliveries.delete(delivery)
                 throw error
               }

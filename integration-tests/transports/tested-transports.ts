@@ -19,8 +19,8 @@ export interface PreparedBroker {
   /** Where other processes find it, if they can. */
   readonly address?: BrokerAddress
   /**
-   * What the broker itself knows of those who consume a source, where it can be asked: the same for as long as nobody
-   * came, went, or joined again.
+   * The broker's view of the consumers of a source, where it can be queried. It stays the same until a consumer joins,
+   * leaves or rejoins.
    */
   readonly membership?: (source: string) => Promise<unknown>
 }

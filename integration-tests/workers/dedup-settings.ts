@@ -6,7 +6,7 @@ export type DedupStep =
   | 'after the work of the handler, before its completion'
   | 'after the completion, before the accept'
 
-/** What the worker that deduplicates is told. */
+/** Settings of the deduplicating worker. */
 export interface DedupSettings {
   /** The broker. */
   readonly address: BrokerAddress

@@ -8,13 +8,13 @@ export type HandoffStep =
   | 'after the confirm, before the accept'
   | 'after the accept'
 
-/** What the worker of handoffs is told. */
+/** Settings of the handoff worker. */
 export interface HandoffSettings {
   /** The broker. */
   readonly address: BrokerAddress
   /** Where it consumes from. */
   readonly source: string
-  /** What becomes of what it gets. */
+  /** The outcome of each message it receives. */
   readonly hop: 'retry' | 'deadLetter'
   /** Where its dead letters go. */
   readonly dead: string

@@ -6,7 +6,7 @@ export type IngressStep =
   | 'after the commit, before the broker hears of it'
   | 'after the broker has heard of the first one'
 
-/** What the worker of ingress is told. */
+/** Settings of the ingress worker. */
 export interface IngressSettings {
   /** The broker. */
   readonly address: BrokerAddress

@@ -7,7 +7,7 @@ export interface Job {
 
 export const job = defineContract<Job>({ name: 'job', version: 1 })
 
-/** What a worker is told. */
+/** Settings of a worker. */
 export interface WorkerSettings {
   readonly url: string
   readonly schema: string

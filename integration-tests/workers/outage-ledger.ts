@@ -13,7 +13,7 @@ export interface OutageReport {
   /** Messages that were handled at least once. */
   readonly handled: readonly string[]
   readonly runs: number
-  /** Messages of a key that came before one whose write was confirmed before theirs began. */
+  /** Messages handled ahead of one of the same key whose write was confirmed before their own write began. */
   readonly overtaken: number
   readonly unhandled: readonly string[]
   readonly lines: readonly LogLine[]

@@ -1,12 +1,12 @@
 import type { BrokerAddress } from '../transports/broker-address.ts'
 
-/** What a recorded service is told. */
+/** Settings of a recorded service. */
 export interface RecordedSettings {
   readonly address: BrokerAddress
   readonly destination: string
   readonly source: string
   readonly databaseUrl: string
-  /** Whether it has the instrumentations of OpenTelemetry, as they come. */
+  /** Whether it has the OpenTelemetry instrumentations, with their defaults. */
   readonly instrumented: boolean
   /** Whether LiteBus is handed `openTelemetry()`. */
   readonly adapted: boolean

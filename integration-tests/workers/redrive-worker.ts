@@ -28,7 +28,7 @@ let batch = 0
 const die = (): void => {
   if (batch === killedIn) process.kill(process.pid, 'SIGKILL')
 }
-/** Between an answer of the broker and the line that says so; nobody knows of it afterwards. */
+/** Kill points between the broker's response and its audit record, which leave the outcome unknown. */
 const unwritten: Readonly<Record<string, string>> = { confirmed: 'published', takenOff: 'settled' }
 const audit: RedriveAudit = {
   ...storage.redriveAudit,

@@ -38,7 +38,7 @@ export async function runRecordedService(
   const routing = { resolve: () => ({ destination }) }
   const relay = createOutboxProcessor({ ...looking, store: storage.outbox, transport, routing })
   const worker = createInboxProcessor({ ...looking, store: storage.inbox, handlers: [handler] })
-  /** Processors have looked for work often. */
+  /** Processors have polled many times. */
   const haveLooked = async (): Promise<void> => {
     for (let looks = 0; looks < 20; looks++) await once(pool, 'acquire')
   }
@@ -59,7 +59,7 @@ export async function runRecordedService(
   })
   await handled.promise
   await haveLooked()
-  // The pool has connections that were opened for looks; what comes over them to the application is recorded.
+  // The pool has connections that were opened for polling; the application's queries on them are still recorded.
   const client = await pool.connect()
   await new Promise<void>((resolve) => {
     client.query('delete from handled', () => {

@@ -1,11 +1,11 @@
 const variable = 'LITEBUS_WORKER'
 
-/** What a worker is told, as its environment. */
+/** Encodes the settings of a worker as its environment. */
 export function workerEnvironment(settings: object): NodeJS.ProcessEnv {
   return { PATH: process.env['PATH'], [variable]: JSON.stringify(settings) }
 }
 
-/** What this worker was told, of the type that it was told. */
+/** Reads the settings of this worker, as the type that was encoded. */
 export function workerSettings(): unknown {
   return JSON.parse(process.env[variable] ?? '{}')
 }

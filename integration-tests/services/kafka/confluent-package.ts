@@ -52,7 +52,7 @@ async function build(cache: string, target: string): Promise<void> {
     await writeFile(join(folder, 'package.json'), '{"private":true}')
     const headers = `node-${process.platform}-${process.arch}`
     const packages = [`${name}@${version}`, builder, `${headers}@${process.versions.node}`]
-    // Its own script would fetch what others have built.
+    // Its install script would download a prebuilt binary.
     await runCommand('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', ...packages], {
       cwd: folder,
       timeoutMs: 300_000,
@@ -66,7 +66,7 @@ async function build(cache: string, target: string): Promise<void> {
         env: {
           ...process.env,
           PATH: [await oneJob(folder), dirname(process.execPath), process.env.PATH].join(delimiter),
-          // With what the machine has instead of sources that would be fetched.
+          // Uses the system's libraries instead of downloading their sources.
           CKJS_LINKING: 'dynamic',
           npm_config_nodedir: join(folder, 'node_modules', headers),
         },

@@ -31,7 +31,7 @@ export async function groupMembership(url: string, group: string): Promise<reado
         const code = await errorCodeOf({ host, port, key: heartbeat, fields: [group, generation, memberId] })
         if (code === 0) return { memberId, generation }
         if (code !== illegalGeneration)
-          throw new Error(`expected a group at rest, found error ${String(code)}`)
+          throw new Error(`expected a stable group, found error ${String(code)}`)
       }
       throw new Error(`expected a generation of at most ${String(highestGeneration)}`)
     }),

@@ -6,7 +6,7 @@ export function brokersOf(url: string): string[] {
   return url.replace(/^kafka:\/\//, '').split(',')
 }
 
-/** A client for arranging and looking, apart from those under test. */
+/** A client for setup and inspection, separate from those under test. */
 export function kafkaClient(url: string): Kafka {
   return new Kafka({
     clientId: 'litebus-tests',
@@ -17,7 +17,7 @@ export function kafkaClient(url: string): Kafka {
   })
 }
 
-/** Uses an administrator, and disconnects it however that ends. */
+/** Runs work with an admin client, and always disconnects it. */
 export async function withKafkaAdmin<T>(url: string, use: (admin: Admin) => Promise<T>): Promise<T> {
   const admin = kafkaClient(url).admin({ retry: { retries: 5, initialRetryTime: 50 } })
   await admin.connect()

@@ -17,7 +17,7 @@ export const kafkaDefinition: ServiceDefinition = {
   probe: probeKafka,
   attach: (url) => Promise.resolve(kafkaTopics({ url, end: noEnd })),
   async startContainer() {
-    // Clients are told the address of the broker by the broker, so it has to know its port before it starts.
+    // The broker advertises its address to clients, so it must know its port before it starts.
     const port = await freePort()
     const container = await startContainer({
       image: 'apache/kafka:4.1.1',

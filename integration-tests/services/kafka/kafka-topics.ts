@@ -23,7 +23,7 @@ async function removeAll(url: string, prefix: string): Promise<void> {
     if (topics.length > 0) await admin.deleteTopics({ topics })
     const { groups } = await admin.listGroups()
     const own = groups.map(({ groupId }) => groupId).filter((group) => group.startsWith(prefix))
-    // A group with a member that has not timed out yet stays; it is nobody else's.
+    // A group whose member has not timed out yet cannot be deleted; no other test uses it.
     await Promise.allSettled(own.map((group) => admin.deleteGroups([group])))
   })
 }

@@ -11,7 +11,7 @@ export interface RawRequest {
   readonly fields: readonly (string | number)[]
 }
 
-/** Sends a request, version 0, whose answer is an error code; answers that. */
+/** Sends a version 0 request whose response is an error code, and returns that code. */
 export async function errorCodeOf({ host, port, key, fields }: RawRequest): Promise<number> {
   const parts = fields.map((field) => (typeof field === 'string' ? text(field) : int32(field)))
   const body = Buffer.concat([int16(key), int16(0), int32(1), text('tests'), ...parts])

@@ -13,8 +13,8 @@ export interface KafkaNodeOptions {
   /** Lines of the server's properties by key, such as `{ 'message.max.bytes': '2000000' }`. @defaultValue none */
   readonly settings?: Readonly<Record<string, string>>
   /**
-   * A second way in, of a single node: a port that it listens on, and the one that it tells clients of. With a proxy
-   * between the two, whoever starts from the proxy stays behind it. @defaultValue none
+   * A second listener of a single node: the port it listens on, and the port it advertises. With a proxy between the
+   * two, a client that bootstraps from the proxy keeps using it. @defaultValue none
    */
   readonly proxied?: { readonly port: number; readonly advertised: number }
 }
@@ -43,7 +43,7 @@ export async function startKafkaNode(options: KafkaNodeOptions = {}): Promise<Se
   return { ...node, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() }
 }
 
-/** Starts nodes of the caller's own; what is internal to Kafka has a copy on each of them. */
+/** Starts nodes owned by the caller; Kafka's internal topics have a replica on each. */
 export async function startKafkaCluster({
   nodes,
   settings = {},
@@ -157,10 +157,10 @@ function propertiesOf({
     'transaction.state.log.min.isr': agreeing,
     'share.coordinator.state.topic.replication.factor': copies,
     'share.coordinator.state.topic.min.isr': agreeing,
-    // Members of a test come and go at once, and one that dies is missed soon.
+    // Members join and leave without a rebalance delay, and a dead member is detected quickly.
     'group.initial.rebalance.delay.ms': '0',
     'group.min.session.timeout.ms': '500',
-    // A node that was killed may come back as soon as its earlier life is known to be over.
+    // A killed node can rejoin as soon as its previous session has expired.
     'broker.session.timeout.ms': '6000',
     'broker.heartbeat.interval.ms': '1000',
     'num.network.threads': '2',

@@ -112,7 +112,7 @@ async function describeNode(
   }
 }
 
-/** Resolves when a connection is opened and closed in order. */
+/** Resolves once a connection can be opened and closed cleanly. */
 export async function probeRabbitmq(url: string): Promise<void> {
   const connection = await connect(url, { timeout: 5000 })
   connection.on('error', () => undefined)

@@ -11,7 +11,7 @@ export interface EntityOptions {
   readonly requiresSession?: boolean
   /** How long a message id is remembered; 0 detects no duplicates. @defaultValue 0 */
   readonly duplicateWindowMs?: number
-  /** Locks go on until they expire, although the link that has them is closed or cut. @defaultValue false */
+  /** Locks last until they expire, even if their link is closed or cut. @defaultValue false */
   readonly keepsLocksOfClosedLinks?: boolean
 }
 
@@ -66,7 +66,7 @@ export interface Entity {
   peek(from: number, limit: number): readonly StoredMessage[]
   /** Locks the next message of a session, or of an entity without them. */
   take(owner: object, session?: string): MessageLock | undefined
-  /** Takes the next message for good. */
+  /** Removes and returns the next message. */
   takeAndDelete(session?: string): StoredMessage | undefined
   /** False when the lock was lost. */
   settle(token: string, how: SettlementKind, why?: DeadLetterReason): boolean
@@ -144,7 +144,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       park(stored, { reason: 'MaxDeliveryCountExceeded', description })
     }
   }
-  /** Fires when the time is really over, however often it was put off. */
+  /** Fires at the final deadline, however often it was extended. */
   const expireAt = (
     lock: { readonly lockedUntil: number },
     isHeld: () => boolean,

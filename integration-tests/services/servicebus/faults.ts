@@ -1,4 +1,4 @@
-/** What a server counts, so that tests can tell how often it was bothered. */
+/** Request counters of a server, for tests to check. */
 export interface ServiceBusOperations {
   attaches: number
   /** Attaches to something that does not exist. */
@@ -27,7 +27,7 @@ export interface ServiceBusFaults {
   refuseRenewals: number
   /** The next peeks are refused with these conditions, one each. */
   readonly refusePeeks: string[]
-  /** Links open at this moment are served no more, without a word; new ones are. */
+  /** Links that are open now silently stop being served; new ones work. */
   stalledBefore: number
   /** Attaches to an entity of this name are refused, with this condition. */
   readonly refusedEntities: Map<string, string>

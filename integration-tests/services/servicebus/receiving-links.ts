@@ -69,7 +69,7 @@ export function createReceivingLinks({ faults, operations, later }: ReceivingLin
   }
   const detach = (...senders: readonly Sender[]): void => {
     const ended = senders.flatMap((sender) => links.get(sender) ?? [])
-    // None of them may get what another one leaves.
+    // Remove all links first, so that none receives a message that another one releases.
     for (const link of ended) {
       links.delete(link.sender)
       link.stopListening()

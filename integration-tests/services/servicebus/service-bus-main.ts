@@ -18,6 +18,6 @@ process.on('message', (request: ServiceBusRequest) => {
   act(request)
   answer()
 })
-// Without the process that asks, there is nobody to serve.
+// Exit when the parent process is gone.
 process.on('disconnect', () => process.exit())
 answer()

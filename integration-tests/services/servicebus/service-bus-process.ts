@@ -15,7 +15,7 @@ export interface ServiceBusAnswer {
   readonly operations: ServiceBusOperations
 }
 
-/** A Service Bus in a process of its own, so that its work is not taken for that of its clients. */
+/** A Service Bus in its own process, so that its work is not measured as that of its clients. */
 export interface ServiceBusProcess extends AsyncDisposable {
   readonly connectionString: string
   createQueue(name: string): Promise<void>

@@ -186,13 +186,13 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
   })
   container.on('sender_draining', ({ sender }: { readonly sender: Sender }) => {
     const answerDrain = (): void => {
-      // With no credit left rhea would leave the request without an answer: it gives up one that nobody had.
+      // rhea does not answer a drain request when no credit is left, so give it one credit to drain.
       const link = internalsOf(sender)
       if (link.credit === 0) link.credit = 1
       sender.set_drained(true)
       ;(sender.connection as unknown as { _register(): void })._register()
     }
-    // What there is for the credit goes first.
+    // Send the available messages before answering the drain.
     if (faults.drainDelayMs === 0) setImmediate(answerDrain)
     else setTimeout(answerDrain, faults.drainDelayMs).unref()
   })

@@ -57,7 +57,7 @@ export function refuse(delivery: Delivery, error: unknown): void {
   session.output(frames.disposition({ role: link.is_receiver(), first: id, last: id, state, settled: true }))
 }
 
-/** How many more messages a link may be sent: what is written and has not left yet has its credit already. */
+/** How many more messages may be sent on a link; those written but not yet flushed have already used credit. */
 export function spareCredit(sender: Sender): number {
   const { credit, session } = internalsOf(sender)
   const waiting = session.outgoing.next_delivery_id - session.outgoing.next_pending_delivery

@@ -8,7 +8,7 @@ import {
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
 
-/** Settings for a server of a test: with all of them given, the SDK asks nobody for any. */
+/** Complete client settings for a test server, so that the SDK looks none of them up. */
 export function sqsSettings(endpoint: string): SQSClientConfig {
   return {
     endpoint,

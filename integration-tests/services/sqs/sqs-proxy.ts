@@ -26,8 +26,8 @@ interface SeenRequest {
 }
 
 /**
- * Stands before a server of SQS: refuses what the real service refuses and the servers for tests take, and does harm on
- * demand.
+ * A proxy for an SQS emulator: refuses requests that the real service refuses but emulators accept, and injects faults
+ * on demand.
  */
 export interface SqsProxy extends AsyncDisposable {
   readonly url: string

@@ -7,7 +7,7 @@ export interface SqsAnswer {
   readonly body: JsonObject
 }
 
-/** What the service refuses and one of the servers for tests takes. */
+/** Rejects what the real service refuses but one of the emulators accepts. */
 export interface SqsRules {
   /** Passes a request on without its wrong entries, and answers for those. */
   apply(

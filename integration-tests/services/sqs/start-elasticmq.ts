@@ -10,8 +10,8 @@ import type { SqsServer } from './start-fauxqs.ts'
 const version = '1.6.14'
 
 /**
- * Starts ElasticMQ, a second opinion on what SQS does: unlike the default server it brings several messages of a group in
- * one receive, takes text of any script, and refuses nonsense handles.
+ * Starts ElasticMQ, a second SQS emulator. Unlike the default one it returns several messages of a group in one
+ * receive, accepts text of any script, and refuses malformed receipt handles.
  */
 export async function startElasticMq(): Promise<SqsServer> {
   const { java, classPath } = await mavenJars(`elasticmq-${version}`, [

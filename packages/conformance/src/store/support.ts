@@ -51,7 +51,7 @@ export async function leaseAll(
   const taken: LeasedEnvelope[] = []
   for (let idle = 0, calls = 0; idle < 3; calls += 1) {
     // A store that keeps returning the same messages would make the case loop forever.
-    ok(calls < 500, 'expected leases to come to an end')
+    ok(calls < 500, 'expected lease calls to stop returning messages')
     const { envelopes } = await store.lease(aRequest(over))
     taken.push(...envelopes)
     idle = envelopes.length === 0 ? idle + 1 : 0
@@ -66,7 +66,7 @@ export async function leaseSoon(
   over: Partial<LeaseRequest> = {},
 ): Promise<LeaseBatch> {
   let batch: LeaseBatch | undefined
-  await eventually(fixture, 'a lease brings messages', async () => {
+  await eventually(fixture, 'a lease call returns messages', async () => {
     batch = await store.lease(aRequest(over))
     return batch.envelopes.length > 0
   })
@@ -84,7 +84,7 @@ export async function eventually(
     if (await condition()) return
     await fixture.pass(25)
   }
-  throw new AssertionError({ message: `expected that soon ${what}` })
+  throw new AssertionError({ message: `timed out waiting until ${what}` })
 }
 
 /** Outcomes of one kind for envelopes. */

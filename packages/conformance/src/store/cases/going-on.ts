@@ -73,7 +73,7 @@ export const goingOnCases: readonly StoreCase[] = [
       })
       await fixture.pass(80)
       let parked = 0
-      await eventually(fixture, 'the one with an attempt left runs', async () => {
+      await eventually(fixture, 'the message with an attempt left is leased', async () => {
         const batch = await inbox.lease(aRequest({ maxAttempts: 2 }))
         parked += batch.parked
         return batch.envelopes.length === 1

@@ -27,7 +27,7 @@ export const keyTurnCases: readonly StoreCase[] = [
       await inbox.settle(failing.map((envelope) => retried(envelope, 60_000)))
       await inbox.append(messages(50, (index) => ({ orderingKey: `b-${String(index)}` })))
       const seen = new Set<string>()
-      await eventually(fixture, 'every healthy key had its turn', async () => {
+      await eventually(fixture, 'every healthy key is leased', async () => {
         const { envelopes } = await inbox.lease(aRequest({ limit: 10 }))
         for (const { message } of envelopes) seen.add(message.orderingKey ?? '')
         await inbox.settle(succeeded(envelopes))
@@ -63,7 +63,7 @@ export const keyTurnCases: readonly StoreCase[] = [
       await inbox.append([due])
       const leased: string[] = []
       for (let calls = 0, more = true; more && leased.length === 0; calls += 1) {
-        ok(calls < 1000, 'expected a search to come to an end')
+        ok(calls < 1000, 'expected the scan for due messages to end')
         const batch = await inbox.lease(aRequest({ limit: 1 }))
         leased.push(...idsOf(batch.envelopes))
         more = batch.more
@@ -103,7 +103,7 @@ export const keyTurnCases: readonly StoreCase[] = [
         for (const id of idsOf(envelopes)) leased.add(id)
         await inbox.settle(succeeded(envelopes))
       }
-      ok(leased.has(keyed.id), 'expected the message with a key to have its turn')
+      ok(leased.has(keyed.id), 'expected the message with a key to be leased')
     },
   },
 ]

@@ -53,7 +53,7 @@ export const suspectCases: readonly StoreCase[] = [
       deepStrictEqual((await leaseAll(inbox, { leaseMs: 1000 })).length, 4)
       await fixture.pass(1020)
       const again: LeasedEnvelope[] = []
-      await eventually(fixture, 'all four come again', async () => {
+      await eventually(fixture, 'all four are leased again', async () => {
         // Long enough to lease all four before the first lease expires again.
         again.push(...(await inbox.lease(aRequest({ leaseMs: 1000 }))).envelopes)
         return again.length === 4
@@ -61,7 +61,7 @@ export const suspectCases: readonly StoreCase[] = [
       ok(again.every(({ attempt, suspect }) => attempt === 2 && !suspect))
       await fixture.pass(1020)
       const last: boolean[][] = []
-      await eventually(fixture, 'all four come a third time', async () => {
+      await eventually(fixture, 'all four are leased a third time', async () => {
         const { envelopes } = await inbox.lease(aRequest())
         if (envelopes.length > 0) last.push(envelopes.map(({ suspect }) => suspect))
         await inbox.settle(succeeded(envelopes))

@@ -74,7 +74,7 @@ export const workSignalCases: readonly StoreCase[] = [
       const waiting = inbox.waitForWork(controller.signal, longMs).then(() => {
         isAwake = true
       })
-      await eventually(fixture, 'the first processor looks again', () => Promise.resolve(isAwake))
+      await eventually(fixture, 'the first processor polls again', () => Promise.resolve(isAwake))
       controller.abort()
       await waiting
     },

@@ -62,7 +62,7 @@ export class Ledger {
       else {
         const left = [run, other].map(({ expiresAtMs }) => `${(expiresAtMs - nowMs).toFixed(0)} ms`)
         this.#fault(
-          `key ${run.key}: ${run.worker} has a run while ${other.worker} has one; of their leases ${left.join(' and ')} are left`,
+          `key ${run.key}: ${run.worker} and ${other.worker} hold it at the same time, with ${left.join(' and ')} left on their leases`,
         )
       }
     }
@@ -84,16 +84,16 @@ export class Ledger {
       this.#fault(`message ${id} was never written`)
       return
     }
-    if (entry.state === 'rolledBack') this.#fault(`message ${id} was rolled back and came all the same`)
+    if (entry.state === 'rolledBack') this.#fault(`message ${id} was rolled back but was still leased`)
     if (entry.state === 'done') {
       this.duplicates += 1
-      if (nowMs < leasedUntil) this.#fault(`message ${id} came again though its lease had not expired`)
+      if (nowMs < leasedUntil) this.#fault(`message ${id} was leased again before its lease expired`)
       return
     }
     for (const earlier of this.#byKey.get(entry.key) ?? []) {
       if (earlier !== entry && earlier.committedAt < entry.startedAt) {
         this.#fault(
-          `key ${entry.key}: ${id} came before ${earlier.id}, which was committed before it was begun`,
+          `key ${entry.key}: ${id} was handled before ${earlier.id}, which was committed before the write of ${id} began`,
         )
         return
       }

@@ -72,7 +72,7 @@ function ledgerIsClean({ ledger }: Checker): boolean {
 
 function report({ ledger, plan }: Checker, counts: StatusCounts): void {
   const faults = [...ledger.faults]
-  if (ledger.outstanding > 0) faults.push(`${String(ledger.outstanding)} messages never came`)
+  if (ledger.outstanding > 0) faults.push(`${String(ledger.outstanding)} messages were never handled`)
   if (counts.awaiting + counts.leased + counts.retryScheduled > 0) faults.push('rows are left in the queue')
   if (ledger.handled < plan.durationMs / 100)
     faults.push(`only ${String(ledger.handled)} messages were handled`)

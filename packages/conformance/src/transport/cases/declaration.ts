@@ -31,12 +31,12 @@ export function declarationCases(
         expectEqual(
           declared.maxDelayMs > 0,
           declared.delayedDelivery,
-          'a longest delay, and delayed delivery',
+          'maxDelayMs > 0 compared with delayedDelivery',
         )
         expectEqual(
           declared.maxBatchMessages > 1,
           declared.batchPublish,
-          'more than one message a batch, and batches',
+          'maxBatchMessages > 1 compared with batchPublish',
         )
         expectThat(declared.maxMessageBytes > 0, 'expected a size limit above zero')
         expectThat(

@@ -126,7 +126,7 @@ export const orderCases: readonly TransportCase[] = concern('ordering', [
         batch.map(({ messageId }) => messageId),
         'order in which they were accepted',
       )
-      expectThat(second.deliveries.length > 0, 'expected the second consumer to go on')
+      expectThat(second.deliveries.length > 0, 'expected the second consumer to take over')
     },
   })),
   {

@@ -108,11 +108,11 @@ export const reconnectCases: readonly TransportCase[] = concern('reconnect', [
       const first = receiver.deliveries.length
       await fixture.disrupt.cutConnections()
       await receiver.nth(first + 1)
-      expectThat(revoked > 0, 'expected to hear that what was held is revoked, before it came again')
+      expectThat(revoked > 0, 'expected onRevoked for the held deliveries before their redelivery')
       const done = new Set(settled.map(({ message: { messageId } }) => messageId))
       for (let count = 0; count < 7; count += 1) {
         const delivery = await receiver.nth(first + count + 1)
-        expectThat(!done.has(delivery.message.messageId), 'expected nothing again that was settled')
+        expectThat(!done.has(delivery.message.messageId), 'expected no redelivery of a settled message')
         expectEqual(await delivery.accept(), 'settled', 'accept after the cut')
         done.add(delivery.message.messageId)
       }

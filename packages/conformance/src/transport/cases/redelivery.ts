@@ -51,7 +51,7 @@ export const redeliveryCases: readonly TransportCase[] = concern('redelivery', [
       expectEqual(
         [first.attempt, first.firstFailureAt],
         [undefined, undefined],
-        'what a first delivery carries',
+        'attempt and firstFailureAt of the first delivery',
       )
       expectEqual(
         await first.returnToQueue({ attempt: 2, firstFailureAt }),
@@ -59,11 +59,19 @@ export const redeliveryCases: readonly TransportCase[] = concern('redelivery', [
         'result of the return',
       )
       const second = await receiver.nth(2)
-      expectEqual([second.attempt, second.firstFailureAt], [2, firstFailureAt], 'what the second carries')
+      expectEqual(
+        [second.attempt, second.firstFailureAt],
+        [2, firstFailureAt],
+        'attempt and firstFailureAt of the second delivery',
+      )
       await receiver.subscription.stop({ budgetMs: 0 })
       const other = await receive(scope.use(fixture.connect()), target.source)
       const third = await other.nth(1)
-      expectEqual([third.attempt, third.firstFailureAt], [2, firstFailureAt], 'what the third carries')
+      expectEqual(
+        [third.attempt, third.firstFailureAt],
+        [2, firstFailureAt],
+        'attempt and firstFailureAt of the third delivery',
+      )
       expectEqual(third.redelivered, true, 'redelivered flag of the third')
       expectEqual(await third.accept(), 'settled', 'result of the accept')
     },

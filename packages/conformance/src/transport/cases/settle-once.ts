@@ -102,7 +102,7 @@ export const settleOnceCases: readonly TransportCase[] = concern('settle once', 
       const results = await Promise.all([first.accept(), second.returnToQueue()])
       expectEqual(results, ['settled', 'settled'], 'results of the accept and the return')
       const again = await receiver.nth(3)
-      expectEqual(again.message.messageId, second.message.messageId, 'the message that came again')
+      expectEqual(again.message.messageId, second.message.messageId, 'the redelivered message')
       await again.accept()
       await expectCount(fixture, target.source, 0)
     },

@@ -47,7 +47,7 @@ export async function publishAll(transport: Transport, batch: readonly OutboundM
   expectEqual(
     statusesOf(outcomes),
     batch.map(() => 'confirmed'),
-    'outcomes of a publish that nothing hinders',
+    'outcomes of a publish without faults',
   )
 }
 
