@@ -37,7 +37,7 @@ export const appendFaults: readonly BrokenStore[] = [
           options,
         ),
     }),
-    foundBy: ['append: lets the first body stand where the id names a send'],
+    foundBy: ['append: keeps the first body if the id identifies one send'],
   },
   {
     name: 'loses the end of a large batch',
@@ -221,13 +221,13 @@ export const appendFaults: readonly BrokenStore[] = [
     damage: (store) => ({
       appendWhenReady: async (messages, options) => store.append(await messages, options),
     }),
-    foundBy: ["caller's transaction: keeps what nobody has awaited when it is committed"],
+    foundBy: ["caller's transaction: commits writes that were not awaited"],
   },
   {
     name: "ignores the caller's transaction",
     damage: (store) => ({ append: (messages) => store.append(messages) }),
     foundBy: [
-      "caller's transaction: takes with it what nobody has awaited when it is rolled back",
+      "caller's transaction: rolls back writes that were not awaited",
       "caller's transaction: shows nothing before the commit, everything after it, and nothing after a rollback",
       "caller's transaction: refuses a handle without an open transaction, and writes nothing",
       'completion in a transaction: commits what the work wrote together with the completion',

@@ -159,7 +159,7 @@ export const leaseFaults: readonly BrokenStore[] = [
           options,
         ),
     }),
-    foundBy: ['settle: keeps the text of an error with its attempt, whatever is in it'],
+    foundBy: ['settle: stores the error text with its attempt, whatever characters it contains'],
   },
   {
     name: 'leases suspects among the others',
@@ -188,7 +188,7 @@ export const leaseFaults: readonly BrokenStore[] = [
     damage: changingLeases((envelopes) => envelopes.map((envelope) => ({ ...envelope, suspect: false }))),
     foundBy: [
       'suspects: keeps a released suspect apart, because it has not run to an end',
-      'suspects: gives what lost one lease among the others, and alone what lost two in a row',
+      'suspects: leases a message normally after one lost lease, and alone after two in a row',
     ],
   },
   {

@@ -133,7 +133,7 @@ export const otherFaults: readonly BrokenStore[] = [
     damage: (store) => ({
       purge: (filter, options) => store.purge(definedOptions(filter), definedOptions(options ?? {})),
     }),
-    foundBy: ['administration: moves and deletes nothing by a filter whose value turned out missing'],
+    foundBy: ['administration: requeues and purges nothing if a filter value is undefined'],
   },
   {
     name: 'finds only lower-case ids',

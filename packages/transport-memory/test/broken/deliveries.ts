@@ -129,7 +129,7 @@ export const brokenDeliveries: readonly BrokenTransport[] = [
       }))
     },
     noticedBy: [
-      'settle once: a message that is returned in the same turn as its predecessor is accepted comes again',
+      'settle once: a message is redelivered if it is returned in the same tick in which its predecessor is accepted',
     ],
   },
   {

@@ -225,7 +225,7 @@ export const brokenPublishers: readonly BrokenTransport[] = [
         capabilitiesOf: (destination) => ({ ...base.capabilitiesOf(destination), nativeDeadLetter: true }),
       }),
     noticedBy: [
-      'declaration: a source whose place for dead letters is gone does not count on it, or is not consumed from',
+      'declaration: a source with a missing dead-letter queue does not rely on it, or is not consumed',
     ],
   },
 ]

@@ -180,7 +180,7 @@ export const brokenSubscriptions: readonly BrokenTransport[] = [
         },
       })),
     noticedBy: [
-      'shutdown with work in flight: what a connection takes with it during the stop is reported too',
+      'shutdown with work in flight: deliveries revoked by a connection loss during the stop are reported too',
     ],
   },
   {

@@ -42,7 +42,7 @@ export const administrationInputCases: readonly StoreCase[] = [
   },
   {
     concern: 'administration',
-    title: 'moves and deletes nothing by a filter whose value turned out missing',
+    title: 'requeues and purges nothing if a filter value is undefined',
     async run({ inbox }) {
       await inbox.append(messages(2))
       await inbox.settle([deadLettered(at((await inbox.lease(aRequest({ limit: 1 }))).envelopes, 0))])

@@ -95,7 +95,7 @@ export const appendCases: readonly StoreCase[] = [
   },
   {
     concern,
-    title: 'lets the first body stand where the id names a send',
+    title: 'keeps the first body if the id identifies one send',
     async run({ outbox }) {
       const sent = { ...aMessage(), idNamesSend: true }
       await outbox.append([sent])

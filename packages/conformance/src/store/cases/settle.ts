@@ -82,7 +82,7 @@ export const settleCases: readonly StoreCase[] = [
   },
   {
     concern: 'settle',
-    title: 'keeps the text of an error with its attempt, whatever is in it',
+    title: 'stores the error text with its attempt, whatever characters it contains',
     async run({ inbox }) {
       await inbox.append([aMessage()])
       const text = `no "place" \\ left in {"a",b} 😀\n${'é'.repeat(400)}`

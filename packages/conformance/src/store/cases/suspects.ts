@@ -46,7 +46,7 @@ export const suspectCases: readonly StoreCase[] = [
   },
   {
     concern,
-    title: 'gives what lost one lease among the others, and alone what lost two in a row',
+    title: 'leases a message normally after one lost lease, and alone after two in a row',
     async run(fixture) {
       const { inbox } = fixture
       await inbox.append([...messages(3), aMessage({ orderingKey: 'k' })])

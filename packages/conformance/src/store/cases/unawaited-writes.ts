@@ -15,7 +15,7 @@ export const unawaitedWriteCases: readonly StoreCase[] = [
   {
     concern,
     needs,
-    title: 'takes with it what nobody has awaited when it is rolled back',
+    title: 'rolls back writes that were not awaited',
     async run(fixture) {
       const { outbox } = fixture
       for (const write of unawaited(outbox)) {
@@ -30,7 +30,7 @@ export const unawaitedWriteCases: readonly StoreCase[] = [
   {
     concern,
     needs,
-    title: 'keeps what nobody has awaited when it is committed',
+    title: 'commits writes that were not awaited',
     async run(fixture) {
       const { outbox } = fixture
       for (const write of unawaited(outbox)) {

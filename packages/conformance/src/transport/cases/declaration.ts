@@ -47,7 +47,7 @@ export function declarationCases(
       },
     },
     {
-      title: 'a source whose place for dead letters is gone does not count on it, or is not consumed from',
+      title: 'a source with a missing dead-letter queue does not rely on it, or is not consumed',
       needs: needsKind('deadLetter'),
       async run(fixture, scope) {
         const target = await fixture.createDestination('deadLetter')

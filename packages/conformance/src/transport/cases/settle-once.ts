@@ -91,7 +91,7 @@ export const settleOnceCases: readonly TransportCase[] = concern('settle once', 
     },
   },
   {
-    title: 'a message that is returned in the same turn as its predecessor is accepted comes again',
+    title: 'a message is redelivered if it is returned in the same tick in which its predecessor is accepted',
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
       const transport = scope.use(fixture.connect())

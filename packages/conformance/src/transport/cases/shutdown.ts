@@ -87,7 +87,7 @@ export const shutdownCases: readonly TransportCase[] = concern('shutdown with wo
     },
   },
   {
-    title: 'what a connection takes with it during the stop is reported too',
+    title: 'deliveries revoked by a connection loss during the stop are reported too',
     needs: needsConnection,
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')

@@ -53,7 +53,7 @@ export const staleSettleCases: readonly TransportCase[] = concern('stale settle'
     },
   },
   {
-    title: 'what is held while connections are cut is settled afterwards, and does not come again',
+    title: 'deliveries held while connections are cut can be settled afterwards, and are not redelivered',
     needs: needsNoConnection,
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
