@@ -33,7 +33,7 @@ const requeueShape = { limit: optional.integer(1000, { min: 1 }) }
 
 const purgeShape = { all: optional.any(false), limit: optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 }) }
 
-/** The rules of a {@link RetentionRequest}. */
+/** The rules of a retention request. */
 export const retentionShape: OptionShape<RetentionRequest> = {
   retentionMs: optional.duration(7 * day, { max: storeLimits.delayMs }),
   dedupRetentionMs: optional.duration(30 * day, { max: storeLimits.delayMs }),
