@@ -48,7 +48,7 @@ export interface DeliveryPipeline {
   readonly forcing: AbortSignal
   /** Aborts when the current deliveries are revoked and will be redelivered. Later deliveries get a new signal. */
   readonly revoked: AbortSignal
-  /** Settlement budget, to be passed on. */
+  /** The time limit to pass to `settleDelivery`. */
   readonly budget: SettlementBudget
   /** Logs dead-lettered, discarded and unresolved messages; flushed when the pipeline stops. */
   readonly givenUp: GivenUpLog
@@ -170,7 +170,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   const ledger = createLedger((outcome) => {
     telemetry.count(transportInstruments.settlements, 1, attributesOf(outcome))
   })
-  /** Deliveries without a terminal. */
+  /** Deliveries that have no outcome yet. */
   const open = createLinkedList<OpenDelivery>()
   const lanes = createDeliveryLanes({ ...options, capabilities: transport.capabilitiesOf(source) })
   let held = new AbortController()

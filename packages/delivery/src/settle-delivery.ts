@@ -169,8 +169,8 @@ async function handOver(
     mayStrip: hop !== 'retry',
     ...(delivery.isLost === undefined ? {} : { isLost: delivery.isLost.bind(delivery) }),
   })
-  // An individually lost delivery keeps its slot until it is settled. This requeue frees the slot without reaching the
-  // broker.
+  // Only this delivery was revoked, and it keeps its slot until it is settled. This requeue frees the slot without
+  // reaching the broker.
   if (result === 'cancelled' && delivery.isLost?.() === true) delivery.returnToQueue().catch(() => undefined)
   return result
 }

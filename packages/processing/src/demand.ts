@@ -23,7 +23,7 @@ const aheadMs = 20
 /** Target time for starting all rows of a batch. Larger batches would withhold work from idle instances. */
 const longestBatchMs = 1000
 
-/** Limit in batches on unfinished rows, and separately on unsettled ones, so lease, dispatch and settle overlap. */
+/** Up to this many batches may be unfinished, and as many may await settlement: lease, dispatch and settle overlap. */
 const batches = 3
 
 /**

@@ -9,8 +9,8 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Renews leases if that of a running dispatch has expired locally, for all processors that share this store object.
-   * Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
+   * Each processor of this store object renews its leases if one of its running messages is past its local lease
+   * expiry. Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
    */
   renewExpired(): Promise<void>
   /** Stops the heartbeat. */

@@ -27,7 +27,7 @@ export interface LeasePassOptions<TTransaction> {
   readonly options: ResolvedProcessorOptions<TTransaction>
   /** Owner written into the leases. */
   readonly owner: string
-  /** What all rows share. */
+  /** Settings and signals shared by all leased messages. */
   readonly terms: WorkTerms
   /** Rows that this processor holds. */
   readonly held: HeldLeases

@@ -130,7 +130,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     onDeadLetters,
     onKeptAlive: (messageId, { category, code }) => {
       trouble.keptAlive(code)
-      // Report it explicitly: each release resets the due time, so the oldest-age gauge does not reveal this message.
+      // Log it: a released message looks new to the oldest-age gauge, which would therefore not reveal it.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
     onPersistFailed: (work) => {

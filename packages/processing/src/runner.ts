@@ -57,7 +57,7 @@ export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
   readonly onError: (error: unknown, context: ErrorContext) => void
   /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
-  /** Called for a message that is released on its last attempt, because the timeout budget is used up. */
+  /** Called for a message that is retried instead of dead-lettered, because `timeoutBudget` allows no more dead letters. */
   readonly onKeptAlive: (messageId: string, failure: Failure) => void
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
@@ -70,7 +70,11 @@ export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
 /** Release delay for a message that timed out before, when such messages already use their share of slots. */
 const overdueRestMs = 5000
 
-/** Starts with nothing running. */
+/**
+ * Creates an idle runner. The path of a row: `pump` takes it from the queue, `start` dispatches it, `finish` frees its
+ * slot, `conclude` hands its outcome to the settler, and `done` forgets it after the store has answered. `giveBack`
+ * releases a row without an outcome, and `leave` drops one whose lease was lost.
+ */
 export function createRunner(options: RunnerOptions): Runner {
   const { concurrency, queue, held, settler, clock, metrics, onDone, onRoom } = options
   const timeouts =

@@ -100,7 +100,7 @@ export function createTroubleLog({ logger, clock, name: processor, store }: Trou
     },
     triedAgain({ failure, ...message }) {
       if (isDue(`${message.contract} ${failure.code}`))
-        logger.warn('a message failed and is tried again', { processor, ...message, ...failure })
+        logger.warn('a message failed and will be retried', { processor, ...message, ...failure })
     },
     unsettled({ id: messageId, contractName: contract }, cause) {
       const code = unsettledCodes[cause]

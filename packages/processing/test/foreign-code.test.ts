@@ -82,7 +82,7 @@ describe('application callbacks around a dispatch', () => {
     ])
     expect(logged).toEqual([
       'the failure classifier failed; using the default classifier',
-      'a message failed and is tried again',
+      'a message failed and will be retried',
     ])
   })
 

@@ -43,8 +43,8 @@ export function isRetryable(category: FailureCategory, profile: ResolvedRetryPro
  * 7. mode `brokerDelayed` and transport `delayedDelivery`: publish to the retry destination
  * 8. otherwise: dead letter
  *
- * Retryability comes before the attempt budget, since a payload does not change; strategies that keep order come
- * before those that publish again.
+ * A permanent failure skips the remaining attempts, since it would only repeat. Strategies that keep the order come
+ * before those that republish.
  */
 export function decideRetry({ category, attempt, profile, capabilities }: RetryInput): RetryDecision {
   if (!isRetryable(category, profile)) return { action: profile.onPermanent, step: 1 }

@@ -159,7 +159,7 @@ export interface TransportConsumer {
 export interface TransportBrowser {
   /**
    * Returns up to `limit` messages of a source; fewer if their bodies exceed `maxBytes`. A browser may instead stream
-   * them to `onDelivery`; it then keeps none and returns none. @defaultValue no such bound
+   * them to `onDelivery`; it then keeps none and returns none. Without `maxBytes` there is no size limit.
    */
   browse(
     source: string,
@@ -195,8 +195,8 @@ export interface Transport extends AsyncDisposable {
   readonly scanner?: TransportConsumer
   /**
    * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs`, it
-   * also checks where messages published with that delay wait. With `onlyConsumes`, a broker that accepts no publishes
-   * may pass.
+   * also checks where messages published with that delay wait. With `onlyConsumes`, blocked publishing need not fail
+   * the probe.
    */
   probe(
     destination?: string,

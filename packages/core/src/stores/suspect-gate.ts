@@ -28,7 +28,7 @@ export interface GateGrant {
   readonly leases: readonly Lease[]
   /** Monotonic time at which they expire locally. */
   readonly untilMs: number
-  /** Whether the call saw suspects that it did not lease. Ordinary messages wait while there are any. */
+  /** Whether the call saw suspects that it did not lease. Ordinary messages may be paused to give them a turn. */
   readonly suspectsWaiting: boolean
 }
 
@@ -38,7 +38,7 @@ interface Suspect {
   readonly sequence: string
 }
 
-/** Shared by the leases of one call if they have the same generation, as they nearly always do. */
+/** Generation and local expiry of a lease. Leases of one call with the same generation share one object. */
 interface Held {
   readonly generation: string
   readonly untilMs: number

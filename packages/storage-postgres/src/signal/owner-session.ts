@@ -71,7 +71,7 @@ export class OwnerSession {
       await sleep(this.#clock, watchMs, this.#closing.signal)
       if (this.#session !== session || this.#closing.signal.aborted) return
       if (this.#owners.size > 0)
-        await this.#database.run('tell who lives', text, [session]).catch(() => undefined)
+        await this.#database.run('clear missed owners', text, [session]).catch(() => undefined)
     }
   }
 
@@ -107,7 +107,7 @@ export class OwnerSession {
       ) insert into ${this.#table} (owner, session) select u.owner, $2::bigint from unnest($3::text[]) u(owner)
       where $2::bigint is not null on conflict do nothing`
     try {
-      await this.#database.run('tell who leases', text, [past, session ?? null, owners])
+      await this.#database.run('register lease owners', text, [past, session ?? null, owners])
     } catch {
       return false
     }

@@ -10,7 +10,7 @@ export interface Committer {
   request(): Promise<SendResult>
   /** Schedules a commit of changed state without waiting for the result. */
   touch(): void
-  /** Commits at once what is not committed; resolves when the broker has answered or the assignment is over. */
+  /** Commits pending offsets now. Resolves when the commit has succeeded or failed, or the assignment has ended. */
   flush(): Promise<void>
   /** Ends the assignment: nothing more is committed, and pending requests resolve with `unknown`. */
   end(): void

@@ -14,10 +14,10 @@ export interface GapSearchOptions {
  * again.
  */
 export interface GapSearch {
-  /** A fetch from this offset brought records, all of them before it. */
+  /** A fetch from `offset` returned only records below it: a gap starts or continues here. */
   nothingFrom(partition: number, offset: bigint): void
   /**
-   * A fetch from this offset returned records. Returns the start of the gap that they end, else the fetch offset;
+   * A fetch from `offset` returned records. If they close a gap, returns its start. Otherwise returns `offset`, or
    * undefined if they all precede the gap.
    */
   cameFrom(partition: number, offset: bigint, next: bigint): bigint | undefined

@@ -93,7 +93,7 @@ begin
         and ${isOver()}
       order by q.seq for update skip locked));
     get diagnostics v_ended = row_count;
-    -- This transaction has its id now, too early to lease; see below.
+    -- This update gave the transaction its id, so it must not lease as well; see pending_xid below.
     if v_ended > 0 then v_lanes := null; end if;
   end if;
 
@@ -101,9 +101,9 @@ begin
   where ${mutex('u.lane')};
 
   if v_lanes is not null then
-    -- Rows are found again by their place in the table, which no plan can get wrong. One that changed has another place.
+    -- Rows are looked up again by ctid, for which there is no bad plan. A row that was updated meanwhile has a new ctid.
     return query with w as (
-      -- The position of the walk is from before the mutex: what was requeued since stands before it.
+      -- Read each lane again: the walk ran before the mutex, and a row requeued since then precedes its position.
       select u.n, u.lane, t.lane is not null as marked, t.run_from, t.run_to, t.generation, q.*,
         u.lane in (select b.lane from unnest(p_busy) b(lane)) as asked
       from unnest(v_lanes) with ordinality u(lane, n)
@@ -120,13 +120,13 @@ begin
           order by q.lane, q.seq limit p_per_key + 1
         ) r
       ) q
-      -- In this snapshot a message that has failed for good is leased, or its letter is there.
+      -- Within this snapshot, a permanently failed message is either still leased or already a dead letter.
       where p_policy = 'skip' or not (select exists (select 1 from ${names.dead} d where d.lane is not null and d.blocks))
         or not exists (select 1 from ${names.dead} d where d.lane = u.lane and d.blocks ${rowByRow})
     ), pick as materialized (
       select w.n, w.lane, w.marked or w.partial or w.asked as marks, r.seq, r.tid
       from w cross join lateral unnest(w.seqs, w.tids) with ordinality r(seq, tid, place)
-      -- Behind one that has failed the others would only be given back when it does so again.
+      -- Lease a retried head alone: if it failed again, the rows behind it would have to be released.
       where r.place <= case when w.tried then 1 else p_per_key end and r.seq < coalesce(w.stop, r.seq + 1)
         and not case
           when w.held or w.stop = w.first then true
@@ -145,7 +145,7 @@ begin
         and q.lease_expires_at is null and q.losses <= v_trusted and (q.due_at is null or q.due_at <= v_now)
       for update skip locked
     ), cut as materialized (
-      -- Where rows that somebody else has took up the limit, others may wait in the lanes behind: the search goes on there.
+      -- If rows locked by others used up the limit, later lanes may have work: record where the search continues.
       select p.n, min(p.seq) as seq, case when (select count(*) from pick) = p_limit
         then set_config('litebus.filled_by', (select max(f.lane collate "C") from pick f), true) end
       from pick p where p.tid not in (select l.tid from locked l)
@@ -180,8 +180,8 @@ begin
     order by l.n, l.seq;
     if found then v_generation := currval('${sequence}'::regclass); end if;
   end if;
-  -- Parking comes last, and the sequence is asked by the statement that leases: the id of this transaction must be
-  -- younger than what that statement sees, see pending_xid.
+  -- Dead-lettering comes last, and the leasing statement calls nextval itself: the id of this transaction must be
+  -- assigned after the snapshot of that statement, see pending_xid.
   if v_exhausted is not null then
     ${parkExhausted(
       names,
@@ -209,7 +209,7 @@ begin
     v_parked := v_parked + v_count;
   end if;
   if v_empty is not null then
-    -- Without its row a lane is read from below, so this may meet anything.
+    -- Deleting the row of a lane is always safe: the lane is then read from its start.
     delete from ${names.lane} t where t.lane = any (array(
       select t.lane from ${names.lane} t
       where t.lane = any (v_empty) and t.used_at < v_now - interval '${String(idleLaneMs)} milliseconds'

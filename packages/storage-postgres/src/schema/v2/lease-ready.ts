@@ -66,7 +66,7 @@ begin
   ), found as materialized (
     select set_config('litebus.found', cardinality(k.tids)::text, true) as told from locked k
   ), l as (
-    -- By an array: a join would start a scan for each row, and each scan asks the file system for the size of the table.
+    -- An array instead of a join, which would start a scan per row, each asking the file system for the table size.
     update ${names.queue} q
     set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner,
       generation = v_generation, attempts = q.attempts + 1
@@ -83,7 +83,7 @@ begin
     v_lanes := exists (select 1 from ${names.queue} q where q.lane is not null);
   end if;
 
-  -- Suspects are looked for as far as due rows were taken: behind an outage there may be a million of them.
+  -- Search for suspects only up to the first ordinary due row: an outage can leave a million due rows.
   select q.due_at into v_due_to from ${names.queue} q
   where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and ${isOrdinary} and ${filterOf(names)}

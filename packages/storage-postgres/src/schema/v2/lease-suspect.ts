@@ -43,7 +43,7 @@ begin
     v_tried := v_tried + 1;
     continue when not pg_try_advisory_xact_lock(
       ${String(names.laneLockClass)}, hashtext(v_lane) & ${String(laneLockSlots - 1)});
-    -- One snapshot for the head, what is held and what stops the lane: what ends between two of them is in neither.
+    -- Read head, leases and blocking dead letters in one snapshot: with two, a row settled in between is in neither.
     select q.seq into v_head from ${names.queue} q
     where ${rowsOfLane('v_lane', '0')}
       and (p_policy = 'skip' or not exists (select 1 from ${names.dead} d where d.lane = v_lane and d.blocks))

@@ -41,7 +41,7 @@ export const endLostLease: string = `lease_expires_at = null, losses = q.losses 
  */
 export const trustedLosses = 'case when p_max_attempts > 2 then 1 else 0 end'
 
-/** True for waiting rows of an alias that lost the lease of their last attempt. */
+/** True for waiting rows of an alias that lost a lease and have no attempts left. */
 export function isExhausted(alias = 'q'): string {
   return `(${alias}.losses > 0 and ${alias}.attempts >= p_max_attempts)`
 }

@@ -44,7 +44,7 @@ begin
     from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
         u(seq, generation, delay, category, code, text)
       cross join lateral (
-        -- Locked above, so it keeps its place in the table.
+        -- Locked above, so its ctid is still valid.
         select q.ctid as tid from ${names.queue} q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
@@ -82,7 +82,7 @@ declare
   v_renewed bigint[];
 begin
   ${isolationGuard}
-  -- Who renews lives, whatever has become of its connection: its leases end by their time.
+  -- An owner that renews is alive even without its listening connection: its leases end only by expiry.
   delete from ${owner} o where o.ctid = any (array(
     select o.ctid from ${owner} o where o.owner = p_owner and o.missed_at is not null for update skip locked));
   with l as materialized (

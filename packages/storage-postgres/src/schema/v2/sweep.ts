@@ -8,7 +8,11 @@ const portion = 1000
 /**
  * Finds messages that lease scans no longer reach because their lease expired, their process died, or their transaction
  * committed late. Makes them due now, which puts them after every scan position. The search of due rows stops at the
- * first that is available to this processor and has lost no lease, since an outage can leave a million due rows.
+ * first row that a normal scan would lease anyway, since an outage can leave a million due rows.
+ *
+ * - `p_from`, `p_to`: the range of sequences to sweep, from the low-water mark to the end of the last scan.
+ * - `p_start`: where the next scan starts. Waiting rows up to it were committed late.
+ * - `p_due_from`, `p_due_to`: the low-water mark and the scan start of delayed rows, as due times in microseconds.
  */
 export function sweepFunction({ owner }: Names, names: AxisNames): string {
   const searched = 'q.lane is null and q.due_at is not null and q.due_at >= v_due_from'
@@ -33,10 +37,10 @@ declare
   v_due bigint;
 begin
   ${isolationGuard}
-  -- Shared with others who look: only the owner itself is in the way.
+  -- A shared lock: sweeps do not block each other, so failing to get it means that the owner is alive.
   with s as materialized (
     select o.owner, o.session, pg_try_advisory_xact_lock_shared(o.session) as missed from ${owner} o
-    -- Each lock takes a place in the lock table of the server, and those who are long gone may be thousands.
+    -- Skip owners that have been missing for a minute: there may be thousands, and each lock uses a lock table slot.
     where o.missed_at is null or o.missed_at > v_now - interval '1 minute'
   ), c as materialized (
     select o.owner, o.session, s.missed from s join ${owner} o on o.owner = s.owner and o.session = s.session
@@ -45,7 +49,7 @@ begin
   update ${owner} o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
   v_gone := ${goneOwners({ owner })};
-  -- Before the first scan, over what that one will pass: a process that has just started may end before it sweeps again.
+  -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
   if p_to = 0 then
     select q.seq - 1 into v_to from ${names.queue} q
     where q.seq > 0 and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}

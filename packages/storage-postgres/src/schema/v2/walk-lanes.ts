@@ -48,7 +48,7 @@ export function walkLanes(names: AxisNames): string {
     array_agg(c.seq) filter (where c.waits and ${isExhausted('c')}),
     array_agg(c.lane) filter (where c.waits and c.losses > v_trusted and not ${isExhausted('c')}
       and (c.due_at is null or c.due_at <= v_now)
-      -- One that was requeued while others of its lane run has to wait for them.
+      -- A requeued suspect waits while later rows of its lane are leased.
       and not exists (select 1 from (
         select q.lease_expires_at from ${names.queue} q where ${rowsOfLane('c.lane', 'c.seq + 1')}
         order by q.lane, q.seq limit p_per_key + 1) q where q.lease_expires_at > v_now)),
