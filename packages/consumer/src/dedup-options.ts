@@ -3,6 +3,7 @@ import {
   definedOptions,
   optional,
   resolveGroup,
+  retentionShape,
   type DedupStore,
   type OptionChecks,
   type OptionShape,
@@ -43,6 +44,20 @@ interface DedupContext {
   readonly handlers: readonly AnyMessageHandler[]
 }
 
+function checkRetention(
+  checks: OptionChecks,
+  name: string,
+  retention: ConsumerDedupOptions['retention'] | null,
+): void {
+  if (typeof retention === 'boolean') return
+  if (typeof retention?.dedupRetentionMs !== 'number') {
+    checks.faults.push(`expected ${name} to be true, false or { dedupRetentionMs }, found another value`)
+    return
+  }
+  const { dedupRetentionMs } = retentionShape
+  checks.faults.push(...resolveGroup(`${name}.`, retention, { dedupRetentionMs }).faults)
+}
+
 function dedupShape({
   transport,
   source,
@@ -55,15 +70,7 @@ function dedupShape({
       kind: 'text?',
     },
     leaseMs: optional.duration(executionBudgetMs + Math.max(executionBudgetMs, claimMarginMs), { min: 1 }),
-    retention: optional.checked(
-      optional.any(undefined),
-      (checks, name, retention: NonNullable<ConsumerDedupOptions['retention']> | null) => {
-        checks.that(
-          typeof retention === 'boolean' || typeof retention?.dedupRetentionMs === 'number',
-          `expected ${name} to be true, false or { dedupRetentionMs }, found another value`,
-        )
-      },
-    ),
+    retention: optional.checked(optional.any(undefined), checkRetention),
   }
 }
 

@@ -13,3 +13,13 @@ it.each([
   expect(resolveDedup(checks, { store: memoryStorage().dedup }, context)?.leaseMs).toBe(leaseMs)
   expect(checks.faults).toEqual([])
 })
+
+it.each([
+  [{ dedupRetentionMs: -1 }, 'expected dedup.retention.dedupRetentionMs to be milliseconds'],
+  [{ dedupRetentionMs: 5, retentionMs: 5 }, 'expected no option dedup.retention.retentionMs'],
+])('rejects a retention of %j', (retention, fault) => {
+  const checks = checkOptions()
+  const context = { transport: { system: 'test' }, source: 'orders', executionBudgetMs: 1000, handlers: [] }
+  resolveDedup(checks, { store: memoryStorage().dedup, retention }, context)
+  expect(checks.faults).toEqual([expect.stringContaining(fault)])
+})

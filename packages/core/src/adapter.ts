@@ -120,7 +120,6 @@ export {
   type ResolvedRetryProfile,
 } from './policies/retry-profile.ts'
 export {
-  checkTimeoutBudget,
   createTimeoutBudget,
   resolveTimeoutBudget,
   timeoutBudgetRule,

@@ -186,7 +186,7 @@ const backlogShape: OptionShape<IngressBacklogOptions> = {
   high: required.integer({ min: 1 }),
   low: required.integer({ max: ({ high }: IngressBacklogOptions) => high }),
   pendingCount: 'function',
-  intervalMs: optional.duration(1000, { min: 1 }),
+  intervalMs: optional.nullable(optional.duration(1000, { min: 1 })),
 }
 
 const discardShape: OptionShape<NonNullable<IngressOptions['onDiscard']>> = { deadLetter: required.text }

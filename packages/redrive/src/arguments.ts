@@ -12,8 +12,32 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import type { DeadLetterFilter } from './dead-letter.ts'
-import type { RedrivePace } from './execute.ts'
-import type { RedriveRequest } from './plan.ts'
+
+/** What is to be redriven. */
+export interface RedriveRequest extends DeadLetterFilter {
+  /** Where messages go. @defaultValue where they were consumed */
+  readonly target?: string
+  /** Id of an interrupted redrive to resume. @defaultValue a new one */
+  readonly redriveId?: string
+  /** Maximum dead letters read from each place. @defaultValue 10 000 */
+  readonly limit?: number
+  /** Plans a purge, for which targets are not checked. @defaultValue false */
+  readonly forPurge?: boolean
+  /** A message that was already redriven this many times is left in place. @defaultValue 3 */
+  readonly maxRedrives?: number
+}
+
+/** Stages, rate and stop conditions of a redrive. */
+export interface RedrivePace {
+  /** Sizes of the first stages of each group; the rest follows in a final stage. @defaultValue [1, 10] */
+  readonly stages?: readonly number[]
+  /** Maximum messages per second. @defaultValue 100 */
+  readonly ratePerSecond?: number
+  /** How many messages of a group may fail again before the rest of the group is left in place. @defaultValue 0 */
+  readonly maxFailures?: number
+  /** How long a stage waits for the outcomes of its messages, in milliseconds. @defaultValue 30 000 */
+  readonly watchMs?: number
+}
 
 type OffsetRange = NonNullable<DeadLetterFilter['offsets']>[number]
 

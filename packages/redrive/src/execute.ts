@@ -1,20 +1,9 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
+import type { RedrivePace } from './arguments.ts'
 import { moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
-
-/** Stages, rate and stop conditions of a redrive. */
-export interface RedrivePace {
-  /** Sizes of the first stages of each group; the rest follows in a final stage. @defaultValue [1, 10] */
-  readonly stages?: readonly number[]
-  /** Maximum messages per second. @defaultValue 100 */
-  readonly ratePerSecond?: number
-  /** How many messages of a group may fail again before the rest of the group is left in place. @defaultValue 0 */
-  readonly maxFailures?: number
-  /** How long a stage waits for the outcomes of its messages, in milliseconds. @defaultValue 30 000 */
-  readonly watchMs?: number
-}
 
 /** The result of redriving one group. */
 export interface GroupReport {

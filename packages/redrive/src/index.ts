@@ -1,11 +1,12 @@
 export { brokerPlace, type BrokerPlaceOptions } from './broker-place.ts'
 export { type DeadLetter, type DeadLetterFilter } from './dead-letter.ts'
-export { type GroupReport, type RedrivePace } from './execute.ts'
+export { type RedrivePace, type RedriveRequest } from './arguments.ts'
+export { type GroupReport } from './execute.ts'
 export { type DeadLetterGroup } from './groups.ts'
 export { type Approval, type Credentials } from './guard.ts'
 export { memoryAudit } from './memory-audit.ts'
 export { type Aftermath, type DeadLetterPlace, type Move, type MoveResult, type OpenPlace } from './place.ts'
-export { type PlannedGroup, type RedrivePlan, type RedriveRequest, type RefusedLetter } from './plan.ts'
+export { type PlannedGroup, type RedrivePlan, type RefusedLetter } from './plan.ts'
 export {
   createRedrive,
   type DeadLetterOverview,

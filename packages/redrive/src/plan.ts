@@ -1,22 +1,8 @@
-import { requestDefaults } from './arguments.ts'
-import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
+import { requestDefaults, type RedriveRequest } from './arguments.ts'
+import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
 import type { OpenPlace } from './place.ts'
-
-/** What is to be redriven. */
-export interface RedriveRequest extends DeadLetterFilter {
-  /** Where messages go. @defaultValue where they were consumed */
-  readonly target?: string
-  /** Id of an interrupted redrive to resume. @defaultValue a new one */
-  readonly redriveId?: string
-  /** Maximum dead letters read from each place. @defaultValue 10 000 */
-  readonly limit?: number
-  /** Plans a purge, for which targets are not checked. @defaultValue false */
-  readonly forPurge?: boolean
-  /** A message that was already redriven this many times is left in place. @defaultValue 3 */
-  readonly maxRedrives?: number
-}
 
 /** A letter that stays where it is, and why. */
 export interface RefusedLetter {

@@ -6,10 +6,17 @@ import {
   type OptionShape,
   type RedriveAudit,
 } from '@litebus/core/adapter'
-import { checkRequest, checkShape, requestDefaults, resolvePace } from './arguments.ts'
+import {
+  checkRequest,
+  checkShape,
+  requestDefaults,
+  resolvePace,
+  type RedrivePace,
+  type RedriveRequest,
+} from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { createRateLimiter, redriveGroup, type GroupReport, type RedrivePace } from './execute.ts'
+import { createRateLimiter, redriveGroup, type GroupReport } from './execute.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval, type Credentials } from './guard.ts'
 import { countBegun, readHistory, type History } from './history.ts'
@@ -19,7 +26,6 @@ import {
   selectLetters,
   type PlannedGroup,
   type RedrivePlan,
-  type RedriveRequest,
   type RefusedLetter,
 } from './plan.ts'
 

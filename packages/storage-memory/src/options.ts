@@ -24,8 +24,8 @@ export type ResolvedOptions = Required<MemoryStorageOptions>
 
 const shape: OptionShape<MemoryStorageOptions> = {
   clock: optional.clock,
-  maxPendingRows: optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 }),
-  suspectPatienceMs: optional.duration(5000),
+  maxPendingRows: optional.nullable(optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 })),
+  suspectPatienceMs: optional.nullable(optional.duration(5000)),
 }
 
 /** Fills in the defaults and reports every fault at once. */

@@ -2,8 +2,7 @@ import type { TransportCapabilities } from '@litebus/core/adapter'
 import type { ResolvedAmqpOptions } from './options.ts'
 import type { DeadLetters } from './topology/dead-letters.ts'
 import type { DefaultLimit } from './topology/default-limit.ts'
-import { keepsItsOrder, type AmqpQueue } from './topology/topology.ts'
-import { queueDefaults } from './topology/topology-rules.ts'
+import { queueDefaults, keepsItsOrder, type AmqpQueue } from './topology/topology.ts'
 
 /** Facts that capabilities depend on, besides the queue's declaration. */
 export interface LimitFacts {

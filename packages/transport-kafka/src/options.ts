@@ -122,7 +122,7 @@ const kafkaShape: OptionShape<KafkaTransportOptions> = {
   heartbeatIntervalMs: optional.duration(3000, { min: 1 }),
   consumerOptions: optional.kind('object?', Object.freeze({})),
   producerOptions: optional.kind('object?', Object.freeze({})),
-  compression: 'any?',
+  compression: optional.nullable(optional.any(undefined)),
   maxMessageBytes: optional.integer(1_000_000, { min: 1 }),
   maxBatchMessages: optional.integer(10_000, { min: 1 }),
   publishTimeoutMs: optional.duration(30_000, { min: 1 }),

@@ -82,6 +82,8 @@ export const optional: {
   readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
   /** Adds a default that is computed from the other options. */
   readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
+  /** Makes `null` select the default too, as it may in configuration from JSON. */
+  readonly nullable: (rule: DefaultedRule) => DefaultedRule
   /** Adds a check that words its own faults. */
   readonly checked: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule
   /** Adds a condition, with the fault `expected {name} {expected}, found {value}; {advice}`. */
@@ -110,6 +112,7 @@ export const optional: {
   any: (value) => ({ kind: 'any?', default: value }),
   kind: (kind, value) => ({ kind, default: value }),
   derived: (rule, derive) => ({ ...rule, derive }),
+  nullable: (rule) => optional.derived(rule, () => rule.default),
   checked: (rule, check) => ({
     ...rule,
     check(...given) {

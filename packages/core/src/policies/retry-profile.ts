@@ -1,4 +1,4 @@
-import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, rangeFaults, withDefaults } from '../options/read-options.ts'
 import type { TransportCapabilities } from '../ports/transport.ts'
 import { backoffDelayMs, backoffRule, type BackoffOptions } from './backoff.ts'
@@ -62,14 +62,9 @@ const modes: readonly RetryMode[] = [
   'brokerDelayed',
 ]
 
-/** Profiles often come from JSON, so `null` selects the default too. */
-function nullable(rule: DefaultedRule): DefaultedRule {
-  return optional.derived(rule, () => rule.default)
-}
-
 const profileShape: OptionShape<RetryProfile> = {
   mode: optional.where(
-    nullable(optional.any('none')),
+    optional.nullable(optional.any('none')),
     (mode: RetryMode) => modes.includes(mode),
     `to be one of ${modes.join(', ')}`,
   ),
@@ -79,12 +74,12 @@ const profileShape: OptionShape<RetryProfile> = {
     'to be a positive integer',
   ),
   ordering: optional.oneOf(undefined, ['preserve', 'allowReorder']),
-  destinationOrdered: nullable(optional.any(false)),
-  retryableCategories: nullable(categoriesRule([])),
-  onPermanent: nullable(optional.oneOf('deadLetter', ['deadLetter', 'reject'])),
+  destinationOrdered: optional.nullable(optional.any(false)),
+  retryableCategories: optional.nullable(categoriesRule([])),
+  onPermanent: optional.nullable(optional.oneOf('deadLetter', ['deadLetter', 'reject'])),
   deadLetterDestination: 'text?',
   retryDestination: 'text?',
-  backoff: nullable(backoffRule()),
+  backoff: optional.nullable(backoffRule()),
 }
 
 /** Fills in the defaults of a profile. */

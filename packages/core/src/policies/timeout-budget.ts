@@ -1,5 +1,4 @@
 import { definedOptions } from '../options/defined-options.ts'
-import { type OptionChecks } from '../options/option-checks.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { defaultsOf, resolveGroup } from '../options/read-options.ts'
 import type { Clock } from '../ports/clock.ts'
@@ -86,21 +85,13 @@ export function resolveTimeoutBudget(
   return { ...defaultsOf(shape), ...definedOptions(given ?? {}) } as Required<TimeoutBudgetOptions>
 }
 
-/** Adds every fault of the budget's options to `checks`. */
-export function checkTimeoutBudget(
-  checks: OptionChecks,
-  budget: Required<TimeoutBudgetOptions> | undefined,
-): void {
-  if (budget === undefined) return
-  checks.faults.push(...resolveGroup('timeoutBudget.', budget, shape).faults)
-}
-
 /** The rule of a `timeoutBudget` option. */
 export const timeoutBudgetRule: DefaultedRule = optional.checked(
   optional.any(undefined),
   (checks, name, given: unknown) => {
     if (given === false) return
-    if (typeof given === 'object') checkTimeoutBudget(checks, resolveTimeoutBudget(given ?? {}))
+    if (typeof given === 'object')
+      checks.faults.push(...resolveGroup(`${name}.`, resolveTimeoutBudget(given ?? {}) ?? {}, shape).faults)
     else checks.faults.push(`expected ${name} to be an object or false, found ${typeof given}`)
   },
 )

@@ -4,8 +4,14 @@ import { refusalByLoss } from '../connection-loss.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from '../server-close.ts'
 import { allQueues } from './delay-queues.ts'
-import { exchangeDefaults, queueDefaults } from './topology-rules.ts'
-import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
+import {
+  exchangeDefaults,
+  queueDefaults,
+  queueArguments,
+  type AmqpBinding,
+  type AmqpQueue,
+  type AmqpTopology,
+} from './topology.ts'
 
 /** Declarations that the broker refused, by queue or exchange. */
 export type TopologyProblems = ReadonlyMap<string, TopologyMismatchError>

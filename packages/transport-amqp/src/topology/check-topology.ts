@@ -1,8 +1,16 @@
 import { checkOptions, rangeFaults, type OptionChecks } from '@litebus/core/adapter'
 import { allQueues, delayQueueName, maxDelays } from './delay-queues.ts'
 import { withNamedArguments } from './named-arguments.ts'
-import { misnamed, queueDefaults, queueShape, topologyShape } from './topology-rules.ts'
-import { queueArguments, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
+import {
+  misnamed,
+  queueDefaults,
+  queueShape,
+  topologyShape,
+  queueArguments,
+  type AmqpBinding,
+  type AmqpQueue,
+  type AmqpTopology,
+} from './topology.ts'
 
 /** The broker accepts a time to live of at most 32 bits. */
 const maxTtlMs = 4_294_967_295

@@ -1,5 +1,4 @@
-import { exchangeDefaults } from './topology-rules.ts'
-import type { AmqpBinding, AmqpQueue, AmqpTopology } from './topology.ts'
+import { exchangeDefaults, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** Exchanges that every virtual host has. */
 const builtInTypes: Readonly<Record<string, string>> = {
