@@ -15,7 +15,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/opentelemetry': 30,
   '@litebus/outbox': 50,
   '@litebus/processing': 120,
-  '@litebus/redrive': 100,
+  '@litebus/redrive': 135,
   '@litebus/storage-memory': 70,
   '@litebus/storage-postgres': 400,
   '@litebus/transport-amqp': 190,

@@ -43,7 +43,7 @@ it('the checker notices a lease of ordering keys that reads and locks under one 
   const checker = caseWith('holds with few keys, late commits', (definition) =>
     replaced(replaced(definition, lanes, 'true'), locking, '$& and (select pg_sleep(0.002) is not null)'),
   )
-  await expect(checker.run()).rejects.toThrow(/has a run while|before/u)
+  await expect(checker.run()).rejects.toThrow(/hold it at the same time|was handled before/u)
 }, 300_000)
 
 it('the suite notices a lane position that does not wait for transactions that write below it', async () => {
