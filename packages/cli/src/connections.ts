@@ -76,7 +76,6 @@ export async function openTool(settings: Settings, terminal: Terminal): Promise<
       storePlace({ store: outbox, name: 'outbox', ...principal }),
     ]
     const withoutUser: string[] = []
-    const { keepsReturned = false } = settings
     for (const broker of await openBrokers(settings)) {
       const { transport } = broker
       transports.push(transport)
@@ -89,7 +88,7 @@ export async function openTool(settings: Settings, terminal: Terminal): Promise<
             source,
             name: `${broker.name}:${source}`,
             inbox,
-            keepsReturned,
+            ...(settings.keepsReturned === undefined ? {} : { keepsReturned: settings.keepsReturned }),
             ...byUser,
           }),
         )

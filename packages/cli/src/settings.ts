@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { optionFaults, type OptionShape } from '@litebus/core/adapter'
+import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -42,6 +42,12 @@ const variables = {
   application: 'LITEBUS_APPLICATION_USERS',
 } as const satisfies Record<Exclude<keyof Settings, 'keepsReturned' | 'maxMessageBytes'>, string>
 
+const textsRule = optional.that(
+  optional.kind('list?', undefined),
+  (list: readonly unknown[]) => list.every((one) => typeof one === 'string'),
+  'to be a list of texts, found another value in it',
+)
+
 /** The settings allowed in a config file. */
 const fileShape: OptionShape<Settings> = {
   database: 'text?',
@@ -51,11 +57,11 @@ const fileShape: OptionShape<Settings> = {
   kafka: 'text?',
   sqs: 'text?',
   servicebus: 'text?',
-  queue: 'list?',
+  queue: textsRule,
   keepsReturned: 'boolean?',
   // The transports check it.
   maxMessageBytes: 'any?',
-  application: 'list?',
+  application: textsRule,
 }
 
 /** Merges the settings. Command-line options override the environment, which overrides the config file. */
@@ -70,7 +76,7 @@ export async function readSettings(
       return [
         [
           name,
-          fileShape[name as keyof Settings] === 'list?' ? text.split(',').map((one) => one.trim()) : text,
+          fileShape[name as keyof Settings] === textsRule ? text.split(',').map((one) => one.trim()) : text,
         ],
       ]
     }),
@@ -91,11 +97,7 @@ async function readFileSettings(path: string): Promise<Settings> {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) {
     throw new UsageError(`expected ${path} to be an object, found another value`)
   }
-  const faults = optionFaults<Settings>('', parsed, { shape: fileShape })
-  for (const [name, value] of Object.entries(parsed)) {
-    if (Array.isArray(value) && value.some((one) => typeof one !== 'string'))
-      faults.push(`expected ${name} to be a list of texts, found another value in it`)
-  }
+  const { faults } = resolveGroup<Settings>('', parsed, fileShape)
   if (faults.length > 0) throw new UsageError(`${path}: ${faults.join('; ')}`)
   return parsed
 }

@@ -27,7 +27,7 @@ import {
   type OptionShape,
   type TransportCapabilities,
 } from '@litebus/core/adapter'
-import { checkDeadLetterHeaders, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
+import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
 
 /** Options of {@link createConsumer}. */
@@ -123,7 +123,7 @@ const shape: OptionShape<ConsumerOptions> = {
   handlers: 'list',
   dedup: 'object?',
   retry: optional.kind('object?', {}),
-  deadLetterHeaders: optional.kind('object?', {}),
+  deadLetterHeaders: deadLetterHeadersRule,
   concurrency: optional.nullable(optional.integer(1, { min: 1, max: 10_000 })),
   prefetch: optional.derived(
     optional.integer(undefined, { min: 1, max: 65_535 }),
@@ -185,7 +185,6 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     !(resolved.prefetch < resolved.concurrency),
     `expected prefetch of at least concurrency (${String(resolved.concurrency)}), found ${String(resolved.prefetch)}: so many are never handled at a time`,
   )
-  checkDeadLetterHeaders(checks, resolved.deadLetterHeaders)
   checks.that(
     resolved.retry.deadLetterDestination !== resolved.source,
     `expected deadLetterDestination other than the source, found ${resolved.source} for both: dead letters would come back`,

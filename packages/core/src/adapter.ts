@@ -76,6 +76,7 @@ export {
 export {
   defaultsOf,
   resolveGroup,
+  groupRule,
   resolveOptions,
   optionFaults,
   readOptions,
@@ -194,7 +195,13 @@ export {
 export { hasMessageShape } from './publishing/has-message-shape.ts'
 export { publishFailures } from './publishing/publish-failures.ts'
 export { publishInKeyOrder } from './publishing/publish-in-key-order.ts'
-export { leaseRequestDefaults, assertLeaseRequest, claimantOf } from './stores/lease-request.ts'
+export { storeRule } from './stores/store-rule.ts'
+export {
+  leaseRequestDefaults,
+  maxPerKeyRange,
+  assertLeaseRequest,
+  claimantOf,
+} from './stores/lease-request.ts'
 export { decideSlot, type KnownMessage, type SlotDecision } from './stores/slot-decision.ts'
 export { assertDedupClaim, resolveDedupRetention } from './stores/dedup-arguments.ts'
 export {
@@ -216,6 +223,7 @@ export {
   SuspectGate,
   type GateDecision,
   type SuspectGateOptions,
+  suspectPatienceRule,
   type GateGrant,
 } from './stores/suspect-gate.ts'
 export {

@@ -1,5 +1,12 @@
 import { describe, expect, it } from '@jest/globals'
-import { optional, required, resolveGroup, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import {
+  groupRule,
+  optional,
+  required,
+  resolveGroup,
+  resolveOptions,
+  type OptionShape,
+} from '@litebus/core/adapter'
 
 interface Options {
   readonly prefetch?: number
@@ -61,5 +68,44 @@ describe('the range of a rule', () => {
     [null, 'expected group to be an object, found null'],
   ])('rejects %j with one fault', (given, fault) => {
     expect(faultsOf(given)).toEqual([fault])
+  })
+})
+
+describe('rules that combine other rules', () => {
+  const rules = {
+    url: optional.that(
+      optional.kind('text?', undefined),
+      (url: string) => url.startsWith('db:'),
+      'to be a db: URL',
+    ),
+    ports: optional.each(required.kind('list'), (checks, name, port: number) => {
+      checks.integer(name, port, { min: 1 })
+    }),
+    pool: groupRule({ size: optional.integer(4, { min: 1 }) }),
+    tenants: optional.checked(optional.kind('filter?', undefined), (checks, name, tenants: string[]) => {
+      checks.texts(name, tenants)
+    }),
+  }
+  const faultsOf = (given: object) => resolveGroup<object>('', given, rules).faults
+
+  it('do not quote a value that may be a secret', () => {
+    expect(faultsOf({ ports: [], url: 'http://user:secret@host' })).toEqual(['expected url to be a db: URL'])
+  })
+
+  it('name the item of a list and the member of a group', () => {
+    expect(faultsOf({ ports: [1, 0], pool: { size: 0 } })).toEqual([
+      'expected ports[1] to be an integer of at least 1, found 0',
+      'expected pool.size to be an integer of at least 1, found 0',
+    ])
+  })
+
+  it('report a missing required option once', () => {
+    expect(faultsOf({})).toEqual(['expected ports, found none'])
+  })
+
+  it('still refuse a filter given as undefined', () => {
+    expect(faultsOf({ ports: [], tenants: undefined })).toEqual([
+      'expected tenants to have a value, found undefined; leave it out where everything is meant',
+    ])
   })
 })

@@ -1,11 +1,5 @@
 import { wireHeaders } from '@litebus/core'
-import {
-  hopHeaders,
-  isListedHeader,
-  optionFaults,
-  type OptionChecks,
-  type OptionShape,
-} from '@litebus/core/adapter'
+import { groupRule, hopHeaders, isListedHeader, optional, type DefaultedRule } from '@litebus/core/adapter'
 
 /** Selects the headers copied to a dead letter. Hop headers, contract and message id are always copied. */
 export interface DeadLetterHeaders {
@@ -49,22 +43,23 @@ export function headerRuleOf({ only, without = [] }: DeadLetterHeaders = {}): He
 /** The default rule: all headers except credentials. */
 export const defaultHeaderRule: HeaderRule = headerRuleOf()
 
-const shape: OptionShape<DeadLetterHeaders> = { only: 'list?', without: 'list?' }
-
-/** Adds every fault of the `deadLetterHeaders` option to `checks`. */
-export function checkDeadLetterHeaders(checks: OptionChecks, given: DeadLetterHeaders): void {
-  const faults = optionFaults('deadLetterHeaders.', given, { shape })
-  checks.faults.push(...faults)
-  if (faults.length > 0) return
-  for (const [field, names] of Object.entries(given) as [string, readonly unknown[] | undefined][]) {
-    for (const name of names ?? []) {
+const namesRule = optional.checked(
+  optional.kind('list?', undefined),
+  (checks, option, names: readonly unknown[]) => {
+    for (const name of names) {
       checks.that(
         typeof name === 'string' && name !== '',
-        `expected deadLetterHeaders.${field} to be names of headers, found ${name === '' ? 'an empty one' : typeof name}`,
+        `expected ${option} to be names of headers, found ${name === '' ? 'an empty one' : typeof name}`,
       )
     }
-  }
-}
+  },
+)
+
+/** The rule of a `deadLetterHeaders` option. */
+export const deadLetterHeadersRule: DefaultedRule = groupRule<DeadLetterHeaders>(
+  { only: namesRule, without: namesRule },
+  {},
+)
 
 function lowerCase(names: readonly string[]): ReadonlySet<string> {
   return new Set(names.map((name) => name.toLowerCase()))

@@ -3,7 +3,7 @@ export { attemptOf, type Attempt } from './attempt.ts'
 export { checkCopyPlaces, type CopyingSource } from './copy-places.ts'
 export {
   headerRuleOf,
-  checkDeadLetterHeaders,
+  deadLetterHeadersRule,
   type DeadLetterHeaders,
   type HeaderRule,
 } from './dead-letter-headers.ts'

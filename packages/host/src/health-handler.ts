@@ -1,3 +1,4 @@
+import { optional, withDefaults, type OptionShape } from '@litebus/core/adapter'
 import type { Host } from './host.ts'
 
 /** Options of {@link healthHandler}. */
@@ -8,14 +9,20 @@ export interface HealthHandlerOptions {
   readonly readyPath?: string
 }
 
+const shape: OptionShape<HealthHandlerOptions> = {
+  livePath: optional.any('/health/live'),
+  readyPath: optional.any('/health/ready'),
+}
+
 /**
  * Serves an orchestrator's probes; returns undefined for any other path. Liveness only requires a response: restarting
  * a process would not fix a database outage. Readiness requires all parts to work, even if degraded.
  */
 export function healthHandler(
   host: Pick<Host, 'health'>,
-  { livePath = '/health/live', readyPath = '/health/ready' }: HealthHandlerOptions = {},
+  options: HealthHandlerOptions = {},
 ): (request: Request) => Promise<Response | undefined> {
+  const { livePath, readyPath } = withDefaults(options, shape)
   return async ({ url, method }) => {
     const { pathname } = new URL(url)
     if (pathname !== livePath && pathname !== readyPath) return undefined

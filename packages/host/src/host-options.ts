@@ -1,9 +1,10 @@
 import { OptionsError, type Clock, type Logger } from '@litebus/core'
 import {
   isolateLogger,
-  optionFaults,
   optional,
+  optionFaults,
   rangeFaults,
+  required,
   resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
@@ -74,7 +75,7 @@ const shape: OptionShape<HostOptions> = {
 }
 
 const partShape: OptionShape<HostedPart> = {
-  name: optional.checked({ kind: 'text', default: undefined, required: true }, (checks, option, name) => {
+  name: optional.checked(required.kind('text'), (checks, option, name) => {
     checks.text(`part.${option}`, name)
   }),
   start: 'function?',

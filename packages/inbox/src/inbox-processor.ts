@@ -1,17 +1,13 @@
-import {
-  systemClock,
-  noTelemetry,
-  OptionsError,
-  consoleLogger,
-  type AnyMessageHandler,
-  type MessageStore,
-} from '@litebus/core'
+import { OptionsError, type AnyMessageHandler, type MessageStore } from '@litebus/core'
 import {
   createGivenUpLog,
   createHandlerRegistry,
   isolateLogger,
   isolateTelemetry,
+  rangeFaults,
   readOptions,
+  storeRule,
+  withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
@@ -34,7 +30,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
 
 const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...processorTuningShape,
-  store: processorStoreRule,
+  store: storeRule('inbox', processorStoreRule),
   handlers: 'list',
 }
 
@@ -45,11 +41,9 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
  */
 export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<TTransaction>): Processor {
   const { handlers, ...options } = readOptions('inbox processor', given, { shape })
-  if (options.store.axis !== 'inbox') {
-    throw new OptionsError('inbox processor', [
-      `expected the inbox face of a store, found the ${options.store.axis}`,
-    ])
-  }
+  // The processor checks the ranges of its own options.
+  const faults = rangeFaults('', options, { store: shape.store })
+  if (faults.length > 0) throw new OptionsError('inbox processor', faults)
   const registry = createHandlerRegistry(handlers)
   const handled = new Set(handlers.map(({ contract }) => contract.name))
   const unknown = options.contracts?.filter((name) => !handled.has(name)) ?? []
@@ -58,8 +52,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
       `expected contracts to name those of the handlers (${[...handled].join(', ')}), found ${unknown.map(String).join(', ')}`,
     ])
   }
-  const { clock = systemClock, telemetry = noTelemetry } = options
-  const logger = isolateLogger(options.logger ?? consoleLogger)
+  const { clock, telemetry, logger: givenLogger } = withDefaults(given, shape)
+  const logger = isolateLogger(givenLogger)
   const givenUp = createGivenUpLog({
     logger,
     telemetry: isolateTelemetry(telemetry),

@@ -12,16 +12,17 @@ import {
 } from '@litebus/core'
 import {
   backoffRule,
+  groupRule,
   isolateLogger,
   isolateTelemetry,
-  portRules,
   optional,
+  portRules,
   required,
-  resolveGroup,
   resolveOptions,
+  withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { checkDeadLetterHeaders, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
+import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 
 /** Options of {@link createIngress}. */
 export interface IngressOptions {
@@ -138,44 +139,6 @@ export interface IngressBacklogOptions {
   readonly intervalMs?: number
 }
 
-const shape: OptionShape<IngressOptions> = {
-  transport: portRules.transport,
-  source: required.text,
-  inbox: { members: ['accept', 'acceptBatch'] },
-  contracts: 'list',
-  probe: 'function?',
-  requeueOnFailure: optional.any(true),
-  maxMessageBytes: optional.integer(4 * 1024 * 1024),
-  identity: optional.derived(
-    optional.oneOf(undefined, ['brokerDelivery', 'message']),
-    ({ trustApplicationHeaders }: Required<IngressOptions>) =>
-      trustApplicationHeaders ? 'message' : 'brokerDelivery',
-  ),
-  requireStableIdentity: optional.any(true),
-  trustApplicationHeaders: optional.any(false),
-  contractOf: 'function?',
-  authorizeDelivery: 'function?',
-  maxInFlightMessages: optional.integer(32, { min: 1, max: 65_535 }),
-  batch: 'object?',
-  onDiscard: 'object?',
-  deadLetterHeaders: optional.kind('object?', {}),
-  pauseAfterConsecutiveDiscards: optional.integer(undefined, { min: 1 }),
-  backlog: 'object?',
-  allowLossyLimit: optional.any(false),
-  holdLimitMs: optional.derived(
-    optional.duration(undefined, { or: Number.POSITIVE_INFINITY }),
-    ({ transport, source }: IngressOptions) => transport.capabilitiesOf(source).maxHoldMs ?? defaultHoldMs,
-  ),
-  requeueBackoff: backoffRule(),
-  executionBudgetMs: optional.duration(30_000, { min: 1 }),
-  settlementBudgetMs: optional.duration(5000, { min: 1 }),
-  retryPollIntervalMs: optional.duration(5000, { min: 1 }),
-  logger: optional.logger,
-  telemetry: optional.telemetry,
-  clock: optional.clock,
-  random: optional.random,
-}
-
 const batchShape: OptionShape<IngressBatchOptions> = {
   enabled: optional.any(false),
   size: optional.integer(10, { min: 1, max: 10_000 }),
@@ -190,6 +153,57 @@ const backlogShape: OptionShape<IngressBacklogOptions> = {
 }
 
 const discardShape: OptionShape<NonNullable<IngressOptions['onDiscard']>> = { deadLetter: required.text }
+
+const shape: OptionShape<IngressOptions> = {
+  transport: portRules.transport,
+  source: required.text,
+  inbox: optional.checked(
+    required.kind({ members: ['accept', 'acceptBatch'] }),
+    (checks, _name, inbox: IngressOptions['inbox']) => {
+      checks.that(
+        inbox.requiresTransaction !== true,
+        'expected an inbox that accepts without a transaction of the caller, found one with requireTransaction: make another one on the same store',
+      )
+    },
+  ),
+  contracts: optional.checked(required.kind('list'), (checks, _name, contracts: readonly unknown[]) => {
+    checks.that(
+      contracts.length > 0,
+      'expected at least one contract, found none: every delivery would be discarded',
+    )
+  }),
+  probe: 'function?',
+  requeueOnFailure: optional.any(true),
+  maxMessageBytes: optional.integer(4 * 1024 * 1024),
+  identity: optional.derived(
+    optional.oneOf(undefined, ['brokerDelivery', 'message']),
+    ({ trustApplicationHeaders }: Required<IngressOptions>) =>
+      trustApplicationHeaders ? 'message' : 'brokerDelivery',
+  ),
+  requireStableIdentity: optional.any(true),
+  trustApplicationHeaders: optional.any(false),
+  contractOf: 'function?',
+  authorizeDelivery: 'function?',
+  maxInFlightMessages: optional.integer(32, { min: 1, max: 65_535 }),
+  batch: groupRule(batchShape),
+  onDiscard: groupRule(discardShape),
+  deadLetterHeaders: deadLetterHeadersRule,
+  pauseAfterConsecutiveDiscards: optional.integer(undefined, { min: 1 }),
+  backlog: groupRule(backlogShape),
+  allowLossyLimit: optional.any(false),
+  holdLimitMs: optional.derived(
+    optional.duration(undefined, { or: Number.POSITIVE_INFINITY }),
+    ({ transport, source }: IngressOptions) => transport.capabilitiesOf(source).maxHoldMs ?? defaultHoldMs,
+  ),
+  requeueBackoff: backoffRule(),
+  executionBudgetMs: optional.duration(30_000, { min: 1 }),
+  settlementBudgetMs: optional.duration(5000, { min: 1 }),
+  retryPollIntervalMs: optional.duration(5000, { min: 1 }),
+  logger: optional.logger,
+  telemetry: optional.telemetry,
+  clock: optional.clock,
+  random: optional.random,
+}
 
 type Optional =
   'contractOf' | 'probe' | 'authorizeDelivery' | 'onDiscard' | 'backlog' | 'pauseAfterConsecutiveDiscards'
@@ -213,19 +227,12 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   const { options, checks } = resolveOptions<IngressOptions, Optional>('ingress', given, {
     shape,
   })
-  const batching = resolveGroup<IngressBatchOptions>('batch.', given.batch ?? { enabled: false }, batchShape)
-  const watched =
-    given.backlog === undefined ? undefined : resolveGroup('backlog.', given.backlog, backlogShape)
   const resolved: ResolvedIngressOptions = {
     ...options,
-    batch: batching.options,
-    backlog: watched?.options,
+    batch: withDefaults<IngressBatchOptions>(given.batch ?? { enabled: false }, batchShape),
+    backlog: options.backlog === undefined ? undefined : withDefaults(options.backlog, backlogShape),
   }
   const { batch, maxInFlightMessages } = resolved
-  checks.that(
-    options.inbox.requiresTransaction !== true,
-    'expected an inbox that accepts without a transaction of the caller, found one with requireTransaction: make another one on the same store',
-  )
   checks.that(
     !batch.enabled || batch.size <= maxInFlightMessages,
     `expected batch.size of at most maxInFlightMessages (${String(maxInFlightMessages)}), found ${String(batch.size)}: the batch would never fill`,
@@ -233,10 +240,6 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   checks.that(
     !options.trustApplicationHeaders || options.identity !== 'brokerDelivery',
     "identity 'brokerDelivery' contradicts trustApplicationHeaders: true, which takes the id of the message",
-  )
-  checks.that(
-    resolved.contracts.length > 0,
-    'expected at least one contract, found none: every delivery would be discarded',
   )
   const { contracts: accepted } = resolved.inbox
   for (const { name, version } of accepted === undefined ? [] : resolved.contracts) {
@@ -251,16 +254,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
       `expected onDiscard.deadLetter other than the source, found ${resolved.source} for both: dead letters would come back`,
     )
   }
-  checkDeadLetterHeaders(checks, resolved.deadLetterHeaders)
-  const faults = [
-    ...checks.faults,
-    ...lossyLimitFaults(resolved),
-    ...batching.faults,
-    ...(watched?.faults ?? []),
-    ...(options.onDiscard === undefined
-      ? []
-      : resolveGroup('onDiscard.', options.onDiscard, discardShape).faults),
-  ]
+  const faults = [...checks.faults, ...lossyLimitFaults(resolved)]
   if (faults.length > 0) throw new OptionsError('ingress', faults)
   return Object.freeze({
     ...resolved,

@@ -198,7 +198,7 @@ describe('options', () => {
       })
     expect(create).toThrow(OptionsError)
     expect(create).toThrow(
-      /source.*maxMessageBytes.*pauseAfterConsecutiveDiscards.*holdLimitMs.*requeueBackoff\.multiplier.*batch\.size of at most maxInFlightMessages \(5\), found 6.*trustApplicationHeaders.*at least one contract.*deadLetter.*backlog\.high/,
+      /source.*at least one contract.*maxMessageBytes.*deadLetter.*pauseAfterConsecutiveDiscards.*backlog\.high.*holdLimitMs.*requeueBackoff\.multiplier.*batch\.size of at most maxInFlightMessages \(5\), found 6.*trustApplicationHeaders/,
     )
   })
 

@@ -1,5 +1,5 @@
 import type { BackoffOptions } from '@litebus/core'
-import { defaultsOf, optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, withDefaults, type OptionShape } from '@litebus/core/adapter'
 
 /** When the circuit breaker stops publishing to a failing destination, and for how long. */
 export interface CircuitBreakerOptions {
@@ -19,27 +19,21 @@ export interface ResolvedBreakerOptions {
   readonly waits: BackoffOptions
 }
 
-const shape: OptionShape<CircuitBreakerOptions> = {
+/** Validation rules for a circuit breaker. */
+export const breakerShape: OptionShape<CircuitBreakerOptions> = {
   failureThreshold: optional.integer(5, { min: 1, max: 1_000_000 }),
   initialDelayMs: optional.duration(500, { min: 1 }),
-  maxDelayMs: optional.where(
-    optional.any(15_000),
-    (ms: number) => Number.isFinite(ms) && ms >= 0,
-    'to be a finite number of at least 0',
-  ),
+  maxDelayMs: optional.finite(15_000, 0),
 }
 
 /** Defaults of {@link CircuitBreakerOptions}. */
-export const breakerDefaults = defaultsOf(shape) as Required<CircuitBreakerOptions>
+export const breakerDefaults = defaultsOf(breakerShape) as Required<CircuitBreakerOptions>
 
-/** Fills in the defaults. Returns all faults instead of throwing. */
-export function resolveBreakerOptions(
-  given: CircuitBreakerOptions = {},
-): ResolvedBreakerOptions & { readonly faults: readonly string[] } {
-  const { options, faults } = resolveGroup('circuitBreaker.', given, shape)
-  const { failureThreshold, initialDelayMs, maxDelayMs } = options
+/** Fills in the defaults. */
+export function resolveBreakerOptions(given: CircuitBreakerOptions = {}): ResolvedBreakerOptions {
+  const { failureThreshold, initialDelayMs, maxDelayMs } = withDefaults(given, breakerShape)
   // Equal jitter: the random half keeps processes from probing at the same time, and the fixed half guarantees a
   // minimum delay.
   const waits = { initialDelayMs, multiplier: 2, maxDelayMs, jitter: 'equal' } as const
-  return { failureThreshold, waits, faults }
+  return { failureThreshold, waits }
 }

@@ -1,14 +1,15 @@
 import { OptionsError, type MessageContract, type MessageStore, type Transport } from '@litebus/core'
 import {
   createContractRegistry,
+  groupRule,
   isolateLogger,
   isolateTelemetry,
   optional,
-  optionFaults,
   portRules,
   rangeFaults,
   readOptions,
-  withDefaults,
+  resolveOptions,
+  storeRule,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
@@ -19,7 +20,7 @@ import {
   type Processor,
   type ProcessorTuning,
 } from '@litebus/processing'
-import { resolveBreakerOptions, type CircuitBreakerOptions } from './breaker-options.ts'
+import { breakerShape, resolveBreakerOptions, type CircuitBreakerOptions } from './breaker-options.ts'
 import type { RoutingOptions } from './route.ts'
 import { createTransportDispatcher } from './transport-dispatcher.ts'
 
@@ -51,6 +52,23 @@ export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
 
 type Tuned = Required<ProcessorTuning> & Pick<OutboxProcessorOptions<never>, 'transport'>
 
+const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTenant: 'function?' }
+
+const ownShape: OptionShape<Omit<OutboxProcessorOptions<never>, keyof ProcessorTuning>> = {
+  store: storeRule('outbox', processorStoreRule),
+  transport: { ...portRules.transport, optional: true },
+  dispatcher: { members: ['dispatch'], optional: true },
+  routing: groupRule(routingShape),
+  contentType: 'text?',
+  publishTimeoutMs: optional.where(
+    optional.derived(optional.any(undefined), ({ leaseMs }: Tuned) => Math.min(30_000, leaseMs / 2)),
+    (timeoutMs: number, { leaseMs }: Tuned) => timeoutMs > 0 && timeoutMs < leaseMs,
+    ({ leaseMs }: Tuned) => `above 0 and below leaseMs (${String(leaseMs)})`,
+  ),
+  validate: 'list?',
+  circuitBreaker: groupRule(breakerShape),
+}
+
 const shape: OptionShape<OutboxProcessorOptions<never>> = {
   ...processorTuningShape,
   // These two have other defaults with a transport. The processor checks their ranges.
@@ -60,23 +78,10 @@ const shape: OptionShape<OutboxProcessorOptions<never>> = {
   onHookFailure: optional.derived(optional.any(undefined), ({ transport }: Tuned) =>
     transport === undefined ? undefined : 'completeDespiteHookFailure',
   ),
-  store: processorStoreRule,
-  transport: { ...portRules.transport, optional: true },
-  dispatcher: { members: ['dispatch'], optional: true },
-  routing: 'object?',
-  contentType: 'text?',
-  publishTimeoutMs: optional.where(
-    optional.derived(optional.any(undefined), ({ leaseMs }: Tuned) => Math.min(30_000, leaseMs / 2)),
-    (timeoutMs: number, { leaseMs }: Tuned) => timeoutMs > 0 && timeoutMs < leaseMs,
-    ({ leaseMs }: Tuned) => `above 0 and below leaseMs (${String(leaseMs)})`,
-  ),
-  validate: 'list?',
-  circuitBreaker: 'object?',
+  ...ownShape,
 }
 
 type Optional = 'transport' | 'dispatcher' | 'routing' | 'contentType' | 'validate' | 'circuitBreaker'
-
-const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTenant: 'function?' }
 
 /**
  * Builds the processor that publishes enqueued messages. With a transport, two batches are in flight at a time
@@ -87,9 +92,7 @@ const routingShape: OptionShape<RoutingOptions> = { resolve: 'function?', forTen
  * valid.
  */
 export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOptions<TTransaction>): Processor {
-  const options: Required<Omit<typeof given, Optional>> & Pick<typeof given, Optional> = withDefaults<
-    typeof given
-  >(readOptions('outbox processor', given, { shape }), shape)
+  const { options } = resolveOptions<typeof given, Optional>('outbox processor', given, { shape })
   const {
     transport,
     dispatcher,
@@ -100,18 +103,13 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     circuitBreaker,
     ...tuning
   } = options
-  const breaker = resolveBreakerOptions(circuitBreaker)
-  const faults = [...breaker.faults, ...optionFaults('routing.', routing ?? {}, { shape: routingShape })]
-  if (tuning.store.axis !== 'outbox') {
-    faults.push(`expected the outbox face of a store, found the ${tuning.store.axis}`)
-  }
+  // The processor reports the range faults of its own options, under its own name.
+  const faults = rangeFaults('', options, ownShape)
   if ((transport === undefined) === (dispatcher === undefined)) {
     faults.push(
       `expected exactly one of transport and dispatcher, found ${transport === undefined ? 'none' : 'both'}`,
     )
   }
-  // The processor checks the ranges of its own options.
-  faults.push(...rangeFaults('', options, { publishTimeoutMs: shape.publishTimeoutMs }))
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
@@ -124,7 +122,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
       contentType,
       publishTimeoutMs,
       maxBatch: 1000,
-      breaker,
+      breaker: resolveBreakerOptions(circuitBreaker),
       telemetry: isolateTelemetry(tuning.telemetry),
       clock: tuning.clock,
       random: tuning.random,

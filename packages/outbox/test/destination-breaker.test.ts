@@ -1,6 +1,7 @@
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import { describe, expect, it } from '@jest/globals'
-import { resolveBreakerOptions } from '../src/breaker-options.ts'
+import { resolveGroup } from '@litebus/core/adapter'
+import { breakerShape, resolveBreakerOptions } from '../src/breaker-options.ts'
 import { createDestinationBreaker, type DestinationBreaker } from '../src/destination-breaker.ts'
 
 interface Arranged {
@@ -172,7 +173,11 @@ describe('the breaker of a destination', () => {
 
 describe('the options of a breaker', () => {
   it('are checked all at once', () => {
-    const { faults } = resolveBreakerOptions({ failureThreshold: 0, initialDelayMs: 0, maxDelayMs: -1 })
+    const { faults } = resolveGroup(
+      '',
+      { failureThreshold: 0, initialDelayMs: 0, maxDelayMs: -1 },
+      breakerShape,
+    )
     expect(faults.join('\n')).toMatch(/failureThreshold(.|\n)*initialDelayMs(.|\n)*maxDelayMs/u)
   })
 })

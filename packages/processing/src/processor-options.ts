@@ -12,15 +12,16 @@ import {
 } from '@litebus/core'
 import {
   backoffRule,
+  groupRule,
   guardClassifier,
   isolateLogger,
   isolateTelemetry,
   leaseRequestDefaults,
-  optionFaults,
-  resolveTimeoutBudget,
+  maxPerKeyRange,
   optional,
   resolveGroup,
   resolveOptions,
+  resolveTimeoutBudget,
   retentionShape,
   timeoutBudgetRule,
   type LeaseRequest,
@@ -124,39 +125,42 @@ export interface ProcessorOptions<TTransaction> extends ProcessorTuning {
 }
 
 /** Defaults of {@link ProcessorTuning}. */
-export const processorDefaults: {
+export const processorDefaults = {
   /** Maximum number of messages leased at once. */
-  readonly batchSize: 100
-  /** Maximum number of concurrent dispatches. */
-  readonly concurrency: 8
-  /** Duration of a lease. */
-  readonly leaseMs: 60_000
-  /** Interval between lease renewals. */
-  readonly heartbeatMs: 15_000
-  /** Longest wait between polls. */
-  readonly pollMs: 1000
-  /** Attempts before a message is dead-lettered. */
-  readonly maxAttempts: 10
-  /** Maximum number of messages per ordering key in one lease. */
-  readonly maxPerKey: 100
-  /** Grace period of a stop. */
-  readonly graceMs: 30_000
-  /** Time limit of one dispatch. */
-  readonly executionBudgetMs: 900_000
-  /** How long to wait for an aborted handler. */
-  readonly abortWaitMs: 30_000
-} = Object.freeze({
   batchSize: 100,
+  /** Maximum number of concurrent dispatches. */
   concurrency: 8,
+  /** Duration of a lease. */
   leaseMs: 60_000,
+  /** Interval between lease renewals. */
   heartbeatMs: 15_000,
+  /** Longest wait between polls. */
   pollMs: 1000,
+  /** Attempts before a message is dead-lettered. */
   maxAttempts: 10,
-  maxPerKey: 100,
+  /** Maximum number of messages per ordering key in one lease. */
+  maxPerKey: leaseRequestDefaults.maxPerKey as 100,
+  /** Grace period of a stop. */
   graceMs: 30_000,
+  /** Time limit of one dispatch. */
   executionBudgetMs: 900_000,
+  /** How long to wait for an aborted handler. */
   abortWaitMs: 30_000,
-})
+} as const
+Object.freeze(processorDefaults)
+
+const filterRule = optional.checked(
+  optional.kind('filter?', undefined),
+  (checks, name, names: readonly string[]) => {
+    checks.texts(name, names)
+  },
+)
+
+const hooksShape: OptionShape<DispatchHooks> = {
+  beforeDispatch: 'function?',
+  afterDispatch: 'function?',
+  abandon: 'function?',
+}
 
 /** Validation rules for the options that every processor takes. */
 export const processorTuningShape: OptionShape<ProcessorTuning> = {
@@ -173,13 +177,13 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
   timeoutBudget: timeoutBudgetRule,
-  maxPerKey: optional.integer(processorDefaults.maxPerKey, { min: 1, max: 10_000 }),
+  maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
-  tenants: 'filter?',
-  contracts: 'filter?',
+  tenants: filterRule,
+  contracts: filterRule,
   keepErrorText: optional.any(true),
   onError: 'function?',
-  hooks: optional.kind('object?', {}),
+  hooks: groupRule(hooksShape, {}),
   onHookFailure: optional.oneOf('deadLetter', ['deadLetter', 'completeDespiteHookFailure']),
   honorShutdownTokenOnPersist: optional.any(false),
   graceMs: optional.duration(processorDefaults.graceMs),
@@ -201,9 +205,11 @@ export const processorStoreRule: PortRule = {
 const shape: OptionShape<ProcessorOptions<never>> = {
   ...processorTuningShape,
   name: optional.derived(
-    optional.checked(optional.text(undefined), (checks, option, name: string) => {
-      checks.that(!(name.length > 100), `expected ${option} of at most 100 characters`)
-    }),
+    optional.that(
+      optional.text(undefined),
+      (name: string) => !(name.length > 100),
+      'of at most 100 characters',
+    ),
     ({ store }: ProcessorOptions<never>) => store.axis,
   ),
   store: processorStoreRule,
@@ -218,12 +224,6 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
   }
   const { retentionMs, dedupRetentionMs } = retentionShape
   checks.faults.push(...resolveGroup(`${name}.`, retention, { retentionMs, dedupRetentionMs }).faults)
-}
-
-const hooksShape: OptionShape<DispatchHooks> = {
-  beforeDispatch: 'function?',
-  afterDispatch: 'function?',
-  abandon: 'function?',
 }
 
 /** Options with every default filled in. */
@@ -254,14 +254,11 @@ export function resolveProcessorOptions<TTransaction>(
     ...options,
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
-  checks.texts('tenants', resolved.tenants)
-  checks.texts('contracts', resolved.contracts)
   checks.that(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
   )
-  const faults = [...checks.faults, ...optionFaults('hooks.', resolved.hooks, { shape: hooksShape })]
-  if (faults.length > 0) throw new OptionsError('processor', faults)
+  if (checks.faults.length > 0) throw new OptionsError('processor', checks.faults)
   const logger = isolateLogger(resolved.logger)
   const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
   return Object.freeze({

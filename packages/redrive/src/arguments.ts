@@ -8,7 +8,6 @@ import {
   rangeFaults,
   required,
   resolveGroup,
-  type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
 import type { DeadLetterFilter } from './dead-letter.ts'
@@ -42,16 +41,20 @@ export interface RedrivePace {
 type OffsetRange = NonNullable<DeadLetterFilter['offsets']>[number]
 
 /** An explicit `undefined` is rejected too, since it would match any time. */
-const timeRule: DefaultedRule = {
-  ...optional.any(undefined),
-  required: true,
-  check: (checks, name, time: unknown, request: object) => {
-    checks.that(
-      !Object.hasOwn(request, name) || (types.isDate(time) && !Number.isNaN(time.getTime())),
-      `expected ${name} to be a valid Date, found ${String(time)}; leave it out where any time is meant`,
-    )
-  },
+const timeRule = optional.checked(required.kind('any?'), (checks, name, time: unknown, request: object) => {
+  checks.that(
+    !Object.hasOwn(request, name) || (types.isDate(time) && !Number.isNaN(time.getTime())),
+    `expected ${name} to be a valid Date, found ${String(time)}; leave it out where any time is meant`,
+  )
+})
+
+const offsetsShape: OptionShape<OffsetRange> = {
+  partition: required.integer(),
+  from: required.integer(),
+  to: required.integer({ min: ({ from }: OffsetRange) => from }),
 }
+
+const limitRange = { min: 1, max: 60_000 }
 
 const requestShape: OptionShape<RedriveRequest> = {
   places: 'filter?',
@@ -59,12 +62,16 @@ const requestShape: OptionShape<RedriveRequest> = {
   contracts: 'filter?',
   tenants: 'filter?',
   messageIds: 'filter?',
-  offsets: 'filter?',
+  offsets: optional.checked(
+    optional.kind('filter?', undefined),
+    (checks, name, ranges: readonly OffsetRange[]) =>
+      checks.faults.push(...ranges.flatMap((range) => resolveGroup(`${name}.`, range, offsetsShape).faults)),
+  ),
   from: timeRule,
   before: timeRule,
   target: 'text?',
   redriveId: 'text?',
-  limit: optional.integer(10_000, { min: 1, max: 60_000 }),
+  limit: optional.integer(10_000, limitRange),
   forPurge: optional.kind('boolean?', false),
   maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
 }
@@ -74,10 +81,9 @@ export const requestDefaults = defaultsOf(requestShape) as Required<
   Pick<RedriveRequest, 'limit' | 'forPurge' | 'maxRedrives'>
 >
 
-const offsetsShape: OptionShape<OffsetRange> = {
-  partition: required.integer(),
-  from: required.integer(),
-  to: required.integer({ min: ({ from }: OffsetRange) => from }),
+/** Defaults of a listing, which differs from other requests in its limit. */
+export const listingDefaults = defaultsOf({ limit: optional.integer(100, limitRange) }) as {
+  readonly limit: number
 }
 
 const paceShape: OptionShape<RedrivePace> = {
@@ -106,10 +112,7 @@ export function checkShape<T extends object>(given: T, shape: OptionShape<NoInfe
 /** @throws ArgumentError naming what is wrong with a request or a filter. */
 export function checkRequest(request: RedriveRequest): void {
   checkShape(request, requestShape)
-  refuse([
-    ...rangeFaults('', request, requestShape),
-    ...(request.offsets ?? []).flatMap((range) => resolveGroup('offsets.', range, offsetsShape).faults),
-  ])
+  refuse(rangeFaults('', request, requestShape))
 }
 
 /**

@@ -14,6 +14,8 @@ import {
   portRules,
   resolveOptions,
   sleep,
+  withDefaults,
+  type DefaultedRule,
   type Delivery,
   type OptionShape,
   type PublishOutcome,
@@ -84,8 +86,8 @@ const shape: OptionShape<BrokerPlaceOptions> = {
   principal: 'text?',
   inbox: { members: ['query'], optional: true },
   keepsReturned: optional.kind('boolean?', false),
-  maxHeldBytes: optional.integer(64 * 1024 * 1024, { or: Number.POSITIVE_INFINITY }),
-  maxSpilledBytes: optional.integer(4 * 1024 * 1024 * 1024, { or: Number.POSITIVE_INFINITY }),
+  maxHeldBytes: byteLimit(64 * 1024 * 1024),
+  maxSpilledBytes: byteLimit(4 * 1024 * 1024 * 1024),
   quietMs: optional.duration(1000),
   retentionMs: optional.where(
     optional.any(7 * 86_400_000),
@@ -94,6 +96,16 @@ const shape: OptionShape<BrokerPlaceOptions> = {
     'use Infinity for a topic that keeps everything',
   ),
   clock: optional.clock,
+}
+
+/** A browser may return all messages at once, so it gets more room by default. */
+const browsingShape: OptionShape<BrokerPlaceOptions> = {
+  ...shape,
+  maxHeldBytes: byteLimit(512 * 1024 * 1024),
+}
+
+function byteLimit(value: number): DefaultedRule {
+  return optional.integer(value, { or: Number.POSITIVE_INFINITY })
 }
 
 /** Options without a default. */
@@ -105,8 +117,6 @@ type ResolvedOptions = Required<Omit<BrokerPlaceOptions, Optional>> & Pick<Broke
  * equals the limit.
  */
 const roomForReturns = { least: 100, most: 1000 }
-/** Replaces the default of `maxHeldBytes` for a browser, which may return all messages at once. */
-const defaultMaxBrowsedBytes = 512 * 1024 * 1024
 /** Maximum number of reads of one window while dead letters are missing from it. */
 const readingsOfWindow = 3
 const done: MoveResult = { kind: 'done' }
@@ -147,7 +157,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       : {}),
     async open(limit, { onlyLooks = false } = {}) {
       if (onlyLooks && transport.browser !== undefined)
-        return browse(transport.browser, options, { name, limit })
+        return browse(transport.browser, withDefaults(options, browsingShape), { name, limit })
       // The SQS transport knows a queue's delivery limit only after a probe. Any other error surfaces on subscribing.
       if (transport.scanner === undefined) await transport.probe(source).catch(() => undefined)
       const { deliveryLimit } = transport.capabilitiesOf(source)
@@ -178,7 +188,7 @@ function isCounted(transport: Transport, source: string): boolean {
 /** Browses without receiving: no message is held, and other consumers are not affected. */
 async function browse(
   browser: TransportBrowser,
-  { transport, source, maxHeldBytes: maxBytes = defaultMaxBrowsedBytes }: BrokerPlaceOptions,
+  { transport, source, maxHeldBytes: maxBytes }: ResolvedOptions,
   { name, limit }: { readonly name: string; readonly limit: number },
 ): Promise<OpenPlace> {
   const seen = new HeldLetters(name, 0)

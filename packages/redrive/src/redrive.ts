@@ -9,6 +9,7 @@ import {
 import {
   checkRequest,
   checkShape,
+  listingDefaults,
   requestDefaults,
   resolvePace,
   type RedrivePace,
@@ -219,7 +220,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     },
     async list(filter = {}) {
       checkRequest(filter)
-      const { limit = 100 } = filter
+      const { limit = listingDefaults.limit } = filter
       // A broker cannot filter, so read more than the limit: matching dead letters may be behind others.
       const wide = { ...filter, limit: Math.max(limit, requestDefaults.limit) }
       const found: DeadLetter[] = []

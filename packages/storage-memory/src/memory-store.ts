@@ -161,7 +161,11 @@ async function appendIn(
     if (transaction.end === 'rolledBack') throw new TransactionEndedError()
     if (transaction.end === 'committed') {
       // The caller did not await the append, but its transaction committed, so the messages are still written.
-      return await appendIn(parts, messages, { ordering: options?.ordering ?? 'happensBefore' })
+      return await appendIn(
+        parts,
+        messages,
+        options?.ordering === undefined ? {} : { ordering: options.ordering },
+      )
     }
     const results = append(context(), messages)
     if (own) transaction.commit()

@@ -1,5 +1,5 @@
 import { OptionsError, type Clock } from '@litebus/core'
-import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { optional, resolveOptions, suspectPatienceRule, type OptionShape } from '@litebus/core/adapter'
 
 /** Options of {@link memoryStorage}. */
 export interface MemoryStorageOptions {
@@ -25,7 +25,7 @@ export type ResolvedOptions = Required<MemoryStorageOptions>
 const shape: OptionShape<MemoryStorageOptions> = {
   clock: optional.clock,
   maxPendingRows: optional.nullable(optional.integer(Number.MAX_SAFE_INTEGER, { min: 1 })),
-  suspectPatienceMs: optional.nullable(optional.duration(5000)),
+  suspectPatienceMs: suspectPatienceRule,
 }
 
 /** Fills in the defaults and reports every fault at once. */

@@ -6,6 +6,6 @@ export {
   type PostgresTransaction,
 } from './database/postgres-client.ts'
 export { type PostgresConnection } from './connection.ts'
-export { type PostgresStorageOptions } from './options.ts'
+export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
 export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

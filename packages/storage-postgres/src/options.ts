@@ -1,9 +1,11 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
+  defaultsOf,
   isolateLogger,
   isolateTelemetry,
   optional,
   resolveOptions,
+  suspectPatienceRule,
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
@@ -80,14 +82,19 @@ function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
   })
 }
 
+const connectionRule = optional.checked(optional.any(undefined), (checks, name, connection: unknown) => {
+  const fault = connection === false ? undefined : connectionFault(name, connection)
+  if (fault !== undefined) checks.faults.push(fault)
+})
+
 const shape: OptionShape<PostgresStorageOptions> = {
   pool: { members: ['connect'], optional: true },
-  connection: 'any?',
+  connection: connectionRule,
   schema: optional.nullable(identifier(optional.text('litebus'), 63)),
   tablePrefix: optional.nullable(identifier(optional.any(''), 30)),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
-  listen: 'any?',
-  suspectPatienceMs: optional.nullable(optional.duration(5000)),
+  listen: connectionRule,
+  suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
   statementTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
   maintenanceTimeoutMs: optional.nullable(optional.duration(600_000, { min: 1 })),
@@ -95,6 +102,11 @@ const shape: OptionShape<PostgresStorageOptions> = {
   telemetry: optional.telemetry,
   clock: optional.clock,
 }
+
+/** Defaults of {@link PostgresStorageOptions}. */
+export const postgresStorageDefaults = defaultsOf(shape) as Required<
+  Omit<PostgresStorageOptions, 'pool' | 'connection' | 'maxPendingRows' | 'listen'>
+>
 
 /** Fills in the defaults and reports every fault at once. */
 export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedOptions {
@@ -107,14 +119,6 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
     (resolved.pool === undefined) !== (resolved.connection === undefined),
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
   )
-  for (const [name, connection] of Object.entries({
-    connection: resolved.connection,
-    listen: resolved.listen,
-  })) {
-    const fault =
-      connection === undefined || connection === false ? undefined : connectionFault(name, connection)
-    if (fault !== undefined) checks.that(false, fault)
-  }
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
   return {
     ...resolved,

@@ -5,7 +5,6 @@ import {
   absenceOf,
   createGivenUpLog,
   inTime,
-  readOptions,
   shareAbsence,
   SuspectGate,
   type Axis,
@@ -23,7 +22,12 @@ import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptio
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
 import { literal, namesOf } from './schema/names.ts'
-import { createSchemaManager, type MigrateOptions, type SchemaManager } from './schema/schema-manager.ts'
+import {
+  createSchemaManager,
+  resolveMigrateOptions,
+  type MigrateOptions,
+  type SchemaManager,
+} from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
 import { Listener } from './signal/listener.ts'
@@ -70,8 +74,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     ...manager,
     async migrate(given: MigrateOptions | null = null) {
       // Used as a callback, as in `then(migrate)`, it may receive any value, so only `wait` is read.
-      const { wait } = readOptions('migrate', { wait: given?.wait ?? false }, { shape: { wait: 'boolean?' } })
-      if (!wait) return manager.migrate()
+      if (!resolveMigrateOptions(given).wait) return manager.migrate()
       return absenceOf(pool, resolved).retry(() => manager.migrate(), {
         message: 'the schema cannot be brought up to date yet: trying again',
         signal: closed.signal,

@@ -98,14 +98,17 @@ export type ResolvedAmqpOptions = Required<Omit<AmqpTransportOptions, Optional>>
   Pick<AmqpTransportOptions, Optional>
 
 const shape: OptionShape<AmqpTransportOptions> = {
-  url: 'text?',
+  url: optional.that(optional.kind('text?', undefined), isAmqpUrl, 'to be an amqp:// or amqps:// URL'),
   connection: 'object?',
   socketOptions: optional.kind('object?', Object.freeze({})),
   connect: 'function?',
   heartbeatSeconds: optional.integer(10, { min: 0, max: 65_535 }),
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
   reconnect: backoffRule(reconnectDefaults),
-  topology: optional.kind('object?', Object.freeze({})),
+  topology: optional.checked(
+    optional.kind('object?', Object.freeze({})),
+    (checks, _name, topology: AmqpTopology) => checks.faults.push(...topologyFaults(topology)),
+  ),
   publishWindow: optional.integer(1000, { min: 1 }),
   publishWindowBytes: optional.integer(32 * 1024 * 1024, { min: 1 }),
   publishTimeoutMs: optional.duration(30_000, { min: 1 }),
@@ -135,12 +138,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     targets.length === 1,
     `expected exactly one of url, connection and connect, found ${String(targets.length)}`,
   )
-  checks.that(
-    resolved.url === undefined || isAmqpUrl(resolved.url),
-    'expected url to be an amqp:// or amqps:// URL',
-  )
-  const faults = [...checks.faults, ...topologyFaults(resolved.topology)]
-  if (faults.length > 0) throw new OptionsError('amqpTransport', faults)
+  if (checks.faults.length > 0) throw new OptionsError('amqpTransport', checks.faults)
   return {
     ...resolved,
     topology: withNamedQueueArguments(resolved.topology),

@@ -16,16 +16,13 @@ import { isSingleActiveConsumer, keepsItsOrder, needsConsumer } from './topology
 /** Delayed requeues that may be held per `maxInFlight` slot. */
 const waitingReturnsPerSlot = 8
 
-/** AMQP's prefetch count has 16 bits; 0 would mean unlimited. */
-const maxPrefetch = 65_535
-
 const noBody = new Uint8Array()
 
 /** Subscribes, and resubscribes after every connection loss, channel close and consumer cancel. */
 export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<ManagedSubscription<Held>> {
   const { options, connection, deadLetters, request } = setup
   const { clock, logger } = options
-  const { source, prefetch = Math.min(request.maxInFlight, maxPrefetch) } = request
+  const { source, prefetch } = request
   const declared = options.topology.queues?.find(({ name }) => name === source)
   /**
    * With a single active consumer, the broker fails over as soon as the consumer is cancelled. To keep order, close the
@@ -66,8 +63,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       onMessage(channel, message) {
         checkOrder?.(message)
         // The client needs only the delivery tag to settle.
-        const kept =
-          request.scans === true ? { fields: message.fields, content: noBody, properties: {} } : message
+        const kept = request.scans ? { fields: message.fields, content: noBody, properties: {} } : message
         subscription.add({ channel, message: kept }, readDelivery(message, source, declared?.kind))
       },
       onCancelled,

@@ -116,11 +116,24 @@ export type ResolvedServiceBusOptions = Required<Omit<AzureServiceBusTransportOp
   Pick<AzureServiceBusTransportOptions, Access>
 
 const shape: OptionShape<AzureServiceBusTransportOptions> = {
-  connectionString: 'text?',
-  namespace: 'object?',
+  connectionString: optional.that(
+    optional.kind('text?', undefined),
+    isConnectionString,
+    'like Endpoint=sb://…;SharedAccessKeyName=…;SharedAccessKey=…, found another text: copy it from a shared access policy',
+  ),
+  namespace: optional.checked(
+    optional.kind('object?', undefined),
+    (checks, name, { host }: { readonly host: unknown }) => {
+      checks.text(`${name}.host`, host)
+    },
+  ),
   createClient: 'function?',
   clientOptions: optional.kind('object?', Object.freeze({})),
-  entities: optional.kind('list?', Object.freeze([])),
+  entities: optional.each(
+    optional.kind('list?', Object.freeze([])),
+    (checks, name, entity: ServiceBusEntity) =>
+      checks.faults.push(...resolveGroup(`${name}.`, entity, entityShape).faults),
+  ),
   maxMessageBytes: optional.integer(255_000, { min: 1 }),
   lockDurationMs: optional.duration(60_000, { min: 100, max: 300_000 }),
   publishTimeoutMs: optional.duration(30_000, { min: 1 }),
@@ -168,14 +181,6 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
     found === 1,
     `expected exactly one of connectionString, namespace and createClient, found ${String(found)}`,
   )
-  checks.that(
-    options.connectionString === undefined || isConnectionString(options.connectionString),
-    'expected connectionString like Endpoint=sb://…;SharedAccessKeyName=…;SharedAccessKey=…, found another text: copy it from a shared access policy',
-  )
-  if (options.namespace !== undefined) checks.text('namespace.host', options.namespace.host)
-  options.entities.forEach((entity, index) => {
-    checks.faults.push(...resolveGroup(`entities[${String(index)}].`, entity, entityShape).faults)
-  })
   if (checks.faults.length > 0) throw new OptionsError(subject, checks.faults)
   return {
     ...options,

@@ -4,7 +4,7 @@ import {
   type Delivery,
   type ManagedSubscription,
   type SettlementResult,
-  type SubscribeOptions,
+  type SubscribeRequest,
 } from '@litebus/core/adapter'
 import { isLiteBusError } from '@litebus/core'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
@@ -26,7 +26,7 @@ export interface ServiceBusSubscriptionSetup {
   /** Connection for consuming. */
   readonly connection: ServiceBusConnection
   /** Options of this subscription. */
-  readonly request: SubscribeOptions
+  readonly request: SubscribeRequest
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }
@@ -49,7 +49,7 @@ export async function createServiceBusSubscription(
   const { clock, logger } = options
   const { source } = request
   const entity = entityOf(options, source)
-  const { prefetch = request.maxInFlight } = request
+  const { prefetch } = request
   const holdsMany = request.holdsMany === true && entity?.sessions !== true
   const credit = Math.min(prefetch, holdsMany ? holderCredit : mostCredit)
   const lockDurationMs = entity?.lockDurationMs ?? options.lockDurationMs

@@ -105,15 +105,15 @@ export type ResolvedKafkaOptions = Required<Omit<KafkaTransportOptions, Optional
   }
 
 const kafkaShape: OptionShape<KafkaTransportOptions> = {
-  brokers: 'any?',
+  brokers: optional.that(optional.any(undefined), areAddresses, 'to be addresses like host:9092'),
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: 'object?',
-  groupId: optional.checked(optional.any(undefined), (checks, name, groupId: unknown) => {
-    checks.that(
+  groupId: optional.that(
+    optional.any(undefined),
+    (groupId: unknown) =>
       typeof groupId === 'function' || (typeof groupId === 'string' && groupId.trim() !== ''),
-      `expected ${name} to be a text that is not blank, or a function of the topic`,
-    )
-  }),
+    'to be a text that is not blank, or a function of the topic',
+  ),
   onOffsetOutOfRange: optional.oneOf('fail', ['fail', 'earliest']),
   commitIntervalMs: optional.duration(50),
   commitCount: optional.integer(500, { min: 1 }),
@@ -158,10 +158,6 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
   const ways = [given.brokers, given.client].filter((way) => way !== undefined)
   checks.that(ways.length === 1, `expected exactly one of brokers and client, found ${String(ways.length)}`)
   checks.that(
-    given.brokers === undefined || (resolved.brokers.length > 0 && resolved.brokers.every(isAddress)),
-    'expected brokers to be addresses like host:9092',
-  )
-  checks.that(
     resolved.heartbeatIntervalMs * 2 <= resolved.sessionTimeoutMs,
     'expected heartbeatIntervalMs to be at most half of sessionTimeoutMs',
   )
@@ -181,6 +177,7 @@ function brokerList(brokers: KafkaTransportOptions['brokers']): readonly string[
   return list.map((address) => (typeof address === 'string' ? address.trim() : ''))
 }
 
-function isAddress(address: string): boolean {
-  return /^[^\s@/]+:\d{1,5}$/u.test(address)
+function areAddresses(brokers: KafkaTransportOptions['brokers']): boolean {
+  const addresses = brokerList(brokers)
+  return addresses.length > 0 && addresses.every((address) => /^[^\s@/]+:\d{1,5}$/u.test(address))
 }

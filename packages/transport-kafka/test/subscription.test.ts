@@ -177,7 +177,7 @@ describe('a Kafka subscription', () => {
       options,
       driver: { ...kafka, describeTopic },
       group: 'group',
-      request: { source: 'topic', maxInFlight: 1 },
+      request: { source: 'topic', maxInFlight: 1, prefetch: 1, scans: false },
       onDelivery: () => undefined,
     })
     await clock.advance(2 * options.connectTimeoutMs)

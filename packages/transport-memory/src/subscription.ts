@@ -4,7 +4,7 @@ import {
   type Delivery,
   type ManagedSubscription,
   type SendResult,
-  type SubscribeOptions,
+  type SubscribeRequest,
 } from '@litebus/core/adapter'
 import type { MemoryQueue } from './broker/memory-queue.ts'
 import type { StoredMessage } from './broker/stored-message.ts'
@@ -25,7 +25,7 @@ export interface MemorySubscriptionSetup {
   /** Its connection. */
   readonly connection: MemoryConnection
   /** The subscriber's options. */
-  readonly request: SubscribeOptions
+  readonly request: SubscribeRequest
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
 }
@@ -36,7 +36,7 @@ export async function createMemorySubscription(
 ): Promise<ManagedSubscription<Held>> {
   const { options, connection, request } = setup
   const { internals } = options.broker
-  const prefetch = request.prefetch ?? request.maxInFlight
+  const { prefetch } = request
   /** Identifies this subscription to its queue, across pauses. */
   const owner = {}
   const held = new Set<Held>()

@@ -8,6 +8,7 @@ import {
 } from '@aws-sdk/client-sqs'
 import { OptionsError, systemClock, TopologyMismatchError } from '@litebus/core'
 import {
+  groupRule,
   optional,
   required,
   resolveGroup,
@@ -62,20 +63,20 @@ export interface DeclareSqsQueuesOptions {
 const shape: OptionShape<DeclareSqsQueuesOptions> = {
   clientOptions: 'object?',
   client: { members: ['send', 'destroy'], optional: true },
-  queues: 'list',
+  queues: optional.each(required.kind('list'), checkQueue),
   mode: optional.oneOf('create', ['create', 'verify']),
   requestTimeoutMs: optional.duration(10_000, { min: 1 }),
-}
-
-const queueShape: OptionShape<SqsQueue> = {
-  name: required.text,
-  deadLetter: 'object?',
-  attributes: 'object?',
 }
 
 const deadLetterShape: OptionShape<NonNullable<SqsQueue['deadLetter']>> = {
   queue: required.text,
   maxReceiveCount: optional.integer(10, { min: 1, max: 1000 }),
+}
+
+const queueShape: OptionShape<SqsQueue> = {
+  name: required.text,
+  deadLetter: groupRule(deadLetterShape),
+  attributes: 'object?',
 }
 
 type Attributes = Readonly<Partial<Record<string, string>>>
@@ -100,7 +101,10 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
     { shape },
   )
   const { queues, mode, requestTimeoutMs } = options
-  checkDeclaration(checks, options)
+  checks.that(
+    options.client === undefined || options.clientOptions === undefined,
+    'expected either client or clientOptions, found both',
+  )
   if (checks.faults.length > 0) throw new OptionsError('declareSqsQueues', checks.faults)
   const client = options.client ?? new SQSClient(options.clientOptions ?? {})
   const account: Account = {
@@ -138,26 +142,15 @@ function targetsFirst(queues: readonly SqsQueue[]): readonly SqsQueue[] {
   return queues.flatMap(visit)
 }
 
-function checkDeclaration(
-  checks: OptionChecks,
-  { queues, client, clientOptions }: DeclareSqsQueuesOptions,
-): void {
+function checkQueue(checks: OptionChecks, path: string, queue: SqsQueue): void {
+  const { faults } = resolveGroup(`${path}.`, queue, queueShape)
+  checks.faults.push(...faults)
+  if (faults.length > 0 || queue.deadLetter === undefined) return
+  const { name, deadLetter } = queue
   checks.that(
-    client === undefined || clientOptions === undefined,
-    'expected either client or clientOptions, found both',
+    isFifo(name) === isFifo(deadLetter.queue),
+    `expected ${path} and its dead-letter queue to be both FIFO queues or none, found ${name} and ${deadLetter.queue}`,
   )
-  queues.forEach((queue, index) => {
-    const place = `queues[${String(index)}]`
-    const { faults } = resolveGroup(`${place}.`, queue, queueShape)
-    checks.faults.push(...faults)
-    if (faults.length > 0 || queue.deadLetter === undefined) return
-    const { name, deadLetter } = queue
-    checks.faults.push(...resolveGroup(`${place}.deadLetter.`, deadLetter, deadLetterShape).faults)
-    checks.that(
-      checks.faults.length > 0 || isFifo(name) === isFifo(deadLetter.queue),
-      `expected ${place} and its dead-letter queue to be both FIFO queues or none, found ${name} and ${deadLetter.queue}`,
-    )
-  })
 }
 
 async function declareQueue(

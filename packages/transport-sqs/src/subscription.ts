@@ -7,7 +7,7 @@ import {
   type Delivery,
   type ManagedSubscription,
   type SendResult,
-  type SubscribeOptions,
+  type SubscribeRequest,
 } from '@litebus/core/adapter'
 import type { SqsCalls } from './calls.ts'
 import { explained, readFault, unavailable } from './errors.ts'
@@ -30,7 +30,7 @@ export interface SqsSubscriptionSetup {
   /** Queue lookup and cache. */
   readonly queues: Queues
   /** Options of this subscription. */
-  readonly request: SubscribeOptions
+  readonly request: SubscribeRequest
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
   /** Registers work that continues after the subscription has ended. */
@@ -52,7 +52,7 @@ export async function createSqsSubscription(
 ): Promise<ManagedSubscription<HeldMessage>> {
   const { options, calls, queues, request, over } = setup
   const { clock, logger, random, reconnect, visibilityTimeoutMs } = options
-  const { source, maxInFlight, prefetch = maxInFlight } = request
+  const { source, maxInFlight, prefetch } = request
   const lines = createGroupLines()
   const held = new Set<HeldMessage>()
   let url = ''

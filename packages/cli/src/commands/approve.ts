@@ -1,4 +1,5 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import type { OpenTool } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
@@ -50,7 +51,7 @@ export async function approve(
  * Rejects the application's own user, or a missing `--application`, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = 'litebus' }: Settings,
+  { application = [], schema = postgresStorageDefaults.schema }: Settings,
   { places }: Pick<OpenTool, 'places'>,
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {

@@ -53,7 +53,7 @@ const subscribeTo =
     const connect = (): ToyConsumer => {
       const opened: ToyConsumer = {
         queue: source,
-        credit: request.prefetch ?? request.maxInFlight,
+        credit: request.prefetch,
         onMessage: (message) => {
           subscription.add({ consumer: opened, message }, factsOf(source, message))
         },

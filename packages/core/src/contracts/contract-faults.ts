@@ -1,15 +1,35 @@
-import type { OptionShape } from '../options/option-rules.ts'
-import { optionFaults, optionsOf } from '../options/read-options.ts'
+import type { OptionChecks } from '../options/option-checks.ts'
+import { optional, required, type OptionShape } from '../options/option-rules.ts'
+import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
 import type { MessageContract } from './message-contract.ts'
 
-const shape: OptionShape<MessageContract<unknown>> = {
-  name: 'any?',
-  version: 'any?',
-  schema: 'any?',
-  upcast: 'object?',
+type Contract = MessageContract<unknown>
+
+const shape: OptionShape<Contract> = {
+  name: optional.checked(required.kind('any?'), (checks, _option, name: unknown) => {
+    checks.that(
+      typeof name === 'string' && /^[\x21-\x7e]{1,200}$/.test(name),
+      `expected a contract name of 1 to 200 printable ASCII characters without spaces, found ${describe(name)}`,
+    )
+  }),
+  version: optional.checked(required.kind('any?'), (checks, _option, version: number, { name }: Contract) => {
+    checks.that(
+      Number.isSafeInteger(version) && version >= 1 && version <= 2 ** 31 - 1,
+      `expected a positive integer as version of contract ${describe(name)}, found ${describe(version)}`,
+    )
+  }),
+  schema: optional.checked(
+    optional.any(undefined),
+    (checks, _option, schema: unknown, { name }: Contract) => {
+      checks.that(
+        isStandardSchema(schema),
+        `expected the schema of contract ${describe(name)} to follow the Standard Schema specification ('~standard' with a function validate), found another value`,
+      )
+    },
+  ),
+  upcast: optional.checked(optional.kind('object?', undefined), checkUpcasters),
   serializer: { members: ['contentType', 'serialize', 'deserialize'], optional: true },
 }
-const namePattern = /^[\x21-\x7e]{1,200}$/
 
 /** Copies a contract, including members inherited from its class. */
 export function copyContract<T>(contract: MessageContract<T>): MessageContract<T> {
@@ -21,36 +41,24 @@ export function copyContract<T>(contract: MessageContract<T>): MessageContract<T
  * invalid schema would reject or accept every message.
  */
 export function contractFaults(given: unknown): readonly string[] {
-  const misnamed = optionFaults('contract.', given as MessageContract<unknown>, { shape })
-  if (misnamed.length > 0) return misnamed
-  const { name, version, schema, upcast = {} } = given as MessageContract<unknown>
-  const faults: string[] = []
-  const refuse = (condition: boolean, fault: () => string): void => {
-    if (condition) faults.push(fault())
-  }
-  refuse(
-    typeof name !== 'string' || !namePattern.test(name),
-    () =>
-      `expected a contract name of 1 to 200 printable ASCII characters without spaces, found ${describe(name)}`,
-  )
-  refuse(
-    !Number.isSafeInteger(version) || version < 1 || version > 2 ** 31 - 1,
-    () => `expected a positive integer as version of contract ${describe(name)}, found ${describe(version)}`,
-  )
-  refuse(
-    schema !== undefined && !isStandardSchema(schema),
-    () =>
-      `expected the schema of contract ${describe(name)} to follow the Standard Schema specification ('~standard' with a function validate), found another value`,
-  )
+  const misnamed = optionFaults('contract.', given as Contract, { shape })
+  return misnamed.length > 0 ? misnamed : rangeFaults('', given as Contract, shape)
+}
+
+function checkUpcasters(
+  checks: OptionChecks,
+  _option: string,
+  upcast: object,
+  { name, version }: Contract,
+): void {
   for (const [from, upcaster] of Object.entries(upcast)) {
     const lifts = Number(from)
-    refuse(
-      !Number.isSafeInteger(lifts) || lifts < 1 || lifts >= version || typeof upcaster !== 'function',
-      () =>
-        `expected upcasters of contract ${describe(name)} from versions 1 to ${String(version - 1)}, each a function, found one from ${from}`,
+    if (Number.isSafeInteger(lifts) && lifts >= 1 && !(lifts >= version) && typeof upcaster === 'function')
+      continue
+    checks.faults.push(
+      `expected upcasters of contract ${describe(name)} from versions 1 to ${String(version - 1)}, each a function, found one from ${from}`,
     )
   }
-  return faults
 }
 
 /* Schemas may be functions too. */

@@ -52,14 +52,15 @@ export interface DeliveryLedgerOptions<Ref> {
   readonly onWaitingReturns?: () => void
 }
 
-const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
+/** Validation rules for the options of a ledger. */
+export const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
   maxInFlight: 'any?',
   driver: 'object',
   onDelivery: 'function',
   onFault: 'function',
   onRevoked: 'function?',
   clock: { ...portRules.clock, optional: false },
-  nativeReturnDelay: 'any?',
+  nativeReturnDelay: optional.any(false),
   maxWaitingReturns: optional.any(0),
   onWaitingReturns: 'function?',
 }
@@ -121,7 +122,7 @@ const faultReturnDelayMs = 1000
 
 /** Creates an empty, unpaused ledger. */
 export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
-  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns' | 'nativeReturnDelay'>(
+  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns'>(
     'delivery ledger',
     given,
     { shape: ledgerShape },
@@ -228,7 +229,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     if (!entry.authority.take()) return revoked
     const send = (): Promise<SendResult> => driver.returnToQueue(entry.ref, how)
     const { delayMs = 0 } = how
-    if (delayMs <= 0 || closed || options.nativeReturnDelay === true) return sendNow(entry, send, how.onSent)
+    if (delayMs <= 0 || closed || options.nativeReturnDelay) return sendNow(entry, send, how.onSent)
     entry.hold = new AbortController()
     if (waitingReturns.size < maxWaitingReturns) {
       waitingReturns.add(entry)

@@ -1,17 +1,19 @@
-import { TransportUnavailableError } from '../errors/errors.ts'
+import { OptionsError, TransportUnavailableError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
-import { backoffDelayMs, reconnectDefaults, type BackoffOptions } from '../policies/backoff.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
+import { resolveOptions } from '../options/read-options.ts'
+import { backoffDelayMs, backoffRule, reconnectDefaults, type BackoffOptions } from '../policies/backoff.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Delivery } from '../ports/delivery.ts'
 import { isolateSubscriber } from '../ports/isolate-subscriber.ts'
-import { consoleLogger, type LogFields, type Logger } from '../ports/logger.ts'
+import type { LogFields, Logger } from '../ports/logger.ts'
 import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../ports/transport.ts'
 import { createDeadline } from '../time/deadline.ts'
 import { sleep } from '../time/sleep.ts'
-import { systemClock } from '../time/system-clock.ts'
 import { answerIfAny, answerTo } from './answer-to.ts'
 import {
   createDeliveryLedger,
+  ledgerShape,
   type DeliveryFacts,
   type DeliveryLedgerOptions,
   type SettlementDriver,
@@ -101,6 +103,31 @@ export interface ManagedSubscriptionOptions<Ref> extends Pick<
   readonly random?: () => number
 }
 
+const shape: OptionShape<ManagedSubscriptionOptions<never>> = {
+  request: 'object',
+  // The ledger checks it.
+  onDelivery: 'any?',
+  driver: 'object',
+  nativeReturnDelay: ledgerShape.nativeReturnDelay,
+  maxWaitingReturns: ledgerShape.maxWaitingReturns,
+  onWaitingReturns: 'function?',
+  reconnect: backoffRule(reconnectDefaults),
+  missingSourceGraceMs: optional.duration(0),
+  attachTimeoutMs: optional.finite(60_000, 1),
+  answerTimeoutMs: optional.duration(5000, { min: 1 }),
+  watchMs: optional.duration(30_000, { min: 1 }),
+  keepsAttachedWhilePaused: optional.kind('boolean?', false),
+  keepsAttachedWhileStopping: optional.derived(
+    optional.kind('boolean?', undefined),
+    ({ keepsAttachedWhilePaused }: ManagedSubscriptionOptions<never>) => keepsAttachedWhilePaused,
+  ),
+  recoversByItself: optional.kind('boolean?', false),
+  logger: optional.logger,
+  logFields: optional.kind('object?', {}),
+  clock: optional.clock,
+  random: optional.random,
+}
+
 /** A subscription, plus the methods by which its adapter reports events. */
 export interface ManagedSubscription<Ref> extends Subscription {
   /** Deliveries handed out and not settled. */
@@ -142,13 +169,17 @@ function defaultFailure(error: unknown): AttachFailure {
  * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
  * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
  * `attach`, `detach`, `close` and `isAlive` end with their connection or a timeout, see {@link answerTo}.
+ *
+ * @throws OptionsError naming every fault.
  */
-export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
-  const { request, driver, clock = systemClock, logger = consoleLogger, random = Math.random } = setup
-  const { reconnect = reconnectDefaults, missingSourceGraceMs = 0, watchMs = 30_000 } = setup
-  const { answerTimeoutMs: limitMs = 5000, attachTimeoutMs = 60_000 } = setup
-  const { keepsAttachedWhilePaused = false, recoversByItself = false } = setup
-  const { keepsAttachedWhileStopping = keepsAttachedWhilePaused } = setup
+export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
+  const { options: setup, checks } = resolveOptions<typeof given, 'onWaitingReturns'>('subscription', given, {
+    shape,
+  })
+  if (checks.faults.length > 0) throw new OptionsError('subscription', checks.faults)
+  const { request, driver, clock, logger, random, reconnect, missingSourceGraceMs, watchMs } = setup
+  const { answerTimeoutMs: limitMs, attachTimeoutMs } = setup
+  const { keepsAttachedWhilePaused, keepsAttachedWhileStopping, recoversByItself } = setup
   const place = { source: request.source, ...setup.logFields }
   const subscriber = isolateSubscriber(request, logger)
   const over = new AbortController()
@@ -178,8 +209,8 @@ export function createSubscription<Ref>(setup: ManagedSubscriptionOptions<Ref>):
   const ledger = createDeliveryLedger<Ref>({
     maxInFlight: request.maxInFlight,
     clock,
-    nativeReturnDelay: setup.nativeReturnDelay ?? false,
-    maxWaitingReturns: setup.maxWaitingReturns ?? 0,
+    nativeReturnDelay: setup.nativeReturnDelay,
+    maxWaitingReturns: setup.maxWaitingReturns,
     onWaitingReturns: () => setup.onWaitingReturns?.(ledger.waitingReturns),
     onDelivery: setup.onDelivery,
     onRevoked: subscriber.onRevoked,

@@ -1,6 +1,8 @@
 import { OptionsError } from '../errors/errors.ts'
 import { transportClosed } from '../errors/transport-errors.ts'
 import { checkOptions, type OptionChecks } from '../options/option-checks.ts'
+import { optional, required, type OptionShape } from '../options/option-rules.ts'
+import { rangeFaults, resolveOptions, withDefaults } from '../options/read-options.ts'
 import type { Delivery } from '../ports/delivery.ts'
 import type { SubscribeOptions, TransportConsumer } from '../ports/transport.ts'
 import type { ManagedSubscription } from './subscription.ts'
@@ -17,11 +19,12 @@ export interface ManagedConsumer extends TransportConsumer {
 
 /** The subscribe request that an adapter receives. */
 export interface SubscribeRequest extends SubscribeOptions {
+  /** The subscriber's `prefetch`, or else `maxInFlight`, up to the broker's `maxPrefetch`. */
+  readonly prefetch: number
   /**
    * Whether the subscription is a scan: it keeps no delivered message in memory, and delivers none twice.
-   * @defaultValue false
    */
-  readonly scans?: boolean
+  readonly scans: boolean
 }
 
 /** Creates a subscription; rejects if the source cannot be subscribed to. */
@@ -32,18 +35,53 @@ export type Subscribe = (
 
 /** Broker-specific limits on subscribe requests. */
 export interface ConsumerLimits {
-  /** Maximum `prefetch`. @defaultValue 65 535 */
+  /** Maximum `prefetch`. @defaultValue 65 535, since AMQP's prefetch count has 16 bits */
   readonly maxPrefetch?: number
   /** Additional validation of a request. @defaultValue nothing */
   readonly check?: (request: SubscribeOptions, checks: OptionChecks) => void
 }
 
-/** Validates requests, tracks subscriptions, and stops them on close. `system` names the broker in errors. */
+const limitsShape: OptionShape<ConsumerLimits> = {
+  maxPrefetch: optional.integer(65_535, { min: 1 }),
+  check: 'function?',
+}
+
+function requestShape(maxPrefetch: number): OptionShape<SubscribeRequest> {
+  return {
+    source: required.text,
+    maxInFlight: required.integer({ min: 1 }),
+    prefetch: optional.derived(
+      optional.integer(undefined, { min: 1, max: maxPrefetch }),
+      ({ maxInFlight }: SubscribeOptions) => Math.min(maxInFlight, maxPrefetch),
+    ),
+    orderOf: 'function?',
+    recorded: optional.any(false),
+    holdsMany: optional.any(false),
+    scans: optional.any(false),
+    onFailure: 'function?',
+    onRevoked: 'function?',
+    onStateChange: 'function?',
+  }
+}
+
+/**
+ * Validates requests and applies their defaults, tracks subscriptions, and stops them on close. `system` names the
+ * broker in errors.
+ *
+ * @throws OptionsError naming every fault of `limits`.
+ */
 export function createTransportConsumer(
   system: string,
   subscribe: Subscribe,
-  { maxPrefetch = 65_535, check }: ConsumerLimits = {},
+  limits: ConsumerLimits = {},
 ): ManagedConsumer {
+  const { options, checks: limitChecks } = resolveOptions<ConsumerLimits, 'check'>(
+    'transport consumer',
+    limits,
+    { shape: limitsShape },
+  )
+  if (limitChecks.faults.length > 0) throw new OptionsError('transport consumer', limitChecks.faults)
+  const shape = requestShape(options.maxPrefetch)
   const running = new Set<{ readonly stop: (options: { readonly budgetMs: number }) => Promise<unknown> }>()
   let closed = false
   const refuse = (): never => {
@@ -55,20 +93,21 @@ export function createTransportConsumer(
     },
     scanner: {
       subscribe(request, onDelivery) {
-        const scan: SubscribeRequest = { ...request, scans: true }
+        const scan = { ...request, scans: true }
         return consumer.subscribe(scan, onDelivery)
       },
     },
     async subscribe(request, onDelivery) {
       if (closed) refuse()
       const checks = checkOptions()
-      checks.text('source', request.source)
-      checks.integer('maxInFlight', request.maxInFlight, { min: 1 })
-      const { prefetch = Math.min(request.maxInFlight, maxPrefetch) } = request
-      checks.integer('prefetch', prefetch, { min: 1, max: maxPrefetch })
-      check?.(request, checks)
+      // Only ranges, and only of given values: a newer subscriber may pass options that this version does not know.
+      checks.faults.push(...rangeFaults<SubscribeOptions>('', request, shape))
+      options.check?.(request, checks)
       if (checks.faults.length > 0) throw new OptionsError('subscribe', checks.faults)
-      const subscription = await subscribe(request, onDelivery)
+      const subscription = await subscribe(
+        withDefaults<SubscribeOptions & { scans?: boolean }>(request, shape),
+        onDelivery,
+      )
       running.add(subscription)
       subscription.ended.addEventListener('abort', () => running.delete(subscription), { once: true })
       if (closed) {

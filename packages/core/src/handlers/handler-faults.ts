@@ -1,11 +1,13 @@
-import type { OptionShape } from '../options/option-rules.ts'
-import { optionFaults, optionsOf } from '../options/read-options.ts'
+import { optional, type OptionShape } from '../options/option-rules.ts'
+import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 const shape: OptionShape<MessageHandler<unknown>> = {
   contract: 'object',
   name: 'text?',
-  transactional: 'any?',
+  transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
+    checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
+  }),
   handle: 'function',
 }
 
@@ -17,9 +19,5 @@ export function copyHandler<T extends object>(handler: T): T {
 /** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
 export function handlerFaults(given: unknown): readonly string[] {
   const faults = optionFaults('handler.', given as MessageHandler<unknown>, { shape })
-  if (faults.length > 0) return faults
-  const { transactional } = given as { readonly transactional?: unknown }
-  return transactional === undefined || typeof transactional === 'boolean'
-    ? []
-    : [`expected handler.transactional to be true or false, found ${typeof transactional}`]
+  return faults.length > 0 ? faults : rangeFaults('handler.', given as MessageHandler<unknown>, shape)
 }

@@ -72,6 +72,8 @@ export const optional: {
   readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
   /** Milliseconds within a range. */
   readonly duration: (value: number | undefined, range?: Range) => DefaultedRule
+  /** A finite number of at least `min`. */
+  readonly finite: (value: number, min: number) => DefaultedRule
   /** One of two or more strings. */
   readonly oneOf: (value: string | undefined, choices: readonly string[]) => DefaultedRule
   /** Text that is not blank and can be stored. */
@@ -93,6 +95,10 @@ export const optional: {
     expected: Dependent<string>,
     advice?: string,
   ) => DefaultedRule
+  /** Adds a condition, with the fault `expected {name} {expected}`. It omits the value, which may be a secret. */
+  readonly that: (rule: DefaultedRule, accepts: (value: never) => boolean, expected: string) => DefaultedRule
+  /** Adds a check of each item of a list, under the name `{name}[{index}]`. */
+  readonly each: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule
   readonly logger: DefaultedRule
   readonly telemetry: DefaultedRule
   readonly clock: DefaultedRule
@@ -100,6 +106,12 @@ export const optional: {
 } = Object.freeze({
   integer: (value, range) => numberRule('integer', value, range),
   duration: (value, range) => numberRule('duration', value, range),
+  finite: (value, min) =>
+    optional.where(
+      optional.any(value),
+      (given: number) => Number.isFinite(given) && given >= min,
+      `to be a finite number of at least ${String(min)}`,
+    ),
   oneOf(value, choices) {
     const quoted = choices.map((choice) => `'${choice}'`)
     const expected = `to be ${quoted.slice(0, -1).join(', ')} or ${String(quoted.at(-1))}`
@@ -126,6 +138,16 @@ export const optional: {
       const fault = `expected ${name} ${valueOf(expected, options)}, found ${String(value)}`
       checks.faults.push(advice === undefined ? fault : `${fault}; ${advice}`)
     }),
+  that: (rule, accepts, expected) =>
+    optional.checked(rule, (checks, name, value) => {
+      checks.that(accepts(value), `expected ${name} ${expected}`)
+    }),
+  each: (rule, check) =>
+    optional.checked(rule, (checks, name, items: readonly never[], options) => {
+      items.forEach((item, index) => {
+        check(checks, `${name}[${String(index)}]`, item, options)
+      })
+    }),
   logger: { kind: portRules.logger, default: consoleLogger },
   telemetry: { kind: portRules.telemetry, default: noTelemetry },
   clock: { kind: portRules.clock, default: systemClock },
@@ -140,10 +162,13 @@ export const required: {
   readonly duration: (range?: Range) => DefaultedRule
   /** Text that is not blank and can be stored. */
   readonly text: DefaultedRule
+  /** Any value of one type, as a base for the conditions of {@link optional}. */
+  readonly kind: (kind: OptionKind) => DefaultedRule
 } = Object.freeze({
   integer: (range) => ({ ...optional.integer(undefined, range), required: true }),
   duration: (range) => ({ ...optional.duration(undefined, range), required: true }),
   text: { ...optional.text(undefined), kind: 'text', required: true },
+  kind: (kind) => ({ kind, default: undefined, required: true }),
 })
 
 function numberRule(

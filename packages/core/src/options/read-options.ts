@@ -2,7 +2,14 @@ import { unknownName } from './likely-name.ts'
 import { OptionsError } from '../errors/errors.ts'
 import { definedOptions } from './defined-options.ts'
 import { checkOptions, type OptionChecks } from './option-checks.ts'
-import type { DefaultedRule, OptionRule, OptionShape, PortRule } from './option-rules.ts'
+import {
+  optional,
+  type DefaultedRule,
+  type OptionKind,
+  type OptionRule,
+  type OptionShape,
+  type PortRule,
+} from './option-rules.ts'
 
 /** Settings of {@link readOptions}. */
 export interface ReadOptions {
@@ -35,7 +42,7 @@ export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer
     if (Object.hasOwn(given, name)) continue
     const value: unknown = Reflect.get(given, name)
     if (value === undefined) continue
-    const kind = isDefaulted(rule) ? rule.kind : rule
+    const kind = kindOfRule(rule)
     const isMethod = typeof value === 'function' && (kind === 'function' || kind === 'function?')
     options[name] = isMethod ? value.bind(given) : value
   }
@@ -56,7 +63,7 @@ export function optionFaults<T extends object>(
   const rules = shape as Readonly<Record<string, OptionRule>>
   const options = value as Readonly<Record<string, unknown>>
   const faults = Object.entries(rules).flatMap(([name, rule]) =>
-    rule === 'filter?' && options[name] === undefined && Object.hasOwn(options, name)
+    kindOfRule(rule) === 'filter?' && options[name] === undefined && Object.hasOwn(options, name)
       ? [`expected ${prefix}${name} to have a value, found undefined; leave it out where everything is meant`]
       : faultOf(prefix + name, options[name], rule),
   )
@@ -120,6 +127,13 @@ export function resolveGroup<T extends object>(
   }
 }
 
+/** The rule of an option that is a group of options with the given shape. `value` is its default. */
+export function groupRule<T extends object>(shape: OptionShape<T>, value?: T): DefaultedRule {
+  return optional.checked(optional.kind('object?', value), (checks, name, given: T) =>
+    checks.faults.push(...resolveGroup(`${name}.`, given, shape).faults),
+  )
+}
+
 /** Applies the defaults without validation. Options that have no default stay undefined. */
 export function withDefaults<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): Required<T> {
   const options: Record<string, unknown> = { ...defaultsOf(shape), ...optionsOf(given, shape) }
@@ -148,11 +162,15 @@ function isDefaulted(rule: OptionRule): rule is DefaultedRule {
   return typeof rule === 'object' && 'kind' in rule
 }
 
+function kindOfRule(rule: OptionRule): OptionKind {
+  return isDefaulted(rule) ? rule.kind : rule
+}
+
 function faultOf(name: string, value: unknown, rule: OptionRule): string[] {
   if (isDefaulted(rule))
     return value === undefined && rule.required !== true ? [] : faultOf(name, value, rule.kind)
-  const optional = typeof rule === 'string' ? rule.endsWith('?') : rule.optional === true
-  if (value === undefined) return optional ? [] : [`expected ${name}, found none`]
+  const isOptional = typeof rule === 'string' ? rule.endsWith('?') : rule.optional === true
+  if (value === undefined) return isOptional ? [] : [`expected ${name}, found none`]
   if (typeof rule !== 'string') return portFaults(name, value, rule)
   const kind = rule === 'filter?' ? 'list' : rule.replace('?', '')
   if (kind === 'any' || kindOf(value) === kind) return []

@@ -19,18 +19,10 @@ export interface BackoffOptions {
 
 const backoffShape: OptionShape<BackoffOptions> = {
   kind: optional.oneOf('exponential', ['exponential', 'fixed']),
-  initialDelayMs: finiteNumber(1000, 0),
-  multiplier: finiteNumber(2, 1),
-  maxDelayMs: finiteNumber(300_000, 0),
+  initialDelayMs: optional.finite(1000, 0),
+  multiplier: optional.finite(2, 1),
+  maxDelayMs: optional.finite(300_000, 0),
   jitter: optional.oneOf('full', ['full', 'equal', 'none']),
-}
-
-function finiteNumber(value: number, min: number): DefaultedRule {
-  return optional.where(
-    optional.any(value),
-    (given: number) => Number.isFinite(given) && given >= min,
-    `to be a finite number of at least ${String(min)}`,
-  )
 }
 
 /** Defaults of `BackoffOptions`. */

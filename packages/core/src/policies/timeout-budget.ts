@@ -91,7 +91,7 @@ export const timeoutBudgetRule: DefaultedRule = optional.checked(
   (checks, name, given: unknown) => {
     if (given === false) return
     if (typeof given === 'object')
-      checks.faults.push(...resolveGroup(`${name}.`, resolveTimeoutBudget(given ?? {}) ?? {}, shape).faults)
+      checks.faults.push(...resolveGroup(`${name}.`, definedOptions(given ?? {}), shape).faults)
     else checks.faults.push(`expected ${name} to be an object or false, found ${typeof given}`)
   },
 )

@@ -2,31 +2,40 @@ import { ArgumentError, InvalidOperationError } from '../errors/errors.ts'
 import { isUuid, normalizeUuid } from '../ids/uuid.ts'
 import { messageStates } from '../messages/message-state.ts'
 import { definedOptions } from '../options/defined-options.ts'
-import { checkOptions } from '../options/option-checks.ts'
-import { optional, type OptionShape } from '../options/option-rules.ts'
-import { optionFaults, resolveGroup } from '../options/read-options.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
+import { optionFaults, rangeFaults, resolveGroup } from '../options/read-options.ts'
 import type { MessageFilter, MessageQuery, RetentionRequest } from '../ports/message-query.ts'
 import { isStorableText, storeLimits } from './storable.ts'
 
 const day = 86_400_000
 
 const filterShape: OptionShape<MessageFilter> = {
-  ids: 'list?',
-  states: 'list?',
-  contracts: 'list?',
-  tenants: 'list?',
-  orderingKey: 'text?',
-  failureCode: 'text?',
-  createdFrom: 'object?',
-  createdBefore: 'object?',
+  ids: optional.that(
+    optional.kind('list?', undefined),
+    (ids: readonly unknown[]) => everyOf(ids, (id) => typeof id === 'string' && isUuid(id.toLowerCase())),
+    'to be UUIDs, found other values among them',
+  ),
+  states: optional.that(
+    optional.kind('list?', undefined),
+    (states: readonly unknown[]) =>
+      everyOf(states, (state) => messageStates.some((known) => known === state)),
+    `to be of ${messageStates.join(', ')}, found other values among them`,
+  ),
+  contracts: storable('list?'),
+  tenants: storable('list?'),
+  orderingKey: storable('text?'),
+  failureCode: storable('text?'),
+  createdFrom: validDate(),
+  createdBefore: validDate(),
 }
 
 const pageShape: OptionShape<Pick<MessageQuery, 'limit' | 'after'>> = {
   limit: optional.integer(100, { min: 1, max: 1000 }),
-  after: optional.checked(optional.any('0'), (checks, name, after: unknown) => {
-    const isCursor = typeof after === 'string' && /^\d{1,18}$/.test(after)
-    checks.that(isCursor, `expected ${name} to be the cursor of a page, found another value`)
-  }),
+  after: optional.that(
+    optional.any('0'),
+    (after: unknown) => typeof after === 'string' && /^\d{1,18}$/.test(after),
+    'to be the cursor of a page, found another value',
+  ),
 }
 
 const requeueShape = { limit: optional.integer(1000, { min: 1 }) }
@@ -58,7 +67,7 @@ export interface ResolvedMessageQuery {
  */
 export function readMessageFilter(filter: MessageFilter): MessageFilter {
   const faults = optionFaults('', filter, { shape: filterShape })
-  if (faults.length === 0) faults.push(...valueFaults(filter))
+  if (faults.length === 0) faults.push(...rangeFaults('', filter, filterShape))
   refuse('message filter', faults)
   const { ids } = filter
   return definedOptions(ids === undefined ? filter : { ...filter, ids: ids.map(normalizeUuid) })
@@ -140,43 +149,28 @@ export function readRetention(request: RetentionRequest = {}): Required<Retentio
   return { ...options, dedupRetentionMs: Math.max(options.retentionMs, options.dedupRetentionMs) }
 }
 
-function valueFaults(filter: MessageFilter): string[] {
-  const { orderingKey, failureCode } = filter
-  const checks = checkOptions()
-  checks.that(
-    everyOf(filter.ids, (id) => typeof id === 'string' && isUuid(id.toLowerCase())),
-    'expected ids to be UUIDs, found other values among them',
+function storable(kind: 'list?' | 'text?'): DefaultedRule {
+  return optional.that(
+    optional.kind(kind, undefined),
+    (value: string | readonly unknown[]) =>
+      everyOf(
+        typeof value === 'string' ? [value] : value,
+        (text) => typeof text === 'string' && isStorableText(text),
+      ),
+    'without NUL characters and unpaired surrogates, found other values',
   )
-  checks.that(
-    everyOf(filter.states, (state) => messageStates.some((known) => known === state)),
-    `expected states to be of ${messageStates.join(', ')}, found other values among them`,
+}
+
+function validDate(): DefaultedRule {
+  return optional.that(
+    optional.kind('object?', undefined),
+    (time: unknown) => time instanceof Date && !Number.isNaN(time.getTime()),
+    'to be a valid Date',
   )
-  const texts = {
-    contracts: filter.contracts,
-    tenants: filter.tenants,
-    orderingKey: orderingKey === undefined ? [] : [orderingKey],
-    failureCode: failureCode === undefined ? [] : [failureCode],
-  }
-  for (const [name, list] of Object.entries(texts)) {
-    checks.that(
-      everyOf(list, (text) => typeof text === 'string' && isStorableText(text)),
-      `expected ${name} without NUL characters and unpaired surrogates, found other values`,
-    )
-  }
-  for (const [name, time] of Object.entries({
-    createdFrom: filter.createdFrom,
-    createdBefore: filter.createdBefore,
-  })) {
-    checks.that(
-      time === undefined || (time instanceof Date && !Number.isNaN(time.getTime())),
-      `expected ${name} to be a valid Date`,
-    )
-  }
-  return checks.faults
 }
 
 /** Also checks the holes of a sparse array, which `every` skips. */
-function everyOf(list: readonly unknown[] = [], isRight: (value: unknown) => boolean): boolean {
+function everyOf(list: readonly unknown[], isRight: (value: unknown) => boolean): boolean {
   return Array.from(list).every(isRight)
 }
 

@@ -11,12 +11,18 @@ export const leaseRequestDefaults: {
   readonly onKeyDeadLetter: 'block'
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
+/** The range of `maxPerKey`. */
+export const maxPerKeyRange: { readonly min: number; readonly max: number } = Object.freeze({
+  min: 1,
+  max: 10_000,
+})
+
 const ranges: Partial<OptionShape<LeaseRequest>> = {
   owner: required.text,
   limit: required.integer({ min: 1, max: 10_000 }),
   leaseMs: required.duration({ min: 1 }),
   maxAttempts: required.integer({ min: 1 }),
-  maxPerKey: optional.integer(leaseRequestDefaults.maxPerKey, { min: 1, max: 10_000, or: null }),
+  maxPerKey: optional.integer(leaseRequestDefaults.maxPerKey, { ...maxPerKeyRange, or: null }),
 }
 
 /**

@@ -1,4 +1,6 @@
 import type { Axis } from '../messages/message-state.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
+import { withDefaults } from '../options/read-options.ts'
 import type { Lease } from '../ports/lease.ts'
 
 /** What a store may lease now: ordinary messages, exactly one suspect, or nothing because it is the turn of a suspect. */
@@ -14,6 +16,14 @@ export interface SuspectGateOptions {
   readonly patienceMs?: number
   /** Called when processors that were refused should ask again. */
   readonly onChange?: () => void
+}
+
+/** The rule of a storage's `suspectPatienceMs`, which becomes the `patienceMs` of its gate. */
+export const suspectPatienceRule: DefaultedRule = optional.nullable(optional.duration(5000))
+
+const shape: OptionShape<SuspectGateOptions> = {
+  patienceMs: suspectPatienceRule,
+  onChange: optional.nullable(optional.kind('function?', () => undefined)),
 }
 
 /** The result of one lease call. */
@@ -86,8 +96,9 @@ export class SuspectGate {
 
   /** Builds an open gate. */
   constructor(options: SuspectGateOptions = {}) {
-    this.#patienceMs = options.patienceMs ?? 5000
-    this.#onChange = options.onChange ?? (() => undefined)
+    const { patienceMs, onChange } = withDefaults(options, shape)
+    this.#patienceMs = patienceMs
+    this.#onChange = onChange
   }
 
   /** Number of held, unexpired leases known to this gate. */

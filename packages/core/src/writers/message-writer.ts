@@ -13,6 +13,7 @@ import { isolateTelemetry, isolateLogger } from '../ports/isolate.ts'
 import type { AppendResult, MessageStore, StoredReceipt } from '../ports/message-store.ts'
 import type { Telemetry } from '../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../ports/writers.ts'
+import { storeRule } from '../stores/store-rule.ts'
 import { isTransactionEnded } from '../stores/transaction-ended.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
@@ -44,8 +45,8 @@ export interface WriterOptions<TTransaction> {
   readonly logger?: Logger
 }
 
-const writerShape: OptionShape<WriterOptions<never>> = {
-  store: { members: ['axis', 'append'] },
+const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
+  store: storeRule(axis, { members: ['axis', 'append'] }),
   contracts: 'list',
   maxMessageBytes: optional.integer(4 * 1024 * 1024),
   ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
@@ -53,7 +54,7 @@ const writerShape: OptionShape<WriterOptions<never>> = {
   requireTransaction: optional.kind('boolean?', false),
   strictPayloads: optional.kind('boolean?', false),
   logger: optional.logger,
-}
+})
 
 /** The logic shared by inbox and outbox: prepares messages, appends them, and returns one result for each. */
 export interface MessageWriter<TTransaction> {
@@ -76,7 +77,7 @@ export function createMessageWriter<TTransaction>(
   axis: Axis,
   given: WriterOptions<TTransaction>,
 ): MessageWriter<TTransaction> {
-  const { options, checks } = resolveOptions<typeof given, never>(axis, given, { shape: writerShape })
+  const { options, checks } = resolveOptions<typeof given, never>(axis, given, { shape: writerShape(axis) })
   const {
     store,
     contracts,
@@ -87,8 +88,6 @@ export function createMessageWriter<TTransaction>(
     strictPayloads,
     logger,
   } = options
-  if (store.axis !== axis)
-    checks.faults.unshift(`expected the ${axis} face of a store, found the ${store.axis}`)
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
   const isolated = isolateTelemetry(telemetry)
   const settings: WriterSettings = {

@@ -242,3 +242,11 @@ describe('a subscription', () => {
     expect([subscription.state, failures]).toEqual(['failed', [refused]])
   })
 })
+
+it('refuses misspelt and out-of-range options of an adapter', () => {
+  const options = { watchMs: 0, atachTimeoutMs: 1 }
+  expect(() => open({}, options)).toThrow(/atachTimeoutMs/)
+  expect(() => open({}, { watchMs: 0 })).toThrow(
+    'expected watchMs to be milliseconds from 1 to 2147483647, found 0',
+  )
+})

@@ -1,4 +1,5 @@
 import { StoreUnavailableError } from '@litebus/core'
+import { definedOptions, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { SchemaInfo } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { compareManifests, readManifest } from './manifest.ts'
@@ -24,6 +25,14 @@ export interface MigrateOptions {
    * @defaultValue false
    */
   readonly wait?: boolean
+}
+
+const migrateShape: OptionShape<MigrateOptions> = { wait: optional.kind('boolean?', false) }
+
+/** Fills in the defaults. Ignores other properties, since `then(migrate)` passes an unrelated value. */
+export function resolveMigrateOptions(given: MigrateOptions | null | undefined): Required<MigrateOptions> {
+  const own = definedOptions<MigrateOptions>({ wait: given?.wait ?? undefined })
+  return resolveOptions<MigrateOptions, never>('migrate', own, { shape: migrateShape }).options
 }
 
 /** Installs, checks and explains the schema of one installation. */

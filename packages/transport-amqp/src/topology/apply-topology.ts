@@ -5,9 +5,10 @@ import { onScratchChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from '../server-close.ts'
 import { allQueues } from './delay-queues.ts'
 import {
+  bindingDefaults,
   exchangeDefaults,
-  queueDefaults,
   queueArguments,
+  queueDefaults,
   type AmqpBinding,
   type AmqpQueue,
   type AmqpTopology,
@@ -111,7 +112,7 @@ export function assertQueue(channel: AmqpDriverChannel, queue: AmqpQueue): Promi
 }
 
 function bind(channel: AmqpDriverChannel, binding: AmqpBinding): Promise<unknown> {
-  const { exchange, queue, toExchange, routingKey = '' } = binding
+  const { exchange, queue, toExchange, routingKey = bindingDefaults.routingKey } = binding
   const args = { ...binding.arguments }
   return queue === undefined
     ? channel.bindExchange(toExchange ?? '', exchange, routingKey, args)

@@ -1,19 +1,18 @@
 import { checkOptions, rangeFaults, type OptionChecks } from '@litebus/core/adapter'
-import { allQueues, delayQueueName, maxDelays } from './delay-queues.ts'
+import { allQueues } from './delay-queues.ts'
 import { withNamedArguments } from './named-arguments.ts'
 import {
+  bindingShape,
+  exchangeShape,
   misnamed,
+  queueArguments,
   queueDefaults,
   queueShape,
   topologyShape,
-  queueArguments,
   type AmqpBinding,
   type AmqpQueue,
   type AmqpTopology,
 } from './topology.ts'
-
-/** The broker accepts a time to live of at most 32 bits. */
-const maxTtlMs = 4_294_967_295
 
 /** Lists every fault of a topology that can be detected without a broker. */
 export function topologyFaults(topology: AmqpTopology): readonly string[] {
@@ -24,8 +23,8 @@ export function topologyFaults(topology: AmqpTopology): readonly string[] {
   topology.queues?.forEach((queue, index) => {
     checkQueue(checks, `topology.queues[${String(index)}]`, queue)
   })
-  topology.exchanges?.forEach(({ name }, index) => {
-    checkName(checks, `topology.exchanges[${String(index)}].name`, name)
+  topology.exchanges?.forEach((exchange, index) => {
+    checks.faults.push(...rangeFaults(`topology.exchanges[${String(index)}].`, exchange, exchangeShape))
   })
   topology.bindings?.forEach((binding, index) => {
     checkBinding(checks, `topology.bindings[${String(index)}]`, binding)
@@ -44,15 +43,7 @@ export function topologyFaults(topology: AmqpTopology): readonly string[] {
   return checks.faults
 }
 
-function checkName(checks: OptionChecks, path: string, name: unknown): void {
-  checks.that(
-    typeof name === 'string' && name !== '' && Buffer.byteLength(name) <= 255,
-    `expected ${path} to be a name of 1 to 255 bytes`,
-  )
-}
-
 function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void {
-  checkName(checks, `${path}.name`, given.name)
   checkArguments(checks, path, given)
   const queue = withNamedArguments(given)
   const quorum = (queue.kind ?? queueDefaults.kind) === 'quorum'
@@ -88,7 +79,6 @@ function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void 
     )
   }
   checks.faults.push(...rangeFaults(`${path}.`, queue, queueShape))
-  checkDelays(checks, path, queue)
 }
 
 function checkArguments(checks: OptionChecks, path: string, queue: AmqpQueue): void {
@@ -101,23 +91,8 @@ function checkArguments(checks: OptionChecks, path: string, queue: AmqpQueue): v
   )
 }
 
-function checkDelays(checks: OptionChecks, path: string, { name, delays = [] }: AmqpQueue): void {
-  checks.that(
-    delays.length <= maxDelays,
-    `expected ${path}.delays to have at most ${String(maxDelays)} entries, found ${String(delays.length)}: each is a queue at the broker`,
-  )
-  delays.forEach((delayMs, index) => {
-    checks.integer(`${path}.delays[${String(index)}]`, delayMs, { min: 1, max: maxTtlMs })
-    checkName(
-      checks,
-      `${path}.delays[${String(index)}], as the name of its queue,`,
-      delayQueueName(name, delayMs),
-    )
-  })
-}
-
 function checkBinding(checks: OptionChecks, path: string, binding: AmqpBinding): void {
-  checkName(checks, `${path}.exchange`, binding.exchange)
+  checks.faults.push(...rangeFaults(`${path}.`, binding, bindingShape))
   checks.that(
     (binding.queue === undefined) !== (binding.toExchange === undefined),
     `expected ${path} to name either queue or toExchange`,

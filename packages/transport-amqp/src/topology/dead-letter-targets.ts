@@ -1,4 +1,11 @@
-import { exchangeDefaults, type AmqpBinding, type AmqpQueue, type AmqpTopology } from './topology.ts'
+import {
+  bindingDefaults,
+  deadLetterDefaults,
+  exchangeDefaults,
+  type AmqpBinding,
+  type AmqpQueue,
+  type AmqpTopology,
+} from './topology.ts'
 
 /** Exchanges that every virtual host has. */
 const builtInTypes: Readonly<Record<string, string>> = {
@@ -14,7 +21,7 @@ const builtInTypes: Readonly<Record<string, string>> = {
  */
 export function deadLetterTargets(topology: AmqpTopology, { deadLetter }: AmqpQueue): readonly string[] {
   if (deadLetter === undefined) return []
-  const { exchange = '', routingKey } = deadLetter
+  const { exchange = deadLetterDefaults.exchange, routingKey } = deadLetter
   if (exchange === '') return routingKey === undefined ? [] : [routingKey]
   return follow(topology, { exchange, routingKey, passed: [] })
 }
@@ -41,7 +48,7 @@ function follow(topology: AmqpTopology, { exchange, routingKey, passed }: Step):
 
 function takes(
   type: string | undefined,
-  { routingKey: pattern = '' }: AmqpBinding,
+  { routingKey: pattern = bindingDefaults.routingKey }: AmqpBinding,
   routingKey: string | undefined,
 ): boolean {
   if (type === 'fanout') return true

@@ -5,7 +5,7 @@ import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
 import { applyTopology, waysTo, type TopologyProblems } from './apply-topology.ts'
 import { deadLetterTargets } from './dead-letter-targets.ts'
-import { queueArguments, type AmqpQueue, type AmqpTopology } from './topology.ts'
+import { deadLetterDefaults, queueArguments, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** Tracks whether a queue's discarded messages are lost: the broker silently drops dead letters that it cannot route. */
 export interface DeadLetters {
@@ -72,7 +72,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
     })
   }
   const lookForAny = async (driver: AmqpDriverConnection, queue: AmqpQueue): Promise<void> => {
-    const { exchange = '' } = queue.deadLetter ?? {}
+    const { exchange = deadLetterDefaults.exchange } = queue.deadLetter ?? {}
     const targets = deadLetterTargets(topology, queue)
     let blocked: TopologyMismatchError | undefined
     for (const target of targets) {
@@ -97,7 +97,7 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
   return {
     areKept(queue) {
       if (queue?.deadLetter === undefined) return false
-      const { exchange = '', strategy } = queue.deadLetter
+      const { exchange = deadLetterDefaults.exchange, strategy } = queue.deadLetter
       // The source queue keeps a dead letter until a target has accepted it.
       if (strategy === 'at-least-once') return true
       if (problemOf([exchange]) !== undefined) return false

@@ -1,13 +1,5 @@
 import type { OutboundMessage } from '@litebus/core/adapter'
-import type { AmqpQueue, AmqpTopology } from './topology.ts'
-
-/** Maximum delays per queue: each needs a replicated queue at the broker. */
-export const maxDelays = 32
-
-/** The queue in which messages for `queue` wait for `delayMs`. */
-export function delayQueueName(queue: string, delayMs: number): string {
-  return `${queue}.delay.${String(delayMs)}`
-}
+import { delayQueueName, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /**
  * One queue per delay: messages expire only at the head of a queue, so different delays in one queue would block each

@@ -1,4 +1,11 @@
-import { defaultsOf, optional, optionFaults, type OptionShape } from '@litebus/core/adapter'
+import {
+  defaultsOf,
+  optional,
+  optionFaults,
+  required,
+  type OptionChecks,
+  type OptionShape,
+} from '@litebus/core/adapter'
 
 /** Where a queue sends what it discards. */
 export interface AmqpDeadLetter {
@@ -107,6 +114,14 @@ export interface AmqpTopology {
   readonly bindings?: readonly AmqpBinding[]
 }
 
+/** Maximum delays per queue: each needs a replicated queue at the broker. */
+const maxDelays = 32
+
+/** The broker accepts a time to live of at most 32 bits. */
+const maxTtlMs = 4_294_967_295
+
+const nameRule = optional.checked(required.kind('any?'), checkName)
+
 /** Validation rules for a topology. */
 export const topologyShape: OptionShape<AmqpTopology> = {
   mode: optional.oneOf('assert', ['assert', 'verify']),
@@ -117,7 +132,7 @@ export const topologyShape: OptionShape<AmqpTopology> = {
 
 /** Validation rules for a queue. The broker validates kinds and overflow modes, since it may support more. */
 export const queueShape: OptionShape<AmqpQueue> = {
-  name: 'any?',
+  name: nameRule,
   kind: optional.any('quorum'),
   durable: optional.any(true),
   exclusive: optional.any(false),
@@ -132,18 +147,19 @@ export const queueShape: OptionShape<AmqpQueue> = {
   maxPriority: optional.integer(undefined, { min: 1, max: 255 }),
   ordered: optional.any(false),
   singleActiveConsumer: 'any?',
-  delays: 'list?',
+  delays: optional.each(optional.checked(optional.kind('list?', undefined), checkDelayCount), checkDelay),
   arguments: 'object?',
 }
 
 const deadLetterShape: OptionShape<AmqpDeadLetter> = {
-  exchange: 'any?',
+  exchange: optional.any(''),
   routingKey: 'any?',
   strategy: 'any?',
 }
 
-const exchangeShape: OptionShape<AmqpExchange> = {
-  name: 'any?',
+/** Validation rules for an exchange. */
+export const exchangeShape: OptionShape<AmqpExchange> = {
+  name: nameRule,
   type: optional.any('topic'),
   durable: optional.any(true),
   autoDelete: optional.any(false),
@@ -152,11 +168,12 @@ const exchangeShape: OptionShape<AmqpExchange> = {
   arguments: 'object?',
 }
 
-const bindingShape: OptionShape<AmqpBinding> = {
-  exchange: 'any?',
+/** Validation rules for a binding. */
+export const bindingShape: OptionShape<AmqpBinding> = {
+  exchange: nameRule,
   queue: 'any?',
   toExchange: 'any?',
-  routingKey: 'any?',
+  routingKey: optional.any(''),
   arguments: 'object?',
 }
 
@@ -169,6 +186,36 @@ export const queueDefaults = defaultsOf(queueShape) as Required<
 export const exchangeDefaults = defaultsOf(exchangeShape) as Required<
   Pick<AmqpExchange, 'type' | 'durable' | 'autoDelete' | 'internal'>
 >
+
+/** Defaults of an {@link AmqpBinding}. */
+export const bindingDefaults = defaultsOf(bindingShape) as Required<Pick<AmqpBinding, 'routingKey'>>
+
+/** Defaults of an {@link AmqpDeadLetter}. */
+export const deadLetterDefaults = defaultsOf(deadLetterShape) as Required<Pick<AmqpDeadLetter, 'exchange'>>
+
+function checkName(checks: OptionChecks, path: string, name: unknown): void {
+  checks.that(
+    typeof name === 'string' && name !== '' && Buffer.byteLength(name) <= 255,
+    `expected ${path} to be a name of 1 to 255 bytes`,
+  )
+}
+
+function checkDelayCount(checks: OptionChecks, path: string, delays: readonly number[]): void {
+  checks.that(
+    delays.length <= maxDelays,
+    `expected ${path} to have at most ${String(maxDelays)} entries, found ${String(delays.length)}: each is a queue at the broker`,
+  )
+}
+
+function checkDelay(checks: OptionChecks, path: string, delayMs: number, { name }: AmqpQueue): void {
+  checks.integer(path, delayMs, { min: 1, max: maxTtlMs })
+  checkName(checks, `${path}, as the name of its queue,`, delayQueueName(name, delayMs))
+}
+
+/** The queue in which messages for `queue` wait for `delayMs`. */
+export function delayQueueName(queue: string, delayMs: number): string {
+  return `${queue}.delay.${String(delayMs)}`
+}
 
 /**
  * Reports unknown option names, and lists or objects of the wrong type. Otherwise a misspelt limit would be silently
@@ -202,7 +249,10 @@ export function queueArguments(queue: AmqpQueue): Record<string, unknown> {
   const { deadLetter, ordered = queueDefaults.ordered, kind = queueDefaults.kind } = queue
   const entries: readonly (readonly [string, unknown])[] = [
     ['x-queue-type', kind],
-    ['x-dead-letter-exchange', deadLetter === undefined ? undefined : (deadLetter.exchange ?? '')],
+    [
+      'x-dead-letter-exchange',
+      deadLetter === undefined ? undefined : (deadLetter.exchange ?? deadLetterDefaults.exchange),
+    ],
     ['x-dead-letter-routing-key', deadLetter?.routingKey],
     ['x-dead-letter-strategy', deadLetter?.strategy],
     ['x-delivery-limit', queue.deliveryLimit ?? (ordered && kind === 'quorum' ? unreachedLimit : undefined)],

@@ -40,7 +40,7 @@ export async function startKafkaSubscription(
   const { clock, logger } = options
   // Longer than one attempt to connect, so that the client can try the next broker.
   const driver = boundDriver(setup.driver, { clock, limitMs: options.joinTimeoutMs })
-  const { source, maxInFlight, scans = false } = request
+  const { source, maxInFlight, scans } = request
   /** The assignment to deliver from; undefined during a rebalance or while disconnected. */
   let ready: Assignment | undefined
   let pumping = false
@@ -93,7 +93,7 @@ export async function startKafkaSubscription(
   }
 
   const flow = createFlowControl({
-    most: scans ? 1 : (request.prefetch ?? maxInFlight),
+    most: scans ? 1 : request.prefetch,
     waitMs: options.fetchMaxWaitMs,
     pause: (partition) => {
       member.pause(partition)

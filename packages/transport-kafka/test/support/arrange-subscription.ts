@@ -42,6 +42,7 @@ export async function arrangeSubscription({
     driver: kafka,
     group: 'group',
     request: {
+      scans: false,
       source: 'topic',
       maxInFlight,
       prefetch,

@@ -1,3 +1,5 @@
+import { optional, withDefaults, type OptionShape } from '@litebus/core/adapter'
+
 /** A queue of the memory broker. */
 export interface MemoryQueueOptions {
   /** Name; publishes without a routing key go to it. */
@@ -17,6 +19,23 @@ export interface MemoryQueueOptions {
   readonly ordered?: boolean
   /** Drops a second publish with the same deduplication id. @defaultValue false */
   readonly deduplicate?: boolean
+}
+
+const queueShape: OptionShape<MemoryQueueOptions> = {
+  name: 'any?',
+  capacity: optional.nullable(optional.any(Number.POSITIVE_INFINITY)),
+  overflow: optional.any('wait'),
+  deadLetter: 'any?',
+  deliveryLimit: optional.nullable(optional.any(Number.POSITIVE_INFINITY)),
+  ordered: optional.any(false),
+  deduplicate: optional.any(false),
+}
+
+/** Fills in the defaults. Refuses nothing: programs may rely on unknown options being ignored. */
+export function resolveQueueOptions(
+  given: MemoryQueueOptions,
+): MemoryQueueOptions & Required<Pick<MemoryQueueOptions, 'capacity' | 'deliveryLimit'>> {
+  return withDefaults(given, queueShape)
 }
 
 /** A direct exchange of the memory broker: publishes with a routing key go to the queues bound with that key. */

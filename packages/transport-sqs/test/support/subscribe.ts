@@ -16,7 +16,7 @@ export function subscribe(
     options,
     calls,
     queues: createQueues(options, calls),
-    request: { source: 'orders.fifo', maxInFlight },
+    request: { source: 'orders.fifo', maxInFlight, prefetch: maxInFlight, scans: false },
     onDelivery,
     afterwards: () => undefined,
     over: new AbortController().signal,
