@@ -9,7 +9,7 @@ import {
   type Telemetry,
   type Transport,
 } from '@litebus/core'
-import { optional, portRules, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, portRules, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
@@ -91,6 +91,15 @@ const shape: OptionShape<BusOptions<never>> = {
   telemetry: portRules.telemetry,
   clock: optional.clock,
 }
+
+/**
+ * The defaults of `worker` and `relay` that differ from a processor's own. `abortWaitMs` applies to a stop with a
+ * `graceMs`. The processors check both.
+ */
+export const partDefaults = defaultsOf({
+  retention: optional.any(true),
+  abortWaitMs: optional.any(2000),
+}) as { readonly retention: boolean; readonly abortWaitMs: number }
 
 type Defaulted =
   'handlers' | 'sends' | 'requireTransaction' | 'strictPayloads' | 'migrate' | 'logger' | 'clock'

@@ -4,13 +4,17 @@ import { createHost, type Host, type HostedPart, type StopBudget } from '@litebu
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
-import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
+import {
+  partDefaults,
+  readBusOptions,
+  type BusOptions,
+  type BusStorage,
+  type ResolvedBusOptions,
+} from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
 
 /** Stop budget shared by the parts that have no `graceMs` of their own. */
 const sharedStopMs = 25_000
-/** How long aborted handlers may take to end after the grace period. */
-const defaultAbortWaitMs = 2000
 /** Additional time for releasing the messages of aborted handlers. */
 const releaseMs = 2000
 
@@ -114,7 +118,7 @@ function processorPart(
   processor: Parameters<typeof partFor>[1],
   {
     graceMs,
-    abortWaitMs = defaultAbortWaitMs,
+    abortWaitMs = partDefaults.abortWaitMs,
   }: { readonly graceMs?: number; readonly abortWaitMs?: number } = {},
 ): HostedPart {
   const part = partFor(name, processor)
@@ -130,7 +134,7 @@ function relayOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): reado
   const { storage, transport, sends, routing, relay: more } = options
   if (transport === undefined || sends.length === 0) return []
   const relay = createOutboxProcessor({
-    retention: true,
+    retention: partDefaults.retention,
     ...commonOf(options),
     ...more,
     store: storage.outbox,
@@ -144,7 +148,7 @@ function workerOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): read
   const { storage, transport, source, handlers, onError, worker: more } = options
   if (handlers.length === 0) return []
   const worker = createInboxProcessor({
-    retention: true,
+    retention: partDefaults.retention,
     ...commonOf(options),
     ...(onError === undefined ? {} : { onError }),
     ...more,

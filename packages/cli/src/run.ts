@@ -1,4 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
+import { paceDefaults, requestDefaults } from '@litebus/redrive'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import * as deadLetters from './commands/dead-letters.ts'
 import { migrate } from './commands/migrate.ts'
@@ -72,7 +74,10 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
     .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
-    .option('--schema <name>', 'database schema, "litebus" by default (LITEBUS_SCHEMA)')
+    .option(
+      '--schema <name>',
+      `database schema, "${postgresStorageDefaults.schema}" by default (LITEBUS_SCHEMA)`,
+    )
     .option('--table-prefix <prefix>', 'prefix of the table names (LITEBUS_TABLE_PREFIX)')
     .option('--config <file>', 'JSON file with these options, named in camel case')
     .option('--json', 'print JSON')
@@ -129,17 +134,46 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     )
   approved(
     meaning(
-      letters.command('redrive').description('retry each group in stages: 1 message, then 10, then the rest'),
+      letters
+        .command('redrive')
+        .description(
+          `retry each group in stages: ${paceDefaults.stages.join(' message, then ')}, then the rest`,
+        ),
     ),
   )
     .option('--target <name>', 'destination, instead of the source they were consumed from')
-    .addOption(atLeast(1, '--rate <n>', 'maximum messages per second, 100 by default'))
     .addOption(
-      atLeast(1, '--max-redrives <n>', 'skip messages already redriven this many times, 3 by default'),
+      atLeast(
+        1,
+        '--rate <n>',
+        `maximum messages per second, ${String(paceDefaults.ratePerSecond)} by default`,
+      ),
     )
-    .addOption(atLeast(0, '--max-failures <n>', 'how many messages per group may fail again, 0 by default'))
-    .addOption(atLeast(0, '--watch <seconds>', 'how long a stage waits for its messages, 30 by default'))
-    .option('--no-stages', 'do not wait for the outcomes of the first 1 and 10 messages')
+    .addOption(
+      atLeast(
+        1,
+        '--max-redrives <n>',
+        `skip messages already redriven this many times, ${String(requestDefaults.maxRedrives)} by default`,
+      ),
+    )
+    .addOption(
+      atLeast(
+        0,
+        '--max-failures <n>',
+        `how many messages per group may fail again, ${String(paceDefaults.maxFailures)} by default`,
+      ),
+    )
+    .addOption(
+      atLeast(
+        0,
+        '--watch <seconds>',
+        `how long a stage waits for its messages, ${String(paceDefaults.watchMs / 1000)} by default`,
+      ),
+    )
+    .option(
+      '--no-stages',
+      `do not wait for the outcomes of the first ${paceDefaults.stages.join(' and ')} messages`,
+    )
     .option('--resume <id>', 'resume an interrupted redrive')
     .action((options: deadLetters.ActOptions) =>
       act(withLetters(), (settings, json) => deadLetters.redrive(settings, terminal, { ...options, json })),

@@ -180,7 +180,7 @@ export {
   type Span,
   type SpanOptions,
 } from './ports/telemetry.ts'
-export { type BrokerProperties, type OutboundMessage } from './ports/transport-message.ts'
+export { defaultContentType, type BrokerProperties, type OutboundMessage } from './ports/transport-message.ts'
 export {
   type TransportCapabilities,
   type PublishOutcome,
@@ -265,6 +265,7 @@ export {
   toCaller,
   type WriterOptions,
   type MessageWriter,
+  maxMessageBytesRule,
 } from './writers/message-writer.ts'
 export { prepareMessage, type WriterSettings } from './writers/prepare-message.ts'
 export {

@@ -15,6 +15,7 @@ import {
   groupRule,
   isolateLogger,
   isolateTelemetry,
+  maxMessageBytesRule,
   optional,
   portRules,
   required,
@@ -174,7 +175,7 @@ const shape: OptionShape<IngressOptions> = {
   }),
   probe: 'function?',
   requeueOnFailure: optional.any(true),
-  maxMessageBytes: optional.integer(4 * 1024 * 1024),
+  maxMessageBytes: maxMessageBytesRule,
   identity: optional.derived(
     optional.oneOf(undefined, ['brokerDelivery', 'message']),
     ({ trustApplicationHeaders }: Required<IngressOptions>) =>
@@ -206,11 +207,17 @@ const shape: OptionShape<IngressOptions> = {
 }
 
 type Optional =
-  'contractOf' | 'probe' | 'authorizeDelivery' | 'onDiscard' | 'backlog' | 'pauseAfterConsecutiveDiscards'
+  | 'contractOf'
+  | 'probe'
+  | 'authorizeDelivery'
+  | 'onDiscard'
+  | 'batch'
+  | 'backlog'
+  | 'pauseAfterConsecutiveDiscards'
 
 /** Options with every default filled in. */
-export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional | 'batch'>> &
-  Pick<IngressOptions, Exclude<Optional, 'backlog'>> & {
+export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional>> &
+  Pick<IngressOptions, Exclude<Optional, 'batch' | 'backlog'>> & {
     readonly batch: Required<IngressBatchOptions>
     readonly backlog: Required<IngressBacklogOptions> | undefined
   }
@@ -229,7 +236,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   })
   const resolved: ResolvedIngressOptions = {
     ...options,
-    batch: withDefaults<IngressBatchOptions>(given.batch ?? { enabled: false }, batchShape),
+    batch: withDefaults<Partial<IngressBatchOptions>>(options.batch ?? {}, batchShape),
     backlog: options.backlog === undefined ? undefined : withDefaults(options.backlog, backlogShape),
   }
   const { batch, maxInFlightMessages } = resolved

@@ -3,6 +3,7 @@ import {
   absenceOf,
   classifyFailure,
   createGivenUpLog,
+  defaultContentType,
   deploymentDelayMs,
   isContractUnknownHere,
   nonRetryableCategories,
@@ -283,7 +284,7 @@ function outboundOf({ message }: LeasedEnvelope, options: TransportDispatcherOpt
       options.contentType ??
       message.contentType ??
       knownContentType(message, options.validate) ??
-      'application/json',
+      defaultContentType,
     deduplicationId: message.id,
   })
   if (message.orderingKey !== undefined) outbound.orderingKey = message.orderingKey

@@ -100,6 +100,9 @@ const paceShape: OptionShape<RedrivePace> = {
   watchMs: optional.duration(30_000),
 }
 
+/** Defaults of a {@link RedrivePace}. */
+export const paceDefaults = defaultsOf(paceShape) as Required<RedrivePace>
+
 function refuse(faults: readonly string[]): void {
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
 }

@@ -1,6 +1,12 @@
 export { brokerPlace, type BrokerPlaceOptions } from './broker-place.ts'
 export { type DeadLetter, type DeadLetterFilter } from './dead-letter.ts'
-export { type RedrivePace, type RedriveRequest } from './arguments.ts'
+export {
+  listingDefaults,
+  paceDefaults,
+  requestDefaults,
+  type RedrivePace,
+  type RedriveRequest,
+} from './arguments.ts'
 export { type GroupReport } from './execute.ts'
 export { type DeadLetterGroup } from './groups.ts'
 export { type Approval, type Credentials } from './guard.ts'

@@ -1,4 +1,4 @@
-import { errorFields, hopHeaders, type OutboundMessage } from '@litebus/core/adapter'
+import { defaultContentType, errorFields, hopHeaders, type OutboundMessage } from '@litebus/core/adapter'
 import { writeCarriedProperties } from './carried-properties.ts'
 import { headerTableBytes, maxHeaderTableBytes } from './headers.ts'
 import type { AmqpPublishProperties, ResolvedAmqpOptions } from './options.ts'
@@ -40,7 +40,7 @@ export function publishProperties(
     mandatory: true,
     persistent,
     messageId: message.messageId,
-    contentType: message.contentType ?? 'application/json',
+    contentType: message.contentType ?? defaultContentType,
     timestamp: Math.floor(options.clock.now() / 1000),
     headers:
       message.typedHeaders === undefined

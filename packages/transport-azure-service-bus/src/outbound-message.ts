@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { ServiceBusMessage } from '@azure/service-bus'
 import type { Clock } from '@litebus/core'
-import { hopHeaders, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
+import { defaultContentType, hopHeaders, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
 import { idFor, ownIdProperty, writeCarriedProperties } from './headers.ts'
 import type { ServiceBusEntity } from './options.ts'
 import { spreadSession } from './session-ids.ts'
@@ -17,7 +17,7 @@ export function writeMessage(
     // Bytes that are no Buffer of this realm would be sent as JSON.
     body: Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength),
     messageId: idFor(idAtService(message, entity)),
-    contentType: message.contentType ?? 'application/json',
+    contentType: message.contentType ?? defaultContentType,
     applicationProperties: message.headers,
   }
   // The SDK can send every type that it reads, including those missing from its type declarations.

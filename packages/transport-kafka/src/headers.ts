@@ -1,5 +1,5 @@
 import { wireHeaders, type HeaderValue, type InboundMessage } from '@litebus/core'
-import { textOf, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
+import { defaultContentType, textOf, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
 import type { FetchedHeader, FetchedRecord, ProducedRecord } from './driver.ts'
 
 /** Headers that carry the message properties for which Kafka has no field. */
@@ -45,7 +45,7 @@ export function createHeaderWriter(): WriteRecordHeaders {
     return bytes
   }
   return (message) => {
-    const { headers: given, messageId, contentType = 'application/json' } = message
+    const { headers: given, messageId, contentType = defaultContentType } = message
     const headers: Record<string, string> = {}
     let bytes = 0
     const add = (name: string, value: unknown): boolean => {

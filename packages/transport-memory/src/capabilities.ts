@@ -16,9 +16,7 @@ export function memoryCapabilities(
     nativeDeadLetter: queue?.deadLetter !== undefined && internals.queue(queue.deadLetter) !== undefined,
     perMessageAck: true,
     deliveryCount: true,
-    ...(queue?.deliveryLimit === undefined || queue.deliveryLimit === Number.POSITIVE_INFINITY
-      ? {}
-      : { deliveryLimit: queue.deliveryLimit }),
+    ...(queue?.deliveryLimit === undefined ? {} : { deliveryLimit: queue.deliveryLimit }),
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,
     maxBatchMessages: 1000,

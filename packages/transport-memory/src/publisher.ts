@@ -9,6 +9,7 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import type { MemoryQueue } from './broker/memory-queue.ts'
+import { queueDefaults } from './broker/topology.ts'
 import type { MemoryConnection } from './connection.ts'
 import { headersAreCarried, messageBytes } from './headers.ts'
 import type { ResolvedMemoryOptions } from './options.ts'
@@ -54,7 +55,7 @@ export function createMemoryPublisher(
       const refusal = routingRefusal(message, queues)
       if (refusal !== undefined) return { refused: refusal }
       const full = queues?.filter((queue) => !queue.hasRoom()) ?? []
-      if (full.some((queue) => queue.options.overflow === 'refuse'))
+      if (full.some((queue) => (queue.options.overflow ?? queueDefaults.overflow) === 'refuse'))
         return { refused: failed('rejected', publishFailures.brokerRefused) }
       if (full.length === 0 && !internals.blocked()) return { queues: queues ?? [], lost }
       await internals.board.nextChange(signal)

@@ -1,6 +1,11 @@
 import type { Message, MessageAttributeValue } from '@aws-sdk/client-sqs'
 import { wireHeaders, type HeaderValue, type InboundMessage } from '@litebus/core'
-import { readLenientText, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
+import {
+  defaultContentType,
+  readLenientText,
+  type Mutable,
+  type OutboundMessage,
+} from '@litebus/core/adapter'
 import { bodyText, isCarriedText } from './text.ts'
 
 /** Most attributes of one message. */
@@ -18,8 +23,6 @@ const contentTypeAttribute = 'content-type'
 
 /** Prefix of the broker property that records an attribute's type, unless the type is `String`. */
 const typeProperty = 'sqs-type:'
-
-const defaultContentType = 'application/json'
 
 /** Stands in for an empty body, which SQS refuses; base64 decoders ignore a space. */
 const noBytes = ' '

@@ -1,9 +1,10 @@
-import type {
-  DeadLetterFilter,
-  DeadLetterOverview,
-  GroupReport,
-  PlannedGroup,
-  RedrivePlan,
+import {
+  listingDefaults,
+  type DeadLetterFilter,
+  type DeadLetterOverview,
+  type GroupReport,
+  type PlannedGroup,
+  type RedrivePlan,
 } from '@litebus/redrive'
 import { openTool } from '../connections.ts'
 import type { Settings } from '../settings.ts'
@@ -72,9 +73,6 @@ function assertRead({ unread }: Pick<DeadLetterOverview, 'unread'>): void {
   throw new Error(`expected to read all places, found that these could not be read: ${unread.join(', ')}`)
 }
 
-/** The default limit of `list`. */
-const listed = 100
-
 /** Prints one row per dead letter. */
 export async function list(
   settings: Settings,
@@ -82,7 +80,7 @@ export async function list(
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const letters = await tool.redrive.list({ limit: listed, ...filterOf(options) })
+  const letters = await tool.redrive.list(filterOf(options))
   if (json) {
     terminal.out(toJson(letters))
     return
@@ -104,7 +102,7 @@ export async function list(
     terminal,
   )
   terminal.out(rows)
-  if (letters.length === (options.limit ?? listed)) {
+  if (letters.length === (options.limit ?? listingDefaults.limit)) {
     terminal.err(`These are the first ${String(letters.length)}: raise --limit for more`)
   }
 }

@@ -2,7 +2,13 @@ import { OptionsError, TransportUnavailableError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { resolveOptions } from '../options/read-options.ts'
-import { backoffDelayMs, backoffRule, reconnectDefaults, type BackoffOptions } from '../policies/backoff.ts'
+import {
+  backoffDelayMs,
+  backoffRule,
+  reconnectDefaults,
+  resolveReconnect,
+  type BackoffOptions,
+} from '../policies/backoff.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Delivery } from '../ports/delivery.ts'
 import { isolateSubscriber } from '../ports/isolate-subscriber.ts'
@@ -177,7 +183,8 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     shape,
   })
   if (checks.faults.length > 0) throw new OptionsError('subscription', checks.faults)
-  const { request, driver, clock, logger, random, reconnect, missingSourceGraceMs, watchMs } = setup
+  const { request, driver, clock, logger, random, missingSourceGraceMs, watchMs } = setup
+  const reconnect = resolveReconnect(setup.reconnect)
   const { answerTimeoutMs: limitMs, attachTimeoutMs } = setup
   const { keepsAttachedWhilePaused, keepsAttachedWhileStopping, recoversByItself } = setup
   const place = { source: request.source, ...setup.logFields }

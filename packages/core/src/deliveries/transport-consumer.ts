@@ -4,7 +4,8 @@ import { checkOptions, type OptionChecks } from '../options/option-checks.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
 import { rangeFaults, resolveOptions, withDefaults } from '../options/read-options.ts'
 import type { Delivery } from '../ports/delivery.ts'
-import type { SubscribeOptions, TransportConsumer } from '../ports/transport.ts'
+import type { SubscriberEvents } from '../ports/isolate-subscriber.ts'
+import type { SubscribeOptions, Subscription, TransportConsumer } from '../ports/transport.ts'
 import type { ManagedSubscription } from './subscription.ts'
 
 /** The consuming side of a transport; closed with the transport. */
@@ -19,7 +20,7 @@ export interface ManagedConsumer extends TransportConsumer {
 
 /** The subscribe request that an adapter receives. */
 export interface SubscribeRequest extends SubscribeOptions {
-  /** The subscriber's `prefetch`, or else `maxInFlight`, up to the broker's `maxPrefetch`. */
+  /** The subscriber's `prefetch` or its default; never above the broker's `maxPrefetch`. */
   readonly prefetch: number
   /**
    * Whether the subscription is a scan: it keeps no delivered message in memory, and delivers none twice.
@@ -46,7 +47,7 @@ const limitsShape: OptionShape<ConsumerLimits> = {
   check: 'function?',
 }
 
-function requestShape(maxPrefetch: number): OptionShape<SubscribeRequest> {
+function requestShape(maxPrefetch: number): OptionShape<SubscribeOptions> {
   return {
     source: required.text,
     maxInFlight: required.integer({ min: 1 }),
@@ -57,10 +58,18 @@ function requestShape(maxPrefetch: number): OptionShape<SubscribeRequest> {
     orderOf: 'function?',
     recorded: optional.any(false),
     holdsMany: optional.any(false),
-    scans: optional.any(false),
     onFailure: 'function?',
     onRevoked: 'function?',
     onStateChange: 'function?',
+  }
+}
+
+/** Calls the callbacks on the subscriber's own object, which they may use as `this`, rather than on a copy. */
+function callbacksOf(request: SubscribeOptions): SubscriberEvents {
+  return {
+    onFailure: (error) => request.onFailure?.(error),
+    onRevoked: () => request.onRevoked?.(),
+    onStateChange: (state) => request.onStateChange?.(state),
   }
 }
 
@@ -87,39 +96,36 @@ export function createTransportConsumer(
   const refuse = (): never => {
     throw transportClosed(system)
   }
-  const consumer: ManagedConsumer = {
+  const start = async (
+    given: SubscribeOptions,
+    onDelivery: (delivery: Delivery) => void,
+    scans: boolean,
+  ): Promise<Subscription> => {
+    if (closed) refuse()
+    const request: SubscribeRequest = { ...withDefaults(given, shape), ...callbacksOf(given), scans }
+    const checks = checkOptions()
+    // Names are not checked: a newer subscriber may pass options that this version does not know.
+    checks.faults.push(...rangeFaults<SubscribeOptions>('', request, shape))
+    options.check?.(request, checks)
+    if (checks.faults.length > 0) throw new OptionsError('subscribe', checks.faults)
+    const subscription = await subscribe(request, onDelivery)
+    running.add(subscription)
+    subscription.ended.addEventListener('abort', () => running.delete(subscription), { once: true })
+    if (closed) {
+      await subscription.stop({ budgetMs: 0 })
+      refuse()
+    }
+    return subscription
+  }
+  return {
     get closed() {
       return closed
     },
-    scanner: {
-      subscribe(request, onDelivery) {
-        const scan = { ...request, scans: true }
-        return consumer.subscribe(scan, onDelivery)
-      },
-    },
-    async subscribe(request, onDelivery) {
-      if (closed) refuse()
-      const checks = checkOptions()
-      // Only ranges, and only of given values: a newer subscriber may pass options that this version does not know.
-      checks.faults.push(...rangeFaults<SubscribeOptions>('', request, shape))
-      options.check?.(request, checks)
-      if (checks.faults.length > 0) throw new OptionsError('subscribe', checks.faults)
-      const subscription = await subscribe(
-        withDefaults<SubscribeOptions & { scans?: boolean }>(request, shape),
-        onDelivery,
-      )
-      running.add(subscription)
-      subscription.ended.addEventListener('abort', () => running.delete(subscription), { once: true })
-      if (closed) {
-        await subscription.stop({ budgetMs: 0 })
-        refuse()
-      }
-      return subscription
-    },
+    scanner: { subscribe: (request, onDelivery) => start(request, onDelivery, true) },
+    subscribe: (request, onDelivery) => start(request, onDelivery, false),
     async close() {
       closed = true
       await Promise.all([...running].map((subscription) => subscription.stop({ budgetMs: 0 })))
     },
   }
-  return consumer
 }

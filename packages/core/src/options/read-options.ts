@@ -39,7 +39,7 @@ export function readOptions<T extends object>(
 export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): T {
   const options = definedOptions<object>(given) as Record<string, unknown>
   for (const [name, rule] of Object.entries<OptionRule>(shape)) {
-    if (Object.hasOwn(given, name)) continue
+    if (Object.prototype.propertyIsEnumerable.call(given, name)) continue
     const value: unknown = Reflect.get(given, name)
     if (value === undefined) continue
     const kind = kindOfRule(rule)
@@ -127,7 +127,10 @@ export function resolveGroup<T extends object>(
   }
 }
 
-/** The rule of an option that is a group of options with the given shape. `value` is its default. */
+/**
+ * The rule of an option that is a group of options with the given shape. `value` is its default. The rule only checks
+ * the members; {@link withDefaults} fills in their defaults.
+ */
 export function groupRule<T extends object>(shape: OptionShape<T>, value?: T): DefaultedRule {
   return optional.checked(optional.kind('object?', value), (checks, name, given: T) =>
     checks.faults.push(...resolveGroup(`${name}.`, given, shape).faults),

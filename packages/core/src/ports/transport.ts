@@ -89,7 +89,7 @@ export interface SubscribeOptions {
   readonly source: string
   /** Maximum number of deliveries handed out and not yet settled; enforced by the library. */
   readonly maxInFlight: number
-  /** Deliveries that the broker may push ahead. @defaultValue maxInFlight */
+  /** Deliveries that the broker may push ahead. @defaultValue maxInFlight, up to the broker's limit */
   readonly prefetch?: number
   /**
    * Returns the key within which a message is ordered, or undefined if it is unordered. On an ordered source, a

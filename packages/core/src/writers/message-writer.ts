@@ -7,7 +7,7 @@ import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Mutable } from '../options/mutable.ts'
-import { optional, type OptionShape } from '../options/option-rules.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { resolveOptions } from '../options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../ports/isolate.ts'
 import type { AppendResult, MessageStore, StoredReceipt } from '../ports/message-store.ts'
@@ -45,10 +45,13 @@ export interface WriterOptions<TTransaction> {
   readonly logger?: Logger
 }
 
+/** The rule of `maxMessageBytes`, shared by the writers and the ingress that feeds an inbox. */
+export const maxMessageBytesRule: DefaultedRule = optional.integer(4 * 1024 * 1024)
+
 const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   store: storeRule(axis, { members: ['axis', 'append'] }),
   contracts: 'list',
-  maxMessageBytes: optional.integer(4 * 1024 * 1024),
+  maxMessageBytes: maxMessageBytesRule,
   ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
   telemetry: optional.telemetry,
   requireTransaction: optional.kind('boolean?', false),

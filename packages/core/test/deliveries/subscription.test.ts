@@ -250,3 +250,18 @@ it('refuses misspelt and out-of-range options of an adapter', () => {
     'expected watchMs to be milliseconds from 1 to 2147483647, found 0',
   )
 })
+
+it('completes a partial reconnect option with the defaults for reconnecting', async () => {
+  let attempts = 0
+  const { subscription, clock } = open(
+    { attach: () => ((attempts += 1) === 2 ? Promise.reject(new Error('refused')) : undefined) },
+    { reconnect: { initialDelayMs: 200_000, jitter: 'none' } },
+  )
+  await subscription.start()
+  subscription.lost()
+  await idle()
+  expect(attempts).toBe(2)
+  clock.fire(30_000)
+  await idle()
+  expect(attempts).toBe(3)
+})

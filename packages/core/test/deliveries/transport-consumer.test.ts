@@ -25,6 +25,34 @@ describe('the request that an adapter receives', () => {
     expect(await received({ source: 'orders', maxInFlight: 6 }, 5)).toMatchObject({ prefetch: 5 })
   })
 
+  it('has the default prefetch in place of null', async () => {
+    expect(await received({ source: 'orders', maxInFlight: 7, prefetch: null as never })).toMatchObject({
+      prefetch: 7,
+    })
+  })
+
+  it('keeps options that are not enumerable', async () => {
+    const hidden = Object.defineProperty({ maxInFlight: 1 }, 'source', { value: 'orders' })
+    expect(await received(hidden as SubscribeOptions)).toMatchObject({ source: 'orders' })
+  })
+
+  it('calls the callbacks on the original request, also those assigned later', async () => {
+    const calls: string[] = []
+    const subscriber = {
+      source: 'orders',
+      maxInFlight: 1,
+      state: '',
+      onStateChange(state: string) {
+        this.state = state
+      },
+    }
+    const request = await received(subscriber)
+    Object.assign(subscriber, { onFailure: () => calls.push('failure') })
+    request?.onStateChange?.('paused')
+    request?.onFailure?.(new Error('lost'))
+    expect([subscriber.state, calls]).toEqual(['paused', ['failure']])
+  })
+
   it('keeps the callbacks of a class, bound to their instance', async () => {
     class Subscriber {
       readonly source = 'orders'

@@ -1,5 +1,6 @@
 import { InvalidOperationError, type Clock } from '@litebus/core'
 import {
+  defaultContentType,
   optional,
   resolveOptions,
   whenAborted,
@@ -158,7 +159,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
               // A copy: the caller may reuse its buffer once the publish is confirmed.
               body: Uint8Array.from(message.body),
               headers: { ...message.headers },
-              contentType: message.contentType ?? 'application/json',
+              contentType: message.contentType ?? defaultContentType,
               timestamp: new Date(clock.now()),
               ...(message.orderingKey === undefined ? {} : { orderingKey: message.orderingKey }),
             },

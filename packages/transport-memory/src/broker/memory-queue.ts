@@ -1,7 +1,7 @@
 import type { Clock } from '@litebus/core'
 import type { ReturnOptions, Timer } from '@litebus/core/adapter'
 import type { StoredMessage } from './stored-message.ts'
-import { resolveQueueOptions, type MemoryQueueCount, type MemoryQueueOptions } from './topology.ts'
+import { queueDefaults, type MemoryQueueCount, type MemoryQueueOptions } from './topology.ts'
 
 /** One consumer of a queue. */
 export interface QueueReader {
@@ -17,7 +17,7 @@ export interface QueueReader {
 
 /** A queue: ready messages in sequence order, delivered to readers round-robin. */
 export interface MemoryQueue {
-  /** What it was declared with, and the defaults. */
+  /** What it was declared with. */
   readonly options: MemoryQueueOptions
   /** False when it is full. */
   hasRoom(): boolean
@@ -43,11 +43,10 @@ export interface MemoryQueue {
 
 /** An empty queue; `onRoom` is called whenever a message left it. */
 export function createMemoryQueue(
-  declared: MemoryQueueOptions,
+  options: MemoryQueueOptions,
   clock: Clock,
   onRoom: () => void,
 ): MemoryQueue {
-  const options = resolveQueueOptions(declared)
   const ready: StoredMessage[] = []
   const unsettled = new Set<StoredMessage>()
   const delayed = new Map<StoredMessage, Timer>()
@@ -115,7 +114,8 @@ export function createMemoryQueue(
 
   return {
     options,
-    hasRoom: () => ready.length + unsettled.size + delayed.size < options.capacity,
+    hasRoom: () =>
+      ready.length + unsettled.size + delayed.size < (options.capacity ?? queueDefaults.capacity),
     put,
     attach(reader) {
       readers.push(reader)
@@ -136,7 +136,7 @@ export function createMemoryQueue(
     },
     giveBack(stored, { delayMs = 0, attempt, firstFailureAt } = {}) {
       unsettled.delete(stored)
-      if (stored.deliveries > options.deliveryLimit) return false
+      if (stored.deliveries > (options.deliveryLimit ?? queueDefaults.deliveryLimit)) return false
       if (attempt !== undefined) stored.attempt = attempt
       if (firstFailureAt !== undefined) stored.firstFailureAt = firstFailureAt
       if (options.ordered === true && delayMs > 0) {

@@ -1,4 +1,4 @@
-import { optional, withDefaults, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, optional, type OptionShape } from '@litebus/core/adapter'
 
 /** A queue of the memory broker. */
 export interface MemoryQueueOptions {
@@ -21,22 +21,21 @@ export interface MemoryQueueOptions {
   readonly deduplicate?: boolean
 }
 
+/** No check is run against these rules: programs may rely on unknown options being ignored. */
 const queueShape: OptionShape<MemoryQueueOptions> = {
   name: 'any?',
-  capacity: optional.nullable(optional.any(Number.POSITIVE_INFINITY)),
+  capacity: optional.any(Number.POSITIVE_INFINITY),
   overflow: optional.any('wait'),
   deadLetter: 'any?',
-  deliveryLimit: optional.nullable(optional.any(Number.POSITIVE_INFINITY)),
-  ordered: optional.any(false),
-  deduplicate: optional.any(false),
+  deliveryLimit: optional.any(Number.POSITIVE_INFINITY),
+  ordered: 'any?',
+  deduplicate: 'any?',
 }
 
-/** Fills in the defaults. Refuses nothing: programs may rely on unknown options being ignored. */
-export function resolveQueueOptions(
-  given: MemoryQueueOptions,
-): MemoryQueueOptions & Required<Pick<MemoryQueueOptions, 'capacity' | 'deliveryLimit'>> {
-  return withDefaults(given, queueShape)
-}
+/** Defaults of {@link MemoryQueueOptions}. */
+export const queueDefaults = defaultsOf(queueShape) as Required<
+  Pick<MemoryQueueOptions, 'capacity' | 'overflow' | 'deliveryLimit'>
+>
 
 /** A direct exchange of the memory broker: publishes with a routing key go to the queues bound with that key. */
 export interface MemoryExchangeOptions {
