@@ -36,6 +36,7 @@ it.each([
     [
       'schema',
       'tablePrefix',
+      'listen',
       'suspectPatienceMs',
       'connectTimeoutMs',
       'statementTimeoutMs',

@@ -7,9 +7,9 @@ import {
   optional,
   portRules,
   rangeFaults,
-  readOptions,
   resolveOptions,
   storeRule,
+  withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
@@ -116,7 +116,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
   return createProcessor({
     ...tuning,
     dispatcher: createTransportDispatcher({
-      ...readOptions('outbox processor', routing ?? {}, { shape: routingShape }),
+      ...withDefaults(routing ?? {}, routingShape),
       transport,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
       contentType,

@@ -93,7 +93,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
   schema: optional.nullable(identifier(optional.text('litebus'), 63)),
   tablePrefix: optional.nullable(identifier(optional.any(''), 30)),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
-  listen: connectionRule,
+  listen: optional.nullable(connectionRule),
   suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
   statementTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),

@@ -73,7 +73,6 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   const schema: SchemaManager = {
     ...manager,
     async migrate(given: MigrateOptions | null = null) {
-      // Used as a callback, as in `then(migrate)`, it may receive any value, so only `wait` is read.
       if (!resolveMigrateOptions(given).wait) return manager.migrate()
       return absenceOf(pool, resolved).retry(() => manager.migrate(), {
         message: 'the schema cannot be brought up to date yet: trying again',

@@ -1,6 +1,11 @@
 import { StoreUnavailableError } from '@litebus/core'
-import { definedOptions, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
-import type { SchemaInfo } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  optional,
+  resolveOptions,
+  type OptionShape,
+  type SchemaInfo,
+} from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { compareManifests, readManifest } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
