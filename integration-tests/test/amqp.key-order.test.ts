@@ -4,7 +4,7 @@ import { createOutboxProcessor } from '@litebus/outbox'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { connect } from 'amqplib'
 import { openOrdersOutbox, orderPlaced, type Order } from '../relay/orders-outbox.ts'
-import { printedSeed, seededRandom } from '../relay/seeded-random.ts'
+import { printedSeed, seededRandom } from '../random/seeded-random.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { eventually, startTcpProxy } from '../services/index.ts'
 

@@ -3,7 +3,7 @@ import { kafkaTransport } from '@litebus/transport-kafka'
 import { createConsumerCrowd, type ConsumerCrowd } from '../kafka/consumer-crowd.ts'
 import { startLoad, type Load } from '../kafka/load.ts'
 import { readLog } from '../kafka/read-log.ts'
-import { printedSeed, seededRandom } from '../relay/seeded-random.ts'
+import { printedSeed, seededRandom } from '../random/seeded-random.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import {
   brokersOf,

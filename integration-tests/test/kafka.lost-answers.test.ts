@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import { startLoad } from '../kafka/load.ts'
 import { readLog } from '../kafka/read-log.ts'
-import { printedSeed, seededRandom } from '../relay/seeded-random.ts'
+import { printedSeed, seededRandom } from '../random/seeded-random.ts'
 import { describeWithServices } from '../services/describe-with-services.ts'
 import { brokersOf, createKafkaTopic, eventually, startTcpProxy, withKafkaAdmin } from '../services/index.ts'
 

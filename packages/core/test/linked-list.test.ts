@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import fc from 'fast-check'
+import { fc } from '../../../integration-tests/random/fast-check.ts'
 import { createLinkedList, type ListEntry } from '../src/adapter.ts'
 
 it('holds what a Set holds, in the same order, also when an entry is removed twice or after a clear', () => {
@@ -22,6 +22,5 @@ it('holds what a Set holds, in the same order, also when an entry is removed twi
         expect([list.values(), list.size, list.first]).toEqual([[...model], model.size, [...model][0]])
       }
     }),
-    { seed: 1 },
   )
 })

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
-import fc from 'fast-check'
 import type { HeaderValue } from '@litebus/core'
+import { readHeaders } from '@litebus/core/adapter'
+import { fc } from '../../../integration-tests/random/fast-check.ts'
 import { bench, contractHeaders, type Order, type Sent } from './arrange.ts'
 
 /** Number of deliveries: 100 000 in the long mode, otherwise enough to find common faults. */
@@ -77,14 +78,18 @@ const body = fc.oneof(
 const delivery: fc.Arbitrary<Sent> = fc
   .record({
     body,
-    valid: fc.boolean(),
+    contract: fc.oneof(
+      { arbitrary: fc.constant({}), weight: 10 },
+      { arbitrary: fc.constant(contractHeaders), weight: 10 },
+      { arbitrary: fc.constant({ ...contractHeaders, 'litebus-contract-version': '2' }), weight: 1 },
+    ),
     headers: fc.dictionary(name, value, { maxKeys: 12 }),
     messageId: fc.option(text, { nil: undefined }),
     orderingKey: fc.option(text, { nil: undefined }),
   })
-  .map(({ valid, headers, messageId, orderingKey, ...rest }) => ({
+  .map(({ contract, headers, messageId, orderingKey, ...rest }) => ({
     ...rest,
-    headers: valid ? { ...headers, ...contractHeaders } : headers,
+    headers: { ...headers, ...contract },
     ...(messageId === undefined ? {} : { messageId }),
     ...(orderingKey === undefined ? {} : { orderingKey }),
   }))
@@ -106,8 +111,22 @@ describe('whatever is delivered', () => {
           await subject.start()
           await parts.clock.advance(500)
           const counts = subject.counts()
-          expect(counts).toMatchObject({ returned: 0, unresolved: 0, pending_redelivery: 0, inFlight: 0 })
-          expect(counts.acked + counts.discarded).toBe(perRun)
+          await subject.stop()
+          // Only a newer version of a known contract is returned, with a delay: it waits for its deployment.
+          await parts.clock.advance(1000)
+          const waiting = parts.waiting('billing')
+          for (const message of waiting) {
+            const read = readHeaders(message, { trustApplicationHeaders: false, nowMs: 0 })
+            expect(read.contractName).toBe('order-placed')
+            expect(read.contractVersion).toBeGreaterThan(1)
+          }
+          expect(counts).toMatchObject({
+            returned: waiting.length,
+            unresolved: 0,
+            pending_redelivery: 0,
+            inFlight: 0,
+          })
+          expect(counts.acked + counts.discarded + waiting.length).toBe(perRun)
           for (const { message } of await parts.rows()) {
             const order = JSON.parse(new TextDecoder().decode(message.body)) as Order
             expect(typeof order.id).toBe('string')
@@ -119,7 +138,6 @@ describe('whatever is delivered', () => {
             expect(fields.code === 'IDEMPOTENCY_CONFLICT' || fields.reason !== undefined).toBe(true)
           }
           expect(parts.logged.filter(({ message }) => message.includes('unexpectedly'))).toEqual([])
-          await subject.stop()
         },
       ),
       { numRuns: runs },

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import fc from 'fast-check'
 import pg from 'pg'
+import { fc } from '../../../integration-tests/random/fast-check.ts'
 import { plainArray, textArray } from '../src/database/array-literal.ts'
 import { databaseUrl } from './postgres-fixture.ts'
 
