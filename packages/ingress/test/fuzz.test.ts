@@ -96,6 +96,7 @@ const delivery: fc.Arbitrary<Sent> = fc
 
 describe('whatever is delivered', () => {
   it('nothing crashes the loop, reaches the store unvalidated, or is logged', async () => {
+    let waited = 0
     await fc.assert(
       fc.asyncProperty(
         fc.array(delivery, { minLength: perRun, maxLength: perRun }),
@@ -115,8 +116,10 @@ describe('whatever is delivered', () => {
           // Only a newer version of a known contract is returned, with a delay: it waits for its deployment.
           await parts.clock.advance(1000)
           const waiting = parts.waiting('billing')
+          waited += waiting.length
           for (const message of waiting) {
-            const read = readHeaders(message, { trustApplicationHeaders: false, nowMs: 0 })
+            const delivered = { ...message, destination: 'billing' }
+            const read = readHeaders(delivered, { trustApplicationHeaders: false, nowMs: 0 })
             expect(read.contractName).toBe('order-placed')
             expect(read.contractVersion).toBeGreaterThan(1)
           }
@@ -142,5 +145,6 @@ describe('whatever is delivered', () => {
       ),
       { numRuns: runs },
     )
+    expect(waited).toBeGreaterThan(0)
   }, 600_000)
 })
