@@ -1,4 +1,5 @@
 import { maxTimerMs, type TransportCapabilities } from '@litebus/core/adapter'
+import { queueDefaults } from './broker/topology.ts'
 import type { ResolvedMemoryOptions } from './options.ts'
 
 /** What a queue can do, from its declaration; exchanges and unknown names count as plain queues. */
@@ -8,6 +9,7 @@ export function memoryCapabilities(
 ): TransportCapabilities {
   const { internals } = options.broker
   const queue = internals.queue(destination)?.options
+  const deliveryLimit = queue?.deliveryLimit ?? queueDefaults.deliveryLimit
   return {
     orderedStream: queue?.ordered === true,
     pausable: true,
@@ -16,7 +18,7 @@ export function memoryCapabilities(
     nativeDeadLetter: queue?.deadLetter !== undefined && internals.queue(queue.deadLetter) !== undefined,
     perMessageAck: true,
     deliveryCount: true,
-    ...(queue?.deliveryLimit === undefined ? {} : { deliveryLimit: queue.deliveryLimit }),
+    ...(deliveryLimit === Number.POSITIVE_INFINITY ? {} : { deliveryLimit }),
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,
     maxBatchMessages: 1000,

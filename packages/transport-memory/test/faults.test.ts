@@ -145,6 +145,11 @@ describe('queues of the memory broker', () => {
     expect([broker.count('q').ready, broker.count('dead').ready]).toEqual([0, 1])
   })
 
+  it.each([undefined, null, Number.POSITIVE_INFINITY])('declare no delivery limit if it is %p', (limit) => {
+    const { transport } = open({ name: 'q', deliveryLimit: limit as number })
+    expect(transport.capabilitiesOf('q')).not.toHaveProperty('deliveryLimit')
+  })
+
   it('block later messages during a delayed return if they are ordered', async () => {
     const { transport, clock } = open({ name: 'q', ordered: true })
     const { deliveries } = await collect(transport, 'q', 1)
