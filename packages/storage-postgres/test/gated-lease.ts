@@ -1,7 +1,7 @@
 import pg from 'pg'
 import { expect } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
-import type { LeasedEnvelope, NewMessage } from '@litebus/core/adapter'
+import { uuidV7, type MessageStore } from '@litebus/core'
+import type { LeasedEnvelope, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
@@ -89,6 +89,21 @@ export function messagesOf(orderingKey: string | undefined, count: number): NewM
     body: Buffer.from('{}'),
     ...(orderingKey === undefined ? {} : { orderingKey }),
   }))
+}
+
+/**
+ * Leases again, as a processor does, while the store answers with nothing and `more`. On a slow machine, a call may use up
+ * its time before it reaches the key that has work.
+ */
+export async function leaseNext(
+  store: Pick<MessageStore<never>, 'lease'>,
+  request: LeaseRequest,
+): Promise<readonly LeasedEnvelope[]> {
+  for (let calls = 0; calls < 20; calls += 1) {
+    const { envelopes, more } = await store.lease(request)
+    if (envelopes.length > 0 || !more) return envelopes
+  }
+  throw new Error('expected messages or the end of the search within 20 lease calls, found neither')
 }
 
 /** Ids of leased messages, in order. */

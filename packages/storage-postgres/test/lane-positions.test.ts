@@ -4,6 +4,7 @@ import { uuidV7 } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import { eventually } from '../../../integration-tests/services/index.ts'
 import { postgresStorage } from '../src/index.ts'
+import { leaseNext } from './gated-lease.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const schema = freshSchema()
@@ -21,10 +22,9 @@ const append = (): Promise<unknown> =>
       orderingKey: 'key',
     })),
   )
-const leaseRun = async (): Promise<readonly LeasedEnvelope[]> => {
+const leaseRun = (): Promise<readonly LeasedEnvelope[]> => {
   const request = { owner: 'worker', limit: perRun, leaseMs: 60_000, maxAttempts: 5, maxPerKey: perRun }
-  const { envelopes } = await storage.inbox.lease(request)
-  return envelopes
+  return leaseNext(storage.inbox, request)
 }
 const settle = (envelopes: readonly LeasedEnvelope[]): Promise<unknown> =>
   storage.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import { idsOf, messagesOf, openGatedStore, type GatedStore } from './gated-lease.ts'
+import { idsOf, leaseNext, messagesOf, openGatedStore, type GatedStore } from './gated-lease.ts'
 
 let store: GatedStore
 
@@ -103,7 +103,7 @@ it('a key whose first message is locked does not block other keys, however long 
     where m.id = $1 for update of q`,
     [locked[0]?.id],
   )
-  const { envelopes } = await inbox.lease({ owner: 'worker', limit: 3, leaseMs: 60_000, maxAttempts: 5 })
+  const envelopes = await leaseNext(inbox, { owner: 'worker', limit: 3, leaseMs: 60_000, maxAttempts: 5 })
   await store.operator.query('rollback')
   expect(idsOf(envelopes)).toEqual(free.map(({ id }) => id))
 })

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { postgresStorage } from '../src/index.ts'
-import { messagesOf } from './gated-lease.ts'
+import { leaseNext, messagesOf } from './gated-lease.ts'
 import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const schema = freshSchema()
@@ -73,7 +73,7 @@ it('leases a failed message without those behind it, which might have to be rele
   const request = { owner: 'w', limit: 20, leaseMs: 60_000, maxAttempts: 5 }
   const sizes: number[] = []
   for (let look = 0; look < 3; look += 1) {
-    const { envelopes } = await storage.inbox.lease(request)
+    const envelopes = await leaseNext(storage.inbox, request)
     sizes.push(envelopes.length)
     const [first, ...behind] = envelopes.map(({ lease }) => lease)
     if (first === undefined) throw new Error('expected messages')

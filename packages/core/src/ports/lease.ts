@@ -86,7 +86,10 @@ export interface LeaseBatch {
   readonly parked: number
   /** The parked messages that the store can identify. @defaultValue none */
   readonly parkedMessages?: readonly ParkedMessage[]
-  /** True when due rows were left because of the limit: poll again immediately. */
+  /**
+   * True when due rows may be left, because the limit was reached or the store ended its search early: poll again
+   * immediately, even if the batch is empty.
+   */
   readonly more: boolean
   /**
    * True while messages wait for a suspect, or a suspect waits for them. An empty batch then does not mean an empty
