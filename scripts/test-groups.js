@@ -1,6 +1,6 @@
 /*
  * Jest loads itself and the packages anew for every test file, which takes longer than most files take to run.
- * `pnpm unit` therefore runs the files of a package as one group that loads each module once.
+ * The unit tier therefore runs the files of a package as one group that loads each module once.
  */
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'

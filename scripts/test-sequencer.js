@@ -2,12 +2,12 @@ import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
 const isSuite = ({ path }) =>
-  /(?:conformance|broken-\w+|compatibility|readme-examples)\.test\.ts$/u.test(path)
+  /(?:conformance|broken-\w+|released-api|examples|tarballs|installs)\.test\.ts$/u.test(path)
 
 /**
  * Starts the conformance suites and the documented programs first. In a fresh clone Jest goes by the size of a file, so these
  * short files with many cases would run last, while the other workers have nothing left to do. For the same reason they stay
- * out of the groups of `pnpm unit`.
+ * out of the groups of the unit tier.
  */
 export default class SuitesFirst extends Sequencer {
   #isGrouping
@@ -16,13 +16,16 @@ export default class SuitesFirst extends Sequencer {
     super(options)
     // These options list, match or remember the tests of single files.
     const { listTests, onlyFailures, testNamePattern } = options.globalConfig
-    this.#isGrouping = process.env.LITEBUS_UNIT === '1' && !listTests && !onlyFailures && !testNamePattern
+    this.#isGrouping = !listTests && !onlyFailures && !testNamePattern
   }
 
   sort(tests) {
     const sorted = super.sort(tests)
     const others = sorted.filter((test) => !isSuite(test))
-    return [...sorted.filter(isSuite), ...(this.#isGrouping ? groupByPackage(others) : others)]
+    const { grouped = [], single = [] } = Object.groupBy(others, (test) =>
+      this.#isGrouping && test.context.config.displayName?.name === 'unit' ? 'grouped' : 'single',
+    )
+    return [...sorted.filter(isSuite), ...groupByPackage(grouped), ...single]
   }
 
   /** Records the result of a group for each of its files, where `--onlyFailures` looks for it. */

@@ -28,8 +28,6 @@ export function allGates(results: string): readonly Gate[] {
     { name: 'api', command: 'node', args: ['scripts/api-reports.ts'], needs: ['build'] },
     turbo('lint:package'),
     jest(results),
-    // The same tests once more, since the files of a package share their modules there.
-    { name: 'unit', command: 'jest', args: [], environment: { ...jestEnvironment, LITEBUS_UNIT: '1' } },
   ]
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { silentLogger, uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
-import { postgres } from '../../../integration-tests/services/index.ts'
+import { postgres } from '../../../integration-tests/support/services/index.ts'
 
 export interface Database extends AsyncDisposable {
   readonly url: string

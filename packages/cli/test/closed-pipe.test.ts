@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from '@jest/globals'
-import { onSources } from '../../../integration-tests/processes/on-sources.ts'
+import { onSources } from '../../../integration-tests/support/processes/on-sources.ts'
 
 const main = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, retry, type HandlerReturn } from '@litebus/core'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { SettlementCounts } from '../src/index.ts'
 import { bench } from './arrange.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, type Logger, type Telemetry } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import { eventually } from '../../../integration-tests/services/eventually.ts'
+import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { createConsumer } from '../src/index.ts'
 
 const contract = defineContract<{ n: number }>({ name: 'a', version: 1 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
 import { backoffDelayMs, backoffFaults, clampTimerMs, maxTimerMs } from '../src/adapter.ts'
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { ArgumentError, idOfDelivery, uuidV7 } from '../src/index.ts'
 import { idOfHop, idOfSend, isUuid, normalizeUuid, uuidV5 } from '../src/adapter.ts'
 

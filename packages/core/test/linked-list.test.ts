@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { createLinkedList, type ListEntry } from '../src/adapter.ts'
 
 it('holds what a Set holds, in the same order, also when an entry is removed twice or after a clear', () => {

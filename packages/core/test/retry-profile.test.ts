@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { RetryMode, RetryProfile } from '../src/index.ts'
 import { decideRetry, failureCategories, resolveRetryProfile, retryProfileFaults } from '../src/adapter.ts'
 

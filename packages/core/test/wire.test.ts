@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { InboxIngressError, type Headers, type HeaderValue, type InboundMessage } from '../src/index.ts'
 import {
   checkHeaderBounds,

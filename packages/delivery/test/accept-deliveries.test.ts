@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { acceptDeliveries, createSettlementBudget, type SettlementTerminal } from '../src/index.ts'
 
 const budgetMs = 1000

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import {
   createSettlementBudget,
   settleDelivery,

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
-import { onSources } from '../../../integration-tests/processes/on-sources.ts'
+import { onSources } from '../../../integration-tests/support/processes/on-sources.ts'
 import { bench, forever } from './arrange.ts'
 
 /** A signal that nothing else in a test run listens to. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import type { HeaderValue } from '@litebus/core'
 import { readHeaders } from '@litebus/core/adapter'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { bench, contractHeaders, type Order, type Sent } from './arrange.ts'
 
 /** Number of deliveries: 100 000 in the long mode, otherwise enough to find common faults. */

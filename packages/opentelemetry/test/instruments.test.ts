@@ -5,7 +5,7 @@ import { defineContract, defineHandler, StoreUnavailableError, type MessageStore
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { openTelemetry } from '../src/index.ts'
-import { sdkRecorder } from '../../../integration-tests/telemetry/sdk-recorder.ts'
+import { sdkRecorder } from '../../../integration-tests/support/telemetry/sdk-recorder.ts'
 
 const orderPlaced = defineContract<{ id: number }>({ name: 'order-placed', version: 1 })
 

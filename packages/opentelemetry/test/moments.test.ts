@@ -15,8 +15,8 @@ import { createOutbox, createOutboxProcessor, type OutboxProcessorOptions } from
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { openTelemetry } from '../src/index.ts'
-import { sdkRecorder } from '../../../integration-tests/telemetry/sdk-recorder.ts'
-import { withDeliveries } from '../../../integration-tests/transports/altered-transport.ts'
+import { sdkRecorder } from '../../../integration-tests/support/telemetry/sdk-recorder.ts'
+import { withDeliveries } from '../../../integration-tests/support/transports/altered-transport.ts'
 
 const orderPlaced = defineContract<{ id: number }>({ name: 'order-placed', version: 1 })
 

@@ -8,7 +8,7 @@ import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { openTelemetry } from '../src/index.ts'
-import { sdkRecorder } from '../../../integration-tests/telemetry/sdk-recorder.ts'
+import { sdkRecorder } from '../../../integration-tests/support/telemetry/sdk-recorder.ts'
 
 const orderPlaced = defineContract<{ secret: string }>({ name: 'order-placed', version: 1 })
 const invoiceIssued = defineContract<{ secret: string }>({ name: 'invoice-issued', version: 1 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, OptionsError } from '@litebus/core'
-import { eventually } from '../../../integration-tests/services/eventually.ts'
+import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { createOutbox, createOutboxProcessor } from '../src/index.ts'
 import { bench, orderPlaced, type Order } from './arrange.ts'
 

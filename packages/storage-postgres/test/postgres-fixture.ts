@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import pg from 'pg'
 import type { CallersTransaction, DedupBinding, Scope, StoreBinding, StorePair } from '@litebus/conformance'
 import { systemClock, type Clock } from '@litebus/core'
-import { postgres } from '../../../integration-tests/services/index.ts'
+import { postgres } from '../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
 
 const service = await postgres()

@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
-import { freePort } from '../../../integration-tests/services/free-port.ts'
+import { freePort } from '../../../integration-tests/support/services/free-port.ts'
 import { postgresStorage } from '../src/index.ts'
 
 const schema = 'unreachable'

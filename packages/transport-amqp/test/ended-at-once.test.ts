@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import type { Delivery } from '@litebus/core/adapter'
 import { amqpTransport } from '@litebus/transport-amqp'
-import { eventually } from '../../../integration-tests/services/eventually.ts'
+import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { scriptBroker, type ScriptedBroker } from './support/scripted-broker.ts'
 
 describe('a consumer that the broker cancels as soon as it starts', () => {

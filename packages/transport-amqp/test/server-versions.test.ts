@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpTransportOptions } from '@litebus/transport-amqp'
-import { eventually } from '../../../integration-tests/services/eventually.ts'
+import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { scriptBroker, type ScriptedBroker } from './support/scripted-broker.ts'
 
 const quick = { reconnect: { initialDelayMs: 1, maxDelayMs: 5 } } as const

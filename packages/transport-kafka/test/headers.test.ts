@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { wireHeaders } from '@litebus/core'
 import type { OutboundMessage } from '@litebus/core/adapter'
-import { fc } from '../../../integration-tests/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { createHeaderWriter, readKey, readRecordHeaders, tombstoneHeader, writeKey } from '../src/headers.ts'
 import { createRecordPreparation, partitionOfKey } from '../src/publishing/produced-record.ts'
 

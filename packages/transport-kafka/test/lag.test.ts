@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { sdkTelemetry } from '../../../integration-tests/telemetry/sdk-recorder.ts'
+import { sdkTelemetry } from '../../../integration-tests/support/telemetry/sdk-recorder.ts'
 import { arrangeSubscription } from './support/arrange-subscription.ts'
 
 it('reports the lag of assigned partitions only', async () => {

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it } from '@jest/globals'
-import { sqsSettings } from '../../../integration-tests/services/sqs/sqs-client.ts'
+import { sqsSettings } from '../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { holdMessage } from '../src/held-message.ts'
 import { sqsTransport } from '../src/index.ts'
 

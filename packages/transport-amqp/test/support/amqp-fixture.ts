@@ -17,7 +17,7 @@ import {
 import { connect } from 'amqplib'
 import { allQueues } from '../../src/topology/delay-queues.ts'
 import { queueArguments } from '../../src/topology/topology.ts'
-import { startTcpProxy } from '../../../../integration-tests/services/index.ts'
+import { startTcpProxy } from '../../../../integration-tests/support/services/index.ts'
 
 const maxMessageBytes = 2 * 1024 * 1024
 

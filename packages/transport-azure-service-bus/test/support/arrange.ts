@@ -10,7 +10,7 @@ import {
   eventually,
   startServiceBus,
   type ServiceBusServer,
-} from '../../../../integration-tests/services/index.ts'
+} from '../../../../integration-tests/support/services/index.ts'
 
 /** A server, a transport and a plain client for one test, which end with it. */
 export interface Arrangement extends AsyncDisposable {

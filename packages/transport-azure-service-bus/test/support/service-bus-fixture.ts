@@ -6,8 +6,11 @@ import {
   type AzureServiceBusTransportOptions,
   type ServiceBusEntity,
 } from '@litebus/transport-azure-service-bus'
-import { startServiceBus, type ServiceBusPlace } from '../../../../integration-tests/services/index.ts'
-import { countHeldDeliveries } from '../../../../integration-tests/transports/held-deliveries.ts'
+import {
+  startServiceBus,
+  type ServiceBusPlace,
+} from '../../../../integration-tests/support/services/index.ts'
+import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 
 /** Where messages are consumed from. */
 export type SourceKind = 'queue' | 'subscription' | 'session queue'

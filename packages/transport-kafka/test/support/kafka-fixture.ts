@@ -12,8 +12,8 @@ import {
   startTcpProxy,
   withKafkaAdmin,
   type TestTopics,
-} from '../../../../integration-tests/services/index.ts'
-import { countHeldDeliveries } from '../../../../integration-tests/transports/held-deliveries.ts'
+} from '../../../../integration-tests/support/services/index.ts'
+import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 import { evictMembers } from './leave-group.ts'
 
 const maxMessageBytes = 2 * 1024 * 1024

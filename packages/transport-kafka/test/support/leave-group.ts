@@ -1,5 +1,5 @@
 import type { Admin } from 'kafkajs'
-import { errorCodeOf } from '../../../../integration-tests/services/index.ts'
+import { errorCodeOf } from '../../../../integration-tests/support/services/index.ts'
 
 const leaveGroup = 13
 

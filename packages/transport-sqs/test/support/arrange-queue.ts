@@ -10,7 +10,7 @@ import {
   startSqsProxy,
   type SqsProxy,
   type SqsService,
-} from '../../../../integration-tests/services/index.ts'
+} from '../../../../integration-tests/support/services/index.ts'
 
 /** A queue, a transport that reaches it through a proxy, and a client that goes around it. */
 export interface ArrangedQueue extends AsyncDisposable {

@@ -12,9 +12,9 @@ import {
   startSqsProxy,
   urlOfSqsQueue,
   type TestQueues,
-} from '../../../../integration-tests/services/index.ts'
+} from '../../../../integration-tests/support/services/index.ts'
 
-import { countHeldDeliveries } from '../../../../integration-tests/transports/held-deliveries.ts'
+import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 
 /** Which kind of queue is the plain one. */
 export type SqsQueueKind = 'standard' | 'fifo'

@@ -1,4 +1,4 @@
-import { eventually } from '../../../../integration-tests/services/eventually.ts'
+import { eventually } from '../../../../integration-tests/support/services/eventually.ts'
 
 /** Waits until a condition holds. */
 export async function until(expectation: string, holds: () => boolean | Promise<boolean>): Promise<void> {

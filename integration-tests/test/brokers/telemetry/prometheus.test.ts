@@ -1,0 +1,160 @@
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
+import { MeterProvider } from '@opentelemetry/sdk-metrics'
+import { expect, it } from '@jest/globals'
+import { createConsumer } from '@litebus/consumer'
+import { defineContract, defineHandler } from '@litebus/core'
+import { createInbox, createInboxProcessor } from '@litebus/inbox'
+import { createIngress } from '@litebus/ingress'
+import { openTelemetry } from '@litebus/opentelemetry'
+import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
+import { memoryStorage } from '@litebus/storage-memory'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { freePort } from '../../../support/services/free-port.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { createOwnedHome } from '../../../support/services/owned-home.ts'
+import { runCommand } from '../../../support/services/run-command.ts'
+
+const folder = new URL('../../../../packages/opentelemetry/', import.meta.url)
+const orderPlaced = defineContract<{ id: number }>({ name: 'order-placed', version: 1 })
+
+interface Dashboard {
+  readonly templating: { readonly list: readonly { readonly name: string; readonly query: string }[] }
+  readonly panels: readonly {
+    readonly title: string
+    readonly targets: readonly { readonly expr: string }[]
+  }[]
+}
+
+/** A service that publishes to itself until it is disposed of. */
+async function busyService(port: number) {
+  const exporter = new PrometheusExporter({ host: '127.0.0.1', port })
+  const meterProvider = new MeterProvider({ readers: [exporter] })
+  const telemetry = openTelemetry({ meterProvider })
+  const storage = memoryStorage()
+  const transport = memoryTransport({ broker: memoryBroker({ queues: [{ name: 'billing' }] }) })
+  const outbox = createOutbox({ store: storage.outbox, contracts: [orderPlaced], telemetry })
+  const relay = createOutboxProcessor({
+    store: storage.outbox,
+    transport,
+    telemetry,
+    routing: { resolve: () => ({ destination: 'billing' }) },
+  })
+  const inbox = createInbox({ store: storage.inbox, contracts: [orderPlaced] })
+  const ingress = createIngress({ transport, source: 'billing', inbox, contracts: [orderPlaced], telemetry })
+  const handler = defineHandler({ contract: orderPlaced, handle: () => undefined })
+  const worker = createInboxProcessor({ store: storage.inbox, telemetry, handlers: [handler] })
+  await ingress.start()
+  relay.start()
+  worker.start()
+  const orders = setInterval(() => void outbox.enqueue(orderPlaced, { id: 1 }), 20)
+  return {
+    async [Symbol.asyncDispose]() {
+      clearInterval(orders)
+      await Promise.all([relay.stop(), worker.stop(), ingress.stop()])
+      await transport.close()
+      await meterProvider.shutdown()
+    },
+  }
+}
+
+/** A service that has had no message yet, and has only a relay or only a consumer. */
+async function idleService(port: number, part: 'relay' | 'consumer') {
+  const meterProvider = new MeterProvider({ readers: [new PrometheusExporter({ host: '127.0.0.1', port })] })
+  const transport = memoryTransport({
+    broker: memoryBroker({ queues: [{ name: 'mail' }, { name: 'mail.dead' }] }),
+  })
+  const common = { transport, telemetry: openTelemetry({ meterProvider }) }
+  const running =
+    part === 'relay'
+      ? createOutboxProcessor({
+          ...common,
+          store: memoryStorage().outbox,
+          routing: { resolve: () => ({ destination: 'mail' }) },
+        })
+      : createConsumer({
+          ...common,
+          source: 'mail',
+          retry: { deadLetterDestination: 'mail.dead' },
+          handlers: [defineHandler({ contract: orderPlaced, handle: () => undefined })],
+        })
+  await running.start()
+  return {
+    async [Symbol.asyncDispose]() {
+      await running.stop()
+      await transport.close()
+      await meterProvider.shutdown()
+    },
+  }
+}
+
+await describeWithServices('Prometheus', ['prometheus'], ({ prometheus }) => {
+  it('fires each alert on the series of its fault, and none on a healthy run', async () => {
+    const cwd = fileURLToPath(new URL('prometheus/', folder))
+    const answer = await runCommand(prometheus.promtool, ['test', 'rules', 'alerts.test.yml'], { cwd })
+    expect(answer).toContain('SUCCESS')
+  })
+
+  it('has data of a running service for every query of the dashboard', async () => {
+    const dashboard = JSON.parse(await readFile(new URL('grafana/litebus.json', folder), 'utf8')) as Dashboard
+    const ports = { billing: await freePort(), consumer: await freePort(), relay: await freePort() }
+    const port = await freePort()
+    await using service = await busyService(ports.billing)
+    await using consumer = await idleService(ports.consumer, 'consumer')
+    await using relay = await idleService(ports.relay, 'relay')
+    expect([service, consumer, relay]).not.toContain(undefined)
+    await using home = await createOwnedHome('litebus-prometheus-')
+    const config = join(home.path, 'prometheus.yml')
+    const jobs = Object.entries(ports).map(
+      ([job, target]) => `
+  - job_name: ${job}
+    scrape_interval: 200ms
+    scrape_timeout: 200ms
+    static_configs: [{ targets: ['127.0.0.1:${String(target)}'] }]`,
+    )
+    await writeFile(config, `scrape_configs:${jobs.join('')}\n`)
+    await home.spawn({
+      name: 'prometheus',
+      command: prometheus.server,
+      args: [
+        `--config.file=${config}`,
+        `--storage.tsdb.path=${join(home.path, 'data')}`,
+        `--web.listen-address=127.0.0.1:${String(port)}`,
+      ],
+      stopSignal: 'SIGTERM',
+    })
+    const queries = dashboard.panels.flatMap(({ title, targets }) => targets.map(({ expr }) => [title, expr]))
+    expect(queries.length).toBeGreaterThan(12)
+    await eventually(
+      async () => {
+        const empty = await Promise.all(
+          queries.map(async ([title = '', expr = '']) => {
+            const query = expr.replaceAll('$job', '.*').replaceAll('$__rate_interval', '5s')
+            const url = `http://127.0.0.1:${String(port)}/api/v1/query?${new URLSearchParams({ query }).toString()}`
+            const answer = (await (await fetch(url)).json()) as {
+              readonly error?: string
+              readonly data?: { readonly result: readonly unknown[] }
+            }
+            return (answer.data?.result.length ?? 0) > 0 ? undefined : `${title}: ${answer.error ?? expr}`
+          }),
+        )
+        expect(empty.filter((line) => line !== undefined)).toEqual([])
+      },
+      { expectation: 'data for every query', timeoutMs: 60_000, intervalMs: 250 },
+    )
+    const { query = '' } = dashboard.templating.list.find(({ name }) => name === 'job') ?? {}
+    const match = new URLSearchParams({ 'match[]': /^label_values\((.+), job\)$/.exec(query)?.[1] ?? '' })
+    await eventually(
+      async () => {
+        const answer = await fetch(
+          `http://127.0.0.1:${String(port)}/api/v1/label/job/values?${match.toString()}`,
+        )
+        expect(await answer.json()).toMatchObject({ data: Object.keys(ports) })
+      },
+      { expectation: 'every service in the list of jobs' },
+    )
+  })
+})

@@ -1,0 +1,27 @@
+import { expect, it } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, silentLogger } from '@litebus/core'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { knexStorage } from '@litebus/storage-postgres/knex'
+import createKnex from 'knex'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+
+const contract = defineContract<{ id: string }>({ name: 'order-placed', version: 1 })
+
+await describeWithServices('a bus on the stores of a library', ['postgres'], ({ postgres }) => {
+  it('migrates, sends in its transactions, and closes the storage', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await postgres.createDatabase())
+    const knex = scope.adopt(createKnex({ client: 'pg', connection: url }), (own) => own.destroy())
+    const storage = postgresStorage({ connection: url })
+    const { promise: handled, resolve } = Promise.withResolvers<{ id: string }>()
+    const handlers = [defineHandler({ contract, handle: resolve })]
+    const bus = scope.use(createBus({ storage: knexStorage(storage), handlers, logger: silentLogger }))
+    await bus.start()
+    await knex.transaction((transaction) => bus.send(contract, { id: '7' }, { transaction }))
+    expect(await handled).toEqual({ id: '7' })
+    await bus.stop()
+    await expect(storage.inbox.probe()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+    await expect(storage.close()).resolves.toBeUndefined()
+  })
+})

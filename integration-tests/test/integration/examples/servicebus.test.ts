@@ -1,0 +1,14 @@
+import { expect, it } from '@jest/globals'
+import { orderAndBill, orders } from '../../../support/processes/order-and-bill.ts'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { startServiceBus } from '../../../support/services/index.ts'
+
+await describeWithServices('orders and billing over Azure Service Bus', ['postgres'], ({ postgres }) => {
+  it('need a database and a namespace with two queues, and nothing else', async () => {
+    await using server = await startServiceBus()
+    for (const queue of ['billing.orders', 'billing.orders.discarded']) server.createQueue(queue)
+    expect(await orderAndBill(postgres, { SERVICEBUS_CONNECTION_STRING: server.connectionString() })).toBe(
+      orders,
+    )
+  }, 60_000)
+})

@@ -1,0 +1,39 @@
+import { afterAll, beforeAll, describe, it } from '@jest/globals'
+import { registerSuite, transportConformance } from '@litebus/conformance'
+import {
+  openServiceBusFixture,
+  serviceBusProfile,
+  type SourceKind,
+} from '../../../../packages/transport-azure-service-bus/test/support/service-bus-fixture.ts'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import type { ServiceBusPlace } from '../../../support/services/index.ts'
+
+const sources: readonly SourceKind[] = ['queue', 'subscription', 'session queue']
+/** It takes no larger messages than the standard tier. */
+const options = { maxMessageBytes: 200_000 }
+
+await describeWithServices(
+  'the Azure Service Bus transport on the official emulator',
+  ['startServiceBusEmulator'],
+  ({ startServiceBusEmulator }) => {
+    let server: ServiceBusPlace & AsyncDisposable
+
+    beforeAll(async () => {
+      server = await startServiceBusEmulator()
+    }, 600_000)
+    afterAll(async () => {
+      await server[Symbol.asyncDispose]()
+    })
+
+    for (const source of sources) {
+      registerSuite(
+        transportConformance({
+          adapter: `emulator, ${source}`,
+          profile: serviceBusProfile(source, options),
+          open: (scope) => openServiceBusFixture(scope, source, { server, options }),
+        }),
+        { describe, it },
+      )
+    }
+  },
+)

@@ -1,0 +1,108 @@
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import {
+  createInstalledProject,
+  sendThrough,
+  type InstalledProject,
+} from '../../../support/packaging/installed-project.ts'
+import { memoryPlace, transportOf } from '../../../support/packaging/open-place.ts'
+import { builtPackages } from '../../../support/packaging/pack-packages.ts'
+import { snapshotRepository } from '../../../support/packaging/snapshot-repository.ts'
+import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { runCommand } from '../../../support/services/run-command.ts'
+import { describeTransports } from '../../../support/transports/describe-transports.ts'
+import { testedTransports } from '../../../support/transports/tested-transports.ts'
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
+
+let work: string
+/** Has all packages from their tarballs. */
+let project: InstalledProject
+
+beforeAll(async () => {
+  work = await mkdtemp(join(tmpdir(), 'litebus-installs-'))
+  const folder = join(work, 'tarballs')
+  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder])
+  const tarballs = (await readdir(folder)).map((name) => join(folder, name))
+  project = await createInstalledProject(join(work, 'from-tarballs'), [...tarballs, 'pg', 'amqplib'])
+}, 150_000)
+afterAll(async () => {
+  await rm(work, { recursive: true, force: true })
+})
+
+await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {
+  /** Runs the installed command on the oldest Node that is supported. */
+  async function listDeadLetters({ folder }: InstalledProject): Promise<string> {
+    await using database = await services.postgres.createDatabase()
+    const litebus = [join(folder, 'node_modules/.bin/litebus'), '--database', database.url]
+    await runCommand(node22, [...litebus, 'migrate'])
+    return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])
+  }
+
+  test('runs on an install from git, with an entry point for each package', async () => {
+    const repository = join(work, 'repository')
+    await mkdir(repository)
+    await snapshotRepository(repository)
+    const fromGit = await createInstalledProject(join(work, 'from-git'), [
+      `git+file://${repository}`,
+      'pg',
+      'amqplib',
+      'kafkajs',
+      '@aws-sdk/client-sqs',
+      '@azure/service-bus',
+      '@opentelemetry/api',
+    ])
+    const names = (await builtPackages()).map((name) => name.replace('@litebus/', 'litebus/'))
+    await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))
+    await fromGit.run('load-all', {})
+    expect(await listDeadLetters(fromGit)).toBe('No dead letters.\n')
+    const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
+    expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
+  }, 330_000)
+
+  test('runs unchanged on the tarballs of all packages', async () => {
+    expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
+    expect(await listDeadLetters(project)).toBe('No dead letters.\n')
+  }, 60_000)
+})
+
+describe('installed packages', () => {
+  test.each(['esm', 'cjs'] as const)('pass a message through memory, as %s', async (format) => {
+    const sent = sendThrough(project.folder, {
+      format,
+      storage: 'storage-memory',
+      transports: ['transport-memory'],
+      places: [memoryPlace],
+    })
+    await expect(sent).resolves.toBeUndefined()
+  })
+})
+
+const remote = testedTransports.filter(({ remote, name }) => remote && !name.includes('FIFO'))
+await describeTransports(
+  'installed packages',
+  ({ address, withPath }) => {
+    test.each([
+      ['ES modules on Node 24', 'esm', process.execPath],
+      ['CommonJS on Node 22.12', 'cjs', node22],
+    ] as const)(
+      'pass a message through PostgreSQL and this broker, as %s',
+      async (_, format, node) => {
+        await withPath(async ({ fixture, databaseUrl }) => {
+          const place = { ...address(), ...(await fixture.createDestination('plain')) }
+          const run = { format, node, storage: 'storage-postgres', transports: [transportOf(place)] } as const
+          const sent = sendThrough(project.folder, { ...run, databaseUrl, places: [place] })
+          await expect(sent).resolves.toBeUndefined()
+        })
+      },
+      60_000,
+    )
+  },
+  remote,
+)

@@ -1,0 +1,149 @@
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { transform } from '@swc/core'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import {
+  checkClassicTypes,
+  checkTypes,
+  compilers,
+  prepareTypeCheck,
+} from '../../../support/packaging/check-types.ts'
+import { program } from '../../../support/packaging/inbox-program.ts'
+import { closure, installConsumer } from '../../../support/packaging/install-consumer.ts'
+import { broughtBy, installedPackages } from '../../../support/packaging/installed-packages.ts'
+import { exportsByImport, exportsByRequire } from '../../../support/packaging/load-package.ts'
+import { sizeBudgets } from '../../../support/packaging/size-budgets.ts'
+import { builtPackages, packPackages, type PackedPackage } from '../../../support/packaging/pack-packages.ts'
+import { runBundled, testInNestProject } from '../../../support/packaging/projects.ts'
+import { runCommand } from '../../../support/services/run-command.ts'
+
+const names = await builtPackages()
+const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
+const adapterTypes = ['@types/node', '@types/pg']
+/* Libraries that a package uses inside, none of them an SDK. A new one is a decision, and is written down here. */
+const libraries: ReadonlyMap<string, readonly string[]> = new Map([
+  ['@litebus/cli', ['commander']],
+  ['@litebus/outbox', ['cockatiel']],
+])
+
+let work: string
+let packed: ReadonlyMap<string, PackedPackage>
+
+beforeAll(async () => {
+  work = await mkdtemp(join(tmpdir(), 'litebus-packaging-'))
+  packed = await packPackages(work)
+  await prepareTypeCheck(work, adapterTypes)
+}, 120_000)
+
+afterAll(async () => {
+  await rm(work, { recursive: true, force: true })
+})
+
+function consumerOf(name: string): string {
+  return join(work, name.replace('@litebus/', ''))
+}
+
+test('every package of the workspace is packed', () => {
+  expect([...packed.keys()].sort()).toEqual(names)
+})
+
+test('no package is larger than its budget', async () => {
+  const sizes = await Promise.all(
+    [...packed.values()].map(async ({ name, tarball }) => ({
+      name,
+      size: (await stat(tarball)).size / 1000,
+    })),
+  )
+  const tooLarge = sizes.filter(({ name, size }) => !(size <= (sizeBudgets[name] ?? 0)))
+  expect(tooLarge).toEqual([])
+})
+
+describe.each(names)('%s from its tarball', (name) => {
+  beforeAll(() => installConsumer({ folder: consumerOf(name), names: [name], packed }), 120_000)
+
+  test('pulls in nothing but packages of ours, the libraries that they are known to use, and its own SDK', async () => {
+    const ours = closure([name], packed)
+    const sdks = ours.flatMap((one) => Object.keys(one.peerDependencies)).filter((peer) => !packed.has(peer))
+    const allowed = new Set([
+      ...ours.flatMap((one) => [one.name, ...(libraries.get(one.name) ?? [])]),
+      '@standard-schema/spec',
+      ...(await broughtBy(consumerOf(name), sdks)),
+    ])
+    expect((await installedPackages(consumerOf(name))).filter((found) => !allowed.has(found))).toEqual([])
+    // A program ships with its SDKs; other packages leave the choice to the user.
+    const { dependencies, peerDependencies } = packed.get(name) ?? {}
+    const declared = Object.keys({ ...dependencies, ...peerDependencies })
+    expect(sdks.filter((sdk) => !declared.includes(sdk))).toEqual([])
+  })
+
+  test.each([
+    ['24', process.execPath],
+    ['22.12', node22],
+  ])('offers the same names to import and to require on Node %s', async (_, node) => {
+    const request = { node, folder: consumerOf(name), name }
+    const imported = await exportsByImport(request)
+    expect(await exportsByRequire(request)).toEqual(imported)
+  })
+})
+
+describe('all packages', () => {
+  beforeAll(() => installConsumer({ folder: consumerOf('all'), names, packed }), 120_000)
+
+  test('compile as CommonJS without exports, and run in Jest with its default settings', async () => {
+    const folder = consumerOf('all')
+    await checkClassicTypes(folder, program)
+    const { code } = await transform(program, {
+      swcrc: false,
+      jsc: { target: 'es2023', parser: { syntax: 'typescript' } },
+      module: { type: 'commonjs' },
+    })
+    await writeFile(
+      join(folder, 'classic.test.cjs'),
+      `${code}\ntest('handles', async () => expect(await exports.handleOne()).toEqual(['Pending', '7']))\n`,
+    )
+    const jest = join(dirname(createRequire(import.meta.url).resolve('jest/package.json')), 'bin/jest.js')
+    const settings = JSON.stringify({ testMatch: ['**/classic.test.cjs'], transform: {} })
+    const args = [jest, '--rootDir', folder, '--config', settings]
+    const run = runCommand(process.execPath, args, { cwd: folder, env: { PATH: process.env.PATH } })
+    await expect(run).resolves.toBeDefined()
+  }, 120_000)
+
+  test('compile in a project of the Nest CLI, and run in its tests with ts-jest', async () => {
+    const spec = `
+      import { handleOne } from './program'
+      test('handles', async () => expect(await handleOne()).toEqual(['Pending', '7']))
+    `
+    const tested = testInNestProject(join(consumerOf('all'), 'nest'), { program, test: spec })
+    await expect(tested).resolves.toBeUndefined()
+  }, 120_000)
+
+  test.each(['esm', 'cjs'] as const)(
+    'work from one file that a bundler made, as %s',
+    async (format) => {
+      // Used as a whole, each package is in the bundle with all it has.
+      const all = names.map((name, index) => `import * as m${String(index)} from '${name}'\n`).join('')
+      const count = `[${names.map((_, index) => `m${String(index)}`).join()}].length`
+      const bundled = `${all}${program}\nvoid handleOne().then((seen) => console.log(seen.join(), ${count}))`
+      expect(await runBundled(consumerOf('all'), bundled, format)).toBe(`Pending,7 ${String(names.length)}\n`)
+    },
+    60_000,
+  )
+
+  test('load together in one project as they do alone', async () => {
+    const node = process.execPath
+    for (const name of names) {
+      const together = await exportsByImport({ node, folder: consumerOf('all'), name })
+      expect(together).toEqual(await exportsByImport({ node, folder: consumerOf(name), name }))
+    }
+  }, 60_000)
+
+  test.each(compilers)(
+    'have strict types for %s, each alone and together',
+    async (compiler) => {
+      expect(await checkTypes(work, compiler)).toBe(2 * (names.length + 1))
+    },
+    120_000,
+  )
+})

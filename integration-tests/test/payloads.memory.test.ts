@@ -1,7 +1,0 @@
-import { describe } from '@jest/globals'
-import { memoryStorage } from '@litebus/storage-memory'
-import { describeValues } from '../payloads/describe-values.ts'
-
-describe('values of messages in memory', () => {
-  describeValues(() => memoryStorage().inbox)
-})

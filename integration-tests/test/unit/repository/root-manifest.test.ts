@@ -1,0 +1,24 @@
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from '@jest/globals'
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+
+test('the root declares the dependencies of all packages, because an install from git reads nothing else', async () => {
+  type Ranges = Record<string, string>
+  const read = async (file: string): Promise<{ dependencies?: Ranges; peerDependencies?: Ranges }> =>
+    JSON.parse(await readFile(join(root, file), 'utf8')) as object
+  const all = { dependencies: {} as Ranges, peerDependencies: {} as Ranges }
+  for (const name of await readdir(join(root, 'packages'))) {
+    const { dependencies, peerDependencies } = await read(`packages/${name}/package.json`)
+    Object.assign(all.dependencies, dependencies)
+    Object.assign(all.peerDependencies, peerDependencies)
+  }
+  // The SDKs that the CLI depends on are peers of the other packages, which users install themselves.
+  const foreign = Object.entries(all.dependencies).filter(
+    ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),
+  )
+  const { dependencies, peerDependencies } = await read('package.json')
+  expect({ dependencies, peerDependencies }).toEqual({ ...all, dependencies: Object.fromEntries(foreign) })
+})

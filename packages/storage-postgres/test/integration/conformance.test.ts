@@ -1,0 +1,50 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import {
+  dedupConformance,
+  registerSuite,
+  storeConformance,
+  type StoreSuiteOptions,
+} from '@litebus/conformance'
+import pg from 'pg'
+import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
+import type { ServiceNode } from '../../../../integration-tests/support/services/index.ts'
+import { databaseUrl, postgresBinding, postgresDedupBinding } from '../postgres-fixture.ts'
+
+const isLong = process.env['LITEBUS_LONG'] === '1'
+const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_000 } : {}
+
+registerSuite(storeConformance(postgresBinding('postgres'), options), { describe, it })
+registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
+
+async function versionOf(url: string): Promise<number> {
+  const client = new pg.Client({ connectionString: url })
+  await client.connect()
+  const { rows } = await client.query<{ version: number }>(
+    `select current_setting('server_version_num')::int / 10000 as version`,
+  )
+  await client.end()
+  return rows[0]?.version ?? 0
+}
+
+const installed = 18
+
+// The long mode runs the suite on every supported version, besides that of the server of the tests.
+if (isLong) {
+  const current = await versionOf(databaseUrl())
+  for (const version of ([15, 16, 17, installed] as const).filter((one) => one !== current)) {
+    await describeWithServices(`on PostgreSQL ${String(version)}`, ['startPostgresNode'], (services) => {
+      let node: ServiceNode | undefined
+      beforeAll(async () => {
+        node = await services.startPostgresNode(version === installed ? {} : { version })
+      }, 300_000)
+      afterAll(async () => {
+        await node?.[Symbol.asyncDispose]()
+      })
+      it('runs against that server version', async () => {
+        expect(await versionOf(node?.url ?? '')).toBe(version)
+      })
+      const binding = postgresBinding(`postgres ${String(version)}`, () => ({ owner: node?.url ?? '' }))
+      registerSuite(storeConformance(binding), { describe, it })
+    })
+  }
+}

@@ -1,0 +1,37 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { registerSuite, storeConformance } from '@litebus/conformance'
+import pg from 'pg'
+import { databaseUrl, postgresBinding } from '../postgres-fixture.ts'
+
+const client = new pg.Client({ connectionString: databaseUrl() })
+let timer: NodeJS.Timeout | undefined
+let closed = 0
+
+/** Closes each listening connection as soon as it holds its owners' liveness lock. */
+async function closeListeners(): Promise<void> {
+  const { rowCount } = await client.query(
+    `select pg_terminate_backend(pid) from pg_stat_activity
+    where datname = current_database() and query like 'select pg_advisory_lock(%'`,
+  )
+  closed += rowCount ?? 0
+}
+
+beforeAll(async () => {
+  await client.connect()
+  timer = setInterval(() => void closeListeners(), 300)
+})
+
+afterAll(async () => {
+  clearInterval(timer)
+  await client.end()
+})
+
+// Longer than the lock of an owner may be missing.
+const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 10_000
+const suite = storeConformance(postgresBinding('postgres that closes listening connections'), { checkerMs })
+const cases = suite.cases.filter(({ title }) => title.startsWith('randomized checker: holds with few keys'))
+registerSuite({ ...suite, cases }, { describe, it })
+
+it('has closed at least one listening connection', () => {
+  expect([cases.length, closed > 5]).toEqual([1, true])
+})

@@ -1,0 +1,135 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import pg from 'pg'
+import { postgresStorage } from '../../src/index.ts'
+import { messagesOf } from '../gated-lease.ts'
+import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+
+const schema = freshSchema()
+/** One session: its functions keep their plans until a table is analysed. */
+const client = new pg.Client({ connectionString: databaseUrl() })
+const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+const queue = `"${schema}".inbox_queue`
+
+/** Where the messages without a key begin; everything below has one, or is gone. */
+const from = '6310'
+const held = `update ${queue} set owner = 'worker', generation = 1, lease_expires_at = now() + interval '1 h'
+  where seq between ${from} + 1 and ${from} + 10`
+const gone = `insert into "${schema}".owner (owner, session, missed_at) values ('worker', 1, now() - interval '1 min')`
+const leases = `array(select generate_series(${from} + 1, ${from} + 10)), array_fill(1::bigint, '{10}'), 'worker'`
+
+/** Calls that affect ten rows, each after a setup that is not counted. */
+const calls = [
+  ['a lease with few keys', '', `lease_lanes('', 20, 10, 10, 'worker', 60000, 5, 'block', '{}', null, null)`],
+  [
+    'a lease of one message of a key whose run was given back',
+    `insert into "${schema}".inbox_lane select lane, 1, min(seq), max(seq), 1, 1, 3, now()
+      from ${queue} where lane = '0|rare' group by lane`,
+    `lease_lanes('0|rar', 1, 1, 10, 'worker', 60000, 5, 'block', '{}', null, null)`,
+  ],
+  [
+    'a lease without keys',
+    '',
+    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, null, null)`,
+  ],
+  [
+    'a lease of one tenant',
+    '',
+    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, '{""}', null)`,
+  ],
+  [
+    'a lease of what is due after an outage',
+    `update ${queue} set due_at = now() - interval '1 min' where seq > ${from}`,
+    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, null, null)`,
+  ],
+  [
+    'a lease of a message that may end its process, with others behind it',
+    `update ${queue} set losses = 2 where seq in (select min(seq) from ${queue} where lane = '0|a')`,
+    `lease_suspect(0, '{"0|a"}', 'worker', 60000, 5, 'block', null, null)`,
+  ],
+  [
+    'ending the leases of a dead worker',
+    `${gone}; ${held}`,
+    `sweep(${from}, ${from}, ${from} + 20, 0, 0, null, null)`,
+  ],
+  [
+    'ending them before many that are due',
+    `${gone}; update ${queue} set due_at = now() - interval '1 min' + seq * interval '1 us' where seq > ${from}; ${held}`,
+    `sweep(${from}, ${from}, ${from} + 20, 0, 0, null, null)`,
+  ],
+  ['settling successes', held, `settle_succeeded(${leases})`],
+  [
+    'settling failures',
+    held,
+    `settle_failed(${leases}, array_fill(1::float8, '{10}'), array_fill('UNKNOWN'::text, '{10}'), array_fill('A'::text, '{10}'))`,
+  ],
+  ['giving back', held, `release(${leases}, 0)`],
+  ['renewing', held, `renew(${leases}, 60000)`],
+] as const
+
+/** Rows that this session has read lately. */
+async function rowsRead(): Promise<number> {
+  const { rows } = await client.query<{ read: string }>(
+    `select sum(idx_tup_fetch + seq_tup_read) as read from pg_stat_xact_user_tables
+    where schemaname = $1 and relname in ('inbox_queue', 'inbox_message')`,
+    [schema],
+  )
+  return Number(rows[0]?.read)
+}
+
+async function rowsReadBy(given: string, call: string): Promise<number> {
+  await client.query('begin')
+  await client.query(given)
+  const before = await rowsRead()
+  await client.query(`select "${schema}".inbox_${call}`)
+  const after = await rowsRead()
+  await client.query('rollback')
+  return after - before
+}
+
+beforeAll(async () => {
+  await client.connect()
+  await storage.schema.migrate()
+  // A queue that was busy and is drained: the plans of this session are from then.
+  await storage.inbox.append(messagesOf('a', 2000))
+  await client.query(`analyze ${queue}`)
+  await client.query(`delete from ${queue}`)
+  await client.query(`vacuum ${queue}`)
+  for (const [, given, call] of calls) await rowsReadBy(given, call)
+  // The statements that read keyed rows are planned on their first call.
+  await storage.inbox.append(messagesOf('a', 300))
+  for (const [, given, call] of calls) await rowsReadBy(given, call)
+  await client.query(`delete from ${queue}`)
+  for (const key of ['a', 'b', 'c']) await storage.inbox.append(messagesOf(key, 1000))
+  // Each key has had a run, so it has a lane row with its position.
+  const run = { owner: 'worker', limit: 600, leaseMs: 60_000, maxAttempts: 5, maxPerKey: 10 }
+  const { envelopes } = await storage.inbox.lease(run)
+  await storage.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+  for (let part = 0; part < 10; part += 1) {
+    await storage.inbox.append([...messagesOf('rare', 1), ...messagesOf('z', 100)])
+  }
+  await storage.inbox.append(messagesOf(undefined, 1000))
+  // Keys that were busy and are idle.
+  await client.query(
+    `insert into "${schema}".inbox_lane select '0|a' || u, 1, 1, 1, 1, 1, 3, now() from generate_series(1, 3) u`,
+  )
+})
+
+afterAll(async () => {
+  await dropSchema(schema)
+  await storage.close()
+  await client.end()
+})
+
+describe.each([
+  ['was drained when they were planned', 'select 1'],
+  ['was analysed since', `analyze ${queue}, "${schema}".inbox_lane`],
+  ['was cleaned up since', `vacuum analyze ${queue}, "${schema}".inbox_lane`],
+])('statements for ten of several thousand rows read few rows, if the queue %s', (_, statement) => {
+  beforeAll(async () => {
+    await client.query(statement)
+  })
+
+  it.each(calls)('%s', async (_name, given, call) => {
+    expect(await rowsReadBy(given, call)).toBeLessThan(200)
+  })
+})

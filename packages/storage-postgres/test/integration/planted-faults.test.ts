@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals'
+import { storeConformance, type BoundCase } from '@litebus/conformance'
+import pg from 'pg'
+import { databaseUrl, postgresBinding } from '../postgres-fixture.ts'
+
+const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(u\.lane\) & \d+\)/u
+const locking = /where q\.ctid = any \(array\(select pick\.tid from pick\)\)/u
+
+/** Applies each replacement; one that matches nothing must not pass for a detected fault. */
+function replaced(definition: string, place: RegExp, replacement: string): string {
+  if (definition.search(place) === -1) throw new Error(`nothing to plant: found no ${String(place)}`)
+  return definition.replaceAll(new RegExp(place, 'gu'), replacement)
+}
+
+/** A case of the suite, on a database whose function was changed by `plant`. */
+function caseWith(titlePart: string, plant: (definition: string) => string): BoundCase {
+  const binding = postgresBinding('postgres with a planted fault')
+  const { cases } = storeConformance(
+    {
+      ...binding,
+      open: async (scope) => {
+        const fixture = await binding.open(scope)
+        const client = new pg.Client({ connectionString: databaseUrl() })
+        await client.connect()
+        scope.defer(() => client.end())
+        const { rows } = await client.query<{ definition: string }>(
+          `select pg_get_functiondef(p.oid) as definition from pg_proc p where p.proname = 'outbox_lease_lanes'`,
+        )
+        for (const { definition } of rows) await client.query(plant(definition))
+        return fixture
+      },
+    },
+    // The checker ends at the first fault. A race shows by chance, on a busy machine about three times a minute.
+    { checkerMs: 240_000 },
+  )
+  const found = cases.find(({ title }) => title.includes(titlePart))
+  if (found === undefined) throw new Error(`expected a case in the suite, found none with ${titlePart}`)
+  return found
+}
+
+it('the checker notices a lease of ordering keys that reads and locks under one snapshot', async () => {
+  // Without the mutex, and with a delay between read and lock, as happens on busy servers.
+  const checker = caseWith('holds with few keys, late commits', (definition) =>
+    replaced(replaced(definition, lanes, 'true'), locking, '$& and (select pg_sleep(0.002) is not null)'),
+  )
+  await expect(checker.run()).rejects.toThrow(/hold it at the same time|was handled before/u)
+}, 300_000)
+
+it('the suite notices a lane position that does not wait for transactions that write below it', async () => {
+  const lateCommit = caseWith('does not skip what commits late', (definition) =>
+    replaced(replaced(definition, /t\.pending_xid <= v_xmin/u, 'true'), /t\.pending_xid > v_xmin/u, 'false'),
+  )
+  await expect(lateCommit.run()).rejects.toThrow(/2/u)
+})
+
+it('the suite notices that a run behind many late rows is overlooked', async () => {
+  const inFlight = caseWith('leaves a key to its run in flight', (definition) =>
+    replaced(definition, /w\.last >= w\.run_to/u, 'true'),
+  )
+  await expect(inFlight.run()).rejects.toThrow(/deep-equal/u)
+})

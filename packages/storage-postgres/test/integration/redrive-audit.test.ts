@@ -1,0 +1,88 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import pg from 'pg'
+import type { RedriveRecord } from '@litebus/core/adapter'
+import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
+import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+
+const schema = freshSchema()
+let storage: PostgresStorage
+
+beforeAll(async () => {
+  storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+  await storage.schema.migrate()
+})
+
+afterAll(async () => {
+  await storage.close()
+  await dropSchema(schema)
+})
+
+const record = (index: number, over: Partial<RedriveRecord> = {}): RedriveRecord => ({
+  redriveId: 'r1',
+  at: new Date(1_800_000_000_000 + index),
+  approver: "o'neill",
+  reason: 'the "warehouse" is open, {again}',
+  place: 'orders.dead',
+  letterId: String(index),
+  messageId: `m${String(index)}`,
+  groupId: 'abcd',
+  step: 'settled',
+  ...over,
+})
+
+async function all(records: AsyncIterable<RedriveRecord>): Promise<readonly RedriveRecord[]> {
+  const read: RedriveRecord[] = []
+  for await (const one of records) read.push(one)
+  return read
+}
+
+it('returns the records of redrives in write order, filtered by place and redrive', async () => {
+  const many = Array.from({ length: 2300 }, (_, index) => record(index))
+  const other = record(1, { redriveId: 'r2', place: 'inbox', outcome: 'ABSORBED', target: 'orders' })
+  await storage.redriveAudit.append(many)
+  await storage.redriveAudit.append([other])
+  expect(await all(storage.redriveAudit.read({ place: 'orders.dead' }))).toEqual(many)
+  expect(await all(storage.redriveAudit.read({ redriveId: 'r2' }))).toEqual([other])
+  expect(await all(storage.redriveAudit.read({}))).toHaveLength(2301)
+})
+
+it('finds messages and counts redrives by index, however long it is', async () => {
+  const place = 'many'
+  const many = Array.from({ length: 3000 }, (_, index) =>
+    record(index, {
+      place,
+      target: 'orders',
+      redriveId: `r${String(index % 3)}`,
+      groupId: `g${String(index % 2)}`,
+    }),
+  )
+  await storage.redriveAudit.append([...many, record(9000, { place, groupId: 'g2', step: 'intended' })])
+  const asked = { place, messageIds: ['m7', "m'8", 'm2999'] }
+  expect(await all(storage.redriveAudit.read(asked))).toEqual([many[7], many[2999]])
+  expect(await storage.redriveAudit.countRedrives(place, ['g0', 'g2'])).toEqual(new Map([['g0', 3]]))
+  const client = new pg.Client({ connectionString: databaseUrl() })
+  await client.connect()
+  const explained = async (condition: string): Promise<string> =>
+    JSON.stringify(
+      (
+        await client.query(
+          `explain select step from "${schema}".redrive where place = 'many' and ${condition}`,
+        )
+      ).rows,
+    )
+  await client.query(`analyze "${schema}".redrive`)
+  expect(await explained("message_id = any ('{m7,m8}')")).toContain('redrive_message')
+  expect(await explained("group_id = 'g9' and step = 'settled'")).toContain('redrive_group')
+  await client.end()
+})
+
+it('deletes only old records', async () => {
+  const place = 'old'
+  const old = Array.from({ length: 5200 }, (_, index) => record(index, { place, at: new Date(1000 + index) }))
+  const young = record(1, { place })
+  await storage.redriveAudit.append([...old, young])
+  await storage.redriveAudit.forget(new Date(Date.UTC(2100, 0)))
+  await storage.redriveAudit.append([...old, young])
+  expect(await storage.redriveAudit.forget(new Date(1_000_000))).toBe(5200)
+  expect(await all(storage.redriveAudit.read({}))).toEqual([young])
+})

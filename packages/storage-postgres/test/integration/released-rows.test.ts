@@ -1,0 +1,55 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import pg from 'pg'
+import type { NewMessage } from '@litebus/core/adapter'
+import { postgresStorage } from '../../src/index.ts'
+import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+
+const schema = freshSchema()
+const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+
+/* SHA-256 of {"orderId":7}, as retention leaves it behind. */
+const digest = '4a4b74acc4f74609ee79b118ed5d83e1c52ba2ad33c8661ce3020a26ba10270c'
+const ids = {
+  waiting: '01900000-0000-7000-8000-000000000001',
+  succeeded: '01900000-0000-7000-8000-000000000002',
+  stripped: '01900000-0000-7000-8000-000000000003',
+}
+
+/** Rows as the first released version has written them, column by column. */
+beforeAll(async () => {
+  await storage.schema.migrate()
+  const client = new pg.Client({ connectionString: databaseUrl() })
+  await client.connect()
+  const row = (seq: number, id: string, body: string): string =>
+    `(${String(seq)}, '2026-12-01T00:00:00Z', 1, '${id}', '', 'order-placed', 'ingress:orders:${String(seq)}', ${body})`
+  const stored = `convert_to('{"orderId":7}', 'UTF8'), null`
+  await client.query(`insert into "${schema}".inbox_message
+      (seq, created_at, contract_version, id, tenant, contract_name, idempotency_key, body, body_digest) values
+      ${row(1, ids.waiting, stored)}, ${row(2, ids.succeeded, stored)}, ${row(3, ids.stripped, `null, '\\x${digest}'`)};
+    insert into "${schema}".inbox_queue (seq) values (1);
+    insert into "${schema}".inbox_done (seq, ended_at, payload_deleted) values (2, now(), false), (3, now(), true);
+    select setval('"${schema}".inbox_sequence', 3)`)
+  await client.end()
+})
+
+afterAll(async () => {
+  await storage.close()
+  await dropSchema(schema)
+})
+
+it.each(Object.entries(ids))('deduplicates a redelivery of a message that was %s', async (_, id) => {
+  const place = Object.values(ids).indexOf(id) + 1
+  const message: NewMessage = {
+    id,
+    contractName: 'order-placed',
+    contractVersion: 1,
+    body: Buffer.from('{"orderId":7}'),
+    idempotency: { key: `ingress:orders:${String(place)}` },
+  }
+  expect(await storage.inbox.append([message])).toMatchObject([{ status: 'existing', receipt: { id } }])
+  await expect(storage.inbox.append([{ ...message, contractName: 'order-cancelled' }])).rejects.toMatchObject(
+    {
+      code: 'IDEMPOTENCY_CONFLICT',
+    },
+  )
+})

@@ -1,0 +1,62 @@
+import { describe, expect, test } from '@jest/globals'
+import type { Transport } from '@litebus/core'
+import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
+import { arrange, outbound, type Arrangement } from '../support/arrange.ts'
+
+const token = { token: 'token', expiresOnTimestamp: Date.now() + 3_600_000 }
+const confirmed = [{ status: 'confirmed' }]
+
+function withCredential(
+  { server }: Arrangement,
+  getToken: () => Promise<typeof token>,
+  answerTimeoutMs = 10_000,
+): Transport {
+  // The SDK writes the host into a connection string, and has no other switch for plain TCP.
+  const host = `127.0.0.1:${String(server.port)};UseDevelopmentEmulator=true;Rest=`
+  return azureServiceBusTransport({ namespace: { host, credential: { getToken } }, answerTimeoutMs })
+}
+
+describe('a connection string', () => {
+  test('of one entity reaches its subscriptions and dead letters, and passes a probe', async () => {
+    await using arranged = await arrange()
+    arranged.server.createTopic('orders', { billing: {} })
+    await using transport = azureServiceBusTransport({
+      connectionString: `${arranged.server.connectionString()};EntityPath=orders`,
+    })
+    expect(await transport.publisher.publish([outbound('a', { destination: 'orders' })])).toEqual(confirmed)
+    await transport.probe()
+    expect(await transport.browser?.browse('orders/Subscriptions/billing', 1)).toHaveLength(1)
+    expect(await transport.browser?.browse('orders/Subscriptions/billing/$DeadLetterQueue', 1)).toEqual([])
+  })
+})
+
+describe('a token credential', () => {
+  test('takes the place of a connection string', async () => {
+    await using arranged = await arrange()
+    await using transport = withCredential(arranged, () => Promise.resolve(token))
+    expect(await transport.publisher.publish([outbound('a')])).toEqual(confirmed)
+    expect(await transport.browser?.browse('q', 1)).toHaveLength(1)
+  })
+
+  test('that has no token is named as the reason', async () => {
+    await using arranged = await arrange()
+    const error = Object.assign(new Error('hidden'), { name: 'CredentialUnavailableError' })
+    await using transport = withCredential(arranged, () => Promise.reject(error))
+    await expect(transport.probe('q')).rejects.toThrow('expected a token')
+  })
+
+  test('that hangs once blocks neither probes nor later publishes', async () => {
+    await using arranged = await arrange()
+    let answer = new Promise<typeof token>(() => undefined)
+    await using transport = withCredential(arranged, () => answer, 1000)
+    await Promise.all([
+      expect(transport.publisher.publish([outbound('a')])).resolves.toMatchObject([
+        { status: 'unavailable' },
+      ]),
+      expect(transport.probe('q')).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' }),
+      expect(transport.browser?.browse('q', 1)).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' }),
+    ])
+    answer = Promise.resolve(token)
+    expect(await transport.publisher.publish([outbound('a')])).toEqual(confirmed)
+  })
+})

@@ -1,0 +1,233 @@
+import { expect, it } from '@jest/globals'
+import type { Delivery, SubscriptionState } from '@litebus/core/adapter'
+import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
+import type { SqsFault } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
+import { arrangeQueue, requestsOf } from '../support/arrange-queue.ts'
+import { until } from '../support/until.ts'
+
+const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 1500 }
+
+await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
+  it('keeps in-flight and prefetched messages hidden from other consumers', async () => {
+    await using queue = await arrangeQueue(sqs, { options })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish(Array.from({ length: 5 }, (_, index) => queue.message(String(index))))
+    const mine: Delivery[] = []
+    const others: Delivery[] = []
+    await transport.consumer.subscribe({ source: name, maxInFlight: 1, prefetch: 5 }, (one) => mine.push(one))
+    await until('all to be received', async () => (await queue.count()).hidden === 5)
+    await queue.connect().consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => others.push(one))
+    // Each extension lasts two seconds: without them all would have come again.
+    await until('extensions', () => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 5)
+    for (let count = 1; count <= 5; count += 1) {
+      await until('the next delivery', () => mine.length === count)
+      expect(await mine[count - 1]?.accept()).toBe('settled')
+    }
+    expect(others).toEqual([])
+    expect(mine.map(({ deliveryCount }) => deliveryCount)).toEqual([1, 1, 1, 1, 1])
+    expect(await queue.count()).toEqual({ ready: 0, hidden: 0 })
+  })
+
+  it.each<[string, SqsFault]>([
+    ['fails', { kind: 'refuse', status: 500, code: 'InternalError' }],
+    ['is throttled', { kind: 'refuse', status: 400, code: 'OverLimit' }],
+    ['never ends', { kind: 'stall' }],
+    ['loses its answer', { kind: 'lose' }],
+    ['loses half of its answer', { kind: 'lose', after: 'half' }],
+    [
+      'has a wrong checksum',
+      {
+        kind: 'change',
+        answer: (answer) => ({
+          Messages: ((answer['Messages'] ?? []) as readonly object[]).map((one) => ({
+            ...one,
+            MD5OfBody: '0',
+          })),
+        }),
+      },
+    ],
+  ])('goes on after a receive that %s, and loses nothing', async (_, fault) => {
+    await using queue = await arrangeQueue(sqs, { options })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish([queue.message('a')])
+    proxy.meet('ReceiveMessage', fault)
+    const states: SubscriptionState[] = []
+    const deliveries: Delivery[] = []
+    const subscription = await transport.consumer.subscribe(
+      { source: name, maxInFlight: 5, onStateChange: (state) => states.push(state) },
+      (one) => deliveries.push(one),
+    )
+    await until('the message', () => deliveries.length === 1)
+    expect(await deliveries[0]?.accept()).toBe('settled')
+    expect(states).toContain('recovering')
+    expect(subscription.state).toBe('consuming')
+  })
+
+  it('retries only the deletes that failed', async () => {
+    await using queue = await arrangeQueue(sqs, { options })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish(['a', 'b', 'c'].map((id) => queue.message(id)))
+    const deliveries: Delivery[] = []
+    await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
+    await until('the messages', () => deliveries.length === 3)
+    proxy.meet('DeleteMessageBatch', {
+      kind: 'change',
+      answer: () => ({
+        Successful: [{ Id: '0' }],
+        Failed: [{ Id: '1', Code: 'InternalError', SenderFault: false }],
+      }),
+    })
+    const results = await Promise.all(deliveries.map((one) => one.accept()))
+    expect(results).toEqual(['settled', 'settled', 'settled'])
+    const [all = [], ...again] = proxy.requests
+      .filter(({ action }) => action === 'DeleteMessageBatch')
+      .map(({ body }) =>
+        (body['Entries'] as readonly { readonly ReceiptHandle: string }[]).map((one) => one.ReceiptHandle),
+      )
+    expect(all).toHaveLength(3)
+    expect(again.flat().sort()).toEqual(all.slice(1).sort())
+  })
+
+  it.each([
+    ['accepted', 'DeleteMessageBatch', 0],
+    ['returned', 'ChangeMessageVisibilityBatch', 1],
+  ] as const)('is %s although the first request for it is never answered', async (how, action, left) => {
+    await using queue = await arrangeQueue(sqs, { options: { ...options, visibilityTimeoutMs: 10_000 } })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish([queue.message('a')])
+    const deliveries: Delivery[] = []
+    const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) =>
+      deliveries.push(one),
+    )
+    await until('the message', () => deliveries.length === 1)
+    await subscription.pause()
+    proxy.meet(action, { kind: 'stall' })
+    const [delivery] = deliveries
+    expect(await (how === 'accepted' ? delivery?.accept() : delivery?.returnToQueue())).toBe('settled')
+    expect(requestsOf(proxy, action)).toBe(2)
+    const { ready, hidden } = await queue.count()
+    expect(ready + hidden).toBe(left)
+  })
+
+  it('holds messages that arrive during a pause, so that pauses do not raise the receive count', async () => {
+    await using queue = await arrangeQueue(sqs, { options: { ...options, receiveWaitMs: 20_000 } })
+    const { transport, proxy, name } = queue
+    const deliveries: Delivery[] = []
+    const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) =>
+      deliveries.push(one),
+    )
+    await until('a receive that waits', () => requestsOf(proxy, 'ReceiveMessage') === 1)
+    await subscription.pause()
+    await transport.publisher.publish([queue.message('a')])
+    await until('the message to be held, and extended', () => {
+      return requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 3
+    })
+    expect(deliveries).toEqual([])
+    await subscription.resume()
+    await until('the message', () => deliveries.length === 1)
+    expect(deliveries[0]?.deliveryCount).toBe(1)
+    expect(await deliveries[0]?.accept()).toBe('settled')
+  })
+
+  it('gives back what arrives after a stop, before the transport is closed', async () => {
+    await using queue = await arrangeQueue(sqs, {
+      options: { visibilityTimeoutMs: 60_000, receiveWaitMs: 20_000, closeTimeoutMs: 15_000 },
+    })
+    const { transport, proxy, name } = queue
+    const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, () => undefined)
+    await until('a receive that waits', () => requestsOf(proxy, 'ReceiveMessage') === 1)
+    await subscription.stop({ budgetMs: 0 })
+    await queue.connect().publisher.publish([queue.message('a')])
+    await transport.close()
+    expect(await queue.count()).toEqual({ ready: 1, hidden: 0 })
+  })
+
+  it('receives for sixty subscriptions at a time, and settles while publishes hang', async () => {
+    await using queue = await arrangeQueue(sqs, {
+      options: { receiveWaitMs: 20_000, requestTimeoutMs: 20_000, maxConcurrentPublishes: 60 },
+    })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish([queue.message('a')])
+    const deliveries: Delivery[] = []
+    const subscribe = (): Promise<unknown> =>
+      transport.consumer.subscribe({ source: name, maxInFlight: 1 }, (one) => deliveries.push(one))
+    await Promise.all(Array.from({ length: 60 }, subscribe))
+    await until('all receives to wait', () => requestsOf(proxy, 'ReceiveMessage') >= 60)
+    proxy.always('SendMessageBatch', { kind: 'stall' })
+    const abort = new AbortController()
+    let published = false
+    const batch = Array.from({ length: 600 }, (_, index) => queue.message(String(index)))
+    const publishing = transport.publisher.publish(batch, { signal: abort.signal }).finally(() => {
+      published = true
+    })
+    await until('publishes to stand still', () => requestsOf(proxy, 'SendMessageBatch') > 49)
+    await until('the message', () => deliveries.length === 1)
+    expect(await deliveries[0]?.accept()).toBe('settled')
+    expect(published).toBe(false)
+    abort.abort()
+    await publishing
+  })
+
+  it('answers unknown for an expired handle of a FIFO queue, and hands the message out again', async () => {
+    await using queue = await arrangeQueue(sqs, {
+      fifo: true,
+      options: { ...options, visibilityTimeoutMs: 1000 },
+    })
+    const { transport, proxy, name } = queue
+    await transport.publisher.publish([queue.message('a', { orderingKey: 'k' })])
+    const deliveries: Delivery[] = []
+    proxy.always('ChangeMessageVisibilityBatch', { kind: 'refuse', status: 500, code: 'InternalError' })
+    await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
+    await until('the message', () => deliveries.length === 1)
+    await until(
+      'it to be visible',
+      async () => (await queue.count()).ready === 1 || requestsOf(proxy, 'ReceiveMessage') > 2,
+    )
+    expect(await deliveries[0]?.accept()).toBe('unknown')
+    proxy.always('ChangeMessageVisibilityBatch')
+    await until('the message again', () => deliveries.length === 2)
+    expect(deliveries[1]?.deliveryCount).toBeGreaterThan(1)
+    expect(await deliveries[1]?.accept()).toBe('settled')
+  })
+
+  it('costs no receive while it waits: three at most with three allowed and an outage of many timeouts', async () => {
+    await using dead = await arrangeQueue(sqs)
+    const arn = `arn:aws:sqs:us-east-1:000000000000:${dead.name}`
+    const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount: 3 })
+    await using queue = await arrangeQueue(sqs, { attributes: { RedrivePolicy }, options })
+    const { transport, name, proxy } = queue
+    await transport.publisher.publish([queue.message('a')])
+    const deliveries: Delivery[] = []
+    await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
+    expect(transport.capabilitiesOf(name)).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
+    await until('four timeouts to pass', () => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 8)
+    expect(deliveries).toHaveLength(1)
+    for (const count of [1, 2, 3]) {
+      await until('the delivery', () => deliveries.length === count)
+      await deliveries[count - 1]?.returnToQueue()
+    }
+    await until('the dead letter', async () => (await dead.count()).ready === 1)
+  })
+
+  it.each(['order 7', undefined])(
+    'keeps a copy in the group of its original, whose key is %p',
+    async (key) => {
+      await using queue = await arrangeQueue(sqs, { fifo: true })
+      const { transport, name } = queue
+      const keys: (string | undefined)[] = []
+      await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => {
+        keys.push(one.message.orderingKey)
+        void one.accept()
+      })
+      for (const count of [1, 2]) {
+        const orderingKey = keys[0] ?? key
+        await transport.publisher.publish([
+          queue.message(`copy ${String(count)}`, orderingKey === undefined ? {} : { orderingKey }),
+        ])
+        await until('the message', () => keys.length === count)
+      }
+      expect(keys[1]).toBe(keys[0])
+      expect(typeof keys[0]).toBe(typeof key)
+    },
+  )
+})
