@@ -7,25 +7,36 @@ export interface RabbitmqBinaries {
   readonly epmd: string
 }
 
-/*
- * Debian's programs in /usr/sbin switch to the account rabbitmq and drop the environment, which names our node:
- * the folder behind them comes first.
- */
-const folders = [
-  '/usr/lib/rabbitmq/bin',
-  '/opt/homebrew/sbin',
-  '/usr/local/sbin',
-  ...(process.env.PATH ?? '').split(delimiter),
-]
+const prefixVariable = 'LITEBUS_TEST_RABBITMQ'
 
-/** The programs of a locally installed RabbitMQ, if there is one. */
-export function findRabbitmqBinaries(): RabbitmqBinaries | undefined {
-  const server = locate('rabbitmq-server')
-  const ctl = locate('rabbitmqctl')
-  const epmd = locate('epmd')
-  return server === undefined || ctl === undefined || epmd === undefined ? undefined : { server, ctl, epmd }
+/** The installation that the environment selects: a conda prefix or an unpacked generic release. */
+export function selectedRabbitmq(): string | undefined {
+  return process.env[prefixVariable] === '' ? undefined : process.env[prefixVariable]
 }
 
-function locate(program: string): string | undefined {
+/**
+ * The programs of the selected RabbitMQ, or else of any installed one.
+ *
+ * @throws Error if the selected installation lacks them, so that tests never run on another version unnoticed.
+ */
+export function findRabbitmqBinaries(): RabbitmqBinaries | undefined {
+  const path = (process.env.PATH ?? '').split(delimiter)
+  const prefix = selectedRabbitmq()
+  // Debian's wrappers in /usr/sbin switch user and drop the environment, so the folder behind them comes first.
+  const folders =
+    prefix === undefined
+      ? ['/usr/lib/rabbitmq/bin', '/opt/homebrew/sbin', '/usr/local/sbin', ...path]
+      : ['lib/rabbitmq/sbin', 'sbin', 'bin'].map((folder) => join(prefix, folder))
+  const server = locate('rabbitmq-server', folders)
+  const ctl = locate('rabbitmqctl', folders)
+  const epmd = locate('epmd', [...folders, ...path])
+  if (server !== undefined && ctl !== undefined && epmd !== undefined) return { server, ctl, epmd }
+  if (prefix === undefined) return undefined
+  throw new Error(
+    `expected rabbitmq-server, rabbitmqctl and epmd under ${prefix}, found at least one missing: correct or unset ${prefixVariable}`,
+  )
+}
+
+function locate(program: string, folders: readonly string[]): string | undefined {
   return folders.map((folder) => join(folder, program)).find((path) => existsSync(path))
 }

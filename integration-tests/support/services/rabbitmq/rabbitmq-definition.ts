@@ -1,7 +1,7 @@
 import { startContainer } from '../container-engine.ts'
 import { runCommand } from '../run-command.ts'
 import type { ServiceDefinition } from '../service-definition.ts'
-import { findRabbitmqBinaries } from './rabbitmq-binaries.ts'
+import { findRabbitmqBinaries, selectedRabbitmq } from './rabbitmq-binaries.ts'
 import { rabbitmqVhosts } from './rabbitmq-vhosts.ts'
 import { probeRabbitmq, startRabbitNode } from './start-rabbit-node.ts'
 
@@ -12,7 +12,7 @@ export const rabbitmqDefinition: ServiceDefinition = {
   id: 'rabbitmq',
   title: 'RabbitMQ',
   variable: 'AMQP_URL',
-  localUrl,
+  ...(selectedRabbitmq() === undefined && { localUrl }),
   howToGet: 'set AMQP_URL, start Docker, or install rabbitmq-server (Debian)',
   probe: probeRabbitmq,
   /* The installed rabbitmqctl speaks for the installed node only: a server named by the environment may be any. */
@@ -20,7 +20,7 @@ export const rabbitmqDefinition: ServiceDefinition = {
     Promise.resolve(rabbitmqVhosts({ url, ctl: isLocal(url) ? installedCtl : undefined, end: noEnd })),
   async startContainer() {
     const container = await startContainer({
-      image: 'rabbitmq:4-alpine',
+      image: 'rabbitmq:4.2.5-alpine',
       port: 5672,
       environment: {},
       readyLog: /Server startup complete/,

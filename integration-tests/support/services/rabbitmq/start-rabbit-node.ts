@@ -1,5 +1,5 @@
 import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { connect } from 'amqplib'
 import { freePort } from '../free-port.ts'
 import { createOwnedHome, type OwnedHome } from '../owned-home.ts'
@@ -13,6 +13,9 @@ export interface RabbitNodeOptions {
   readonly settings?: Readonly<Record<string, string>>
 }
 
+const maxStarts = 3
+const portConflict = /eaddrinuse|dist_port_already_used|address already in use/i
+
 /**
  * Starts a RabbitMQ node of the caller's own: own name, ports, data folder, cookie and port mapper, so that neither an
  * installed service nor another node notices it. `ctl` is `rabbitmqctl -n <node>`.
@@ -22,12 +25,15 @@ export async function startRabbitNode({ settings = {} }: RabbitNodeOptions = {})
   if (binaries === undefined) {
     throw new Error('expected the programs of RabbitMQ, found none: install Debian rabbitmq-server')
   }
-  const home = await createOwnedHome('litebus-rabbitmq-')
-  try {
-    return await startNode(home, binaries, settings)
-  } catch (error) {
-    await home[Symbol.asyncDispose]()
-    throw error
+  for (let attempt = 1; ; attempt++) {
+    const home = await createOwnedHome('litebus-rabbitmq-')
+    try {
+      return await startNode(home, binaries, settings)
+    } catch (error) {
+      await home[Symbol.asyncDispose]()
+      // RabbitMQ binds its ports seconds after they were chosen, and another process can take one in between.
+      if (attempt === maxStarts || !portConflict.test(String(error))) throw error
+    }
   }
 }
 
@@ -38,7 +44,7 @@ async function startNode(
 ): Promise<ServiceNode> {
   const port = await freePort()
   const url = `amqp://guest:guest@127.0.0.1:${String(port)}`
-  const { node, epmdPort, env } = await describeNode(home, port, settings)
+  const { node, epmdPort, env } = await describeNode(home, binaries, port, settings)
   await home.spawn({
     name: 'epmd',
     command: binaries.epmd,
@@ -70,12 +76,14 @@ interface NodeDescription {
 
 async function describeNode(
   home: OwnedHome,
+  binaries: RabbitmqBinaries,
   port: number,
   settings: Readonly<Record<string, string>>,
 ): Promise<NodeDescription> {
   const file = (name: string): string => join(home.path, name)
   const lines = {
     'listeners.tcp.1': `127.0.0.1:${String(port)}`,
+    'distribution.listener.interface': '127.0.0.1',
     'log.console': 'true',
     'log.file': 'false',
     ...settings,
@@ -94,7 +102,8 @@ async function describeNode(
     node,
     epmdPort,
     env: {
-      PATH: process.env.PATH,
+      // The scripts must find the Erlang of this installation first.
+      PATH: [dirname(binaries.epmd), process.env.PATH].join(delimiter),
       LANG: 'C.UTF-8',
       HOME: home.path,
       ERL_EPMD_PORT: String(epmdPort),
