@@ -113,15 +113,6 @@ const table: Readonly<Record<string, Row>> = {
     complete: { ...plumbing, transport, intake, stopping: signal, forcing: signal, random: Math.random },
     open: true,
   }),
-  createBoundedLines: row(core.createBoundedLines, {
-    needs: ['clock'],
-    complete: { clock: core.systemClock, lines: 1 },
-  }),
-  createGivenUpLog: row(core.createGivenUpLog, {
-    needs: ['logger', 'telemetry', 'scope', 'clock'],
-    complete: { ...plumbing, scope: 'LiteBus.Transport' },
-    open: true,
-  }),
   createStoreOutage: row(consumer.createStoreOutage, {
     needs: ['intake', 'stopping', 'source', 'logger', 'clock', 'random'],
     complete: { ...plumbing, intake, stopping: signal, source: 'q', random: Math.random },
@@ -161,6 +152,8 @@ const table: Readonly<Record<string, Row>> = {
 
 /** Factories whose parameter is not a set of options. */
 const others = [
+  'createBoundedLines',
+  'createGivenUpLog',
   'createCommonLimit',
   'createContractRegistry',
   'createDeadline',

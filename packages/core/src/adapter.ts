@@ -1,4 +1,7 @@
-/* For those who write stores, transports and engines. What applications use is in `@litebus/core`. */
+/*
+ * The API for authors of stores and transports. Names that the adapter guides do not use are helpers of the LiteBus
+ * packages: they stay exported, but are not meant for users. New helpers go to `internal.ts`.
+ */
 import './node-version.ts'
 
 export {
@@ -16,9 +19,9 @@ export {
   type DeliveryLedgerOptions,
   type DeliveryLedger,
 } from './deliveries/delivery-ledger.ts'
-export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './deliveries/answer-to.ts'
+export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './time/timeout-aliases.ts'
 export { shortLived } from './deliveries/short-lived.ts'
-export { createLinkedList, type LinkedList, type ListEntry } from './deliveries/linked-list.ts'
+export { createLinkedList, type LinkedList, type ListEntry } from './collections/linked-list.ts'
 export { createTransport, type SimpleBroker } from './publishing/create-transport.ts'
 export {
   createTransportConsumer,
@@ -41,7 +44,7 @@ export {
   type SettlementAuthority,
 } from './deliveries/settlement-authority.ts'
 export { brokerUnavailable, transportClosed, withoutSecrets } from './errors/transport-errors.ts'
-export { errorText } from './errors/error-text.ts'
+export { errorText } from './policies/error-text.ts'
 export { errorFields, errorType } from './errors/error-type.ts'
 export { type DeliveryFault, type DeliveryPart } from './errors/delivery-fault.ts'
 export { type LiteBusErrorOptions } from './errors/litebus-error.ts'
@@ -150,18 +153,18 @@ export {
   type SettleOutcome,
   type SettleResult,
 } from './ports/lease.ts'
-export { createBoundedLines, type BoundedLines, type LineBounds } from './ports/bounded-lines.ts'
+export { createBoundedLines, type BoundedLines, type LineBounds } from './logging/summarizing-throttle.ts'
 export {
   createGivenUpLog,
   type GivenUpAs,
   type GivenUpLog,
   type GivenUpLogOptions,
   type GivenUpMessage,
-} from './ports/given-up-log.ts'
-export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './ports/absence.ts'
-export { reportMissingBroker, type MissingBrokerOptions } from './ports/report-missing-broker.ts'
-export { isolateLogger, isolateTelemetry } from './ports/isolate.ts'
-export { isolateSubscriber, type SubscriberEvents } from './ports/isolate-subscriber.ts'
+} from './logging/given-up-log.ts'
+export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './logging/startup-outage.ts'
+export { reportMissingBroker, type MissingBrokerOptions } from './logging/report-missing-broker.ts'
+export { isolateLogger, isolateTelemetry } from './logging/isolate.ts'
+export { isolateSubscriber, type SubscriberEvents } from './logging/isolate-subscriber.ts'
 export { type SchemaInfo } from './ports/message-query.ts'
 export {
   type StoredReceipt,
@@ -180,7 +183,8 @@ export {
   type Span,
   type SpanOptions,
 } from './ports/telemetry.ts'
-export { defaultContentType, type BrokerProperties, type OutboundMessage } from './ports/transport-message.ts'
+export { type BrokerProperties, type OutboundMessage } from './ports/transport-message.ts'
+export { defaultContentType } from './wire/header-names.ts'
 export {
   type TransportCapabilities,
   type PublishOutcome,
@@ -214,9 +218,9 @@ export {
   type ResolvedMessageQuery,
 } from './stores/administration-arguments.ts'
 export { boundedDelayMs } from './stores/bounded-delay.ts'
-export { storeLimits, assertStorable, isStorableText } from './stores/storable.ts'
-export { isTransactionEnded } from './stores/transaction-ended.ts'
-export { asStoreNotReached, isStoreNotReached } from './stores/store-not-reached.ts'
+export { storeLimits, assertStorable, isStorableText } from './messages/storable.ts'
+export { isTransactionEnded } from './errors/transaction-ended.ts'
+export { asStoreNotReached, isStoreNotReached } from './errors/store-not-reached.ts'
 export { assertRoom } from './stores/pending-limit.ts'
 export { leaseExpired, keyParked, failureHistoryLength } from './stores/store-codes.ts'
 export {
@@ -234,7 +238,7 @@ export {
 } from './stores/gate-suspects.ts'
 export { createDeadline, type Deadline } from './time/deadline.ts'
 export { createCommonLimit, type CommonLimit } from './time/common-limit.ts'
-export { inTime, within, withinOr, type Patience, type TimeLimit } from './time/in-time.ts'
+export { inTime, within, withinOr, type Patience, type TimeLimit } from './time/timeout-aliases.ts'
 export { sleep } from './time/sleep.ts'
 export { untilAborted, whenAborted } from './time/until-aborted.ts'
 export { maxTimerMs, clampTimerMs } from './time/timer-limits.ts'
@@ -276,6 +280,6 @@ export {
   type AxisInstruments,
   type Instrument,
 } from './telemetry/instruments.ts'
-export { recordedPublisher, type RecordedPublisherOptions } from './telemetry/recorded-publisher.ts'
+export { recordedPublisher, type RecordedPublisherOptions } from './publishing/recorded-publisher.ts'
 export { unpatched } from './telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './telemetry/unrecorded.ts'

@@ -11,12 +11,12 @@ import {
 } from '../policies/backoff.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Delivery } from '../ports/delivery.ts'
-import { isolateSubscriber } from '../ports/isolate-subscriber.ts'
+import { isolateSubscriber } from '../logging/isolate-subscriber.ts'
 import type { LogFields, Logger } from '../ports/logger.ts'
 import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../ports/transport.ts'
 import { createDeadline } from '../time/deadline.ts'
 import { sleep } from '../time/sleep.ts'
-import { answerIfAny, answerTo } from './answer-to.ts'
+import { answerIfAny, answerTo } from '../time/timeout-aliases.ts'
 import {
   createDeliveryLedger,
   ledgerShape,

@@ -4,7 +4,7 @@ import { checkOptions, type OptionChecks } from '../options/option-checks.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
 import { rangeFaults, resolveOptions, withDefaults } from '../options/read-options.ts'
 import type { Delivery } from '../ports/delivery.ts'
-import type { SubscriberEvents } from '../ports/isolate-subscriber.ts'
+import type { SubscriberEvents } from '../logging/isolate-subscriber.ts'
 import type { SubscribeOptions, Subscription, TransportConsumer } from '../ports/transport.ts'
 import type { ManagedSubscription } from './subscription.ts'
 

@@ -1,4 +1,4 @@
-import { isStorableText } from '../stores/storable.ts'
+import { isStorableText } from '../messages/storable.ts'
 
 /** Collects every fault of a set of options, so that all of them are reported at once. */
 export interface OptionChecks {

@@ -1,5 +1,5 @@
-import { consoleLogger } from '../ports/logger.ts'
-import { noTelemetry } from '../ports/telemetry.ts'
+import { consoleLogger } from '../logging/loggers.ts'
+import { noTelemetry } from '../telemetry/no-telemetry.ts'
 import { systemClock } from '../time/system-clock.ts'
 import type { OptionChecks } from './option-checks.ts'
 

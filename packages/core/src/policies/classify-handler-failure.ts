@@ -1,5 +1,5 @@
 import { isLiteBusError } from '../errors/litebus-error.ts'
-import { isTransactionEndedByHandler } from '../stores/transaction-ended.ts'
+import { isTransactionEndedByHandler } from '../errors/transaction-ended.ts'
 import { classifyFailure, type FailureClassifier } from './classify-failure.ts'
 import { nonRetryableCategories, type Failure } from './failure.ts'
 import { unwrapException } from './unwrap-exception.ts'

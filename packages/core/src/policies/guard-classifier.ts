@@ -1,11 +1,10 @@
 import { errorType } from '../errors/error-type.ts'
+import { createLogThrottle } from '../logging/log-throttle.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { Logger } from '../ports/logger.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
 import type { FailureClassifier } from './classify-failure.ts'
 import { isFailure, type Failure } from './failure.ts'
-
-const repeatMs = 10_000
 
 /**
  * Wraps an application's classifier: if it throws, or returns anything but a failure with a known category, the default
@@ -16,12 +15,11 @@ export function guardClassifier(
   { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
 ): FailureClassifier | undefined {
   if (classifier === undefined) return undefined
-  let loggedAt = Number.NEGATIVE_INFINITY
+  const throttle = createLogThrottle(clock)
   const fault = (error: string): void => {
-    const now = clock.monotonic()
-    if (now - loggedAt < repeatMs) return
-    loggedAt = now
-    logger.error('the failure classifier failed; using the default classifier', { error })
+    const count = throttle()
+    if (count > 0)
+      logger.error('the failure classifier failed; using the default classifier', { error, count })
   }
   return (error): Failure | undefined => {
     let named: unknown

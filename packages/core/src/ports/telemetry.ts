@@ -69,17 +69,3 @@ export interface Telemetry {
    */
   unrecorded?<T>(work: () => T, ended?: AbortSignal): T
 }
-
-const idleSpan: Span = Object.freeze({
-  setAttributes: () => undefined,
-  fail: () => undefined,
-  end: () => undefined,
-})
-
-/** Telemetry that records nothing: the default. */
-export const noTelemetry: Telemetry = Object.freeze({
-  count: () => undefined,
-  record: () => undefined,
-  observe: () => () => undefined,
-  startSpan: () => idleSpan,
-})

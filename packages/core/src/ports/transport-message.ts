@@ -67,6 +67,3 @@ export interface InboundMessage {
   /** Broker properties that a copy must preserve, if any. */
   readonly brokerProperties?: BrokerProperties
 }
-
-/** The `contentType` of an {@link OutboundMessage} that has none. */
-export const defaultContentType = 'application/json'

@@ -5,7 +5,7 @@ import { definedOptions } from '../options/defined-options.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, rangeFaults, resolveGroup } from '../options/read-options.ts'
 import type { MessageFilter, MessageQuery, RetentionRequest } from '../ports/message-query.ts'
-import { isStorableText, storeLimits } from './storable.ts'
+import { isStorableText, storeLimits } from '../messages/storable.ts'
 
 const day = 86_400_000
 

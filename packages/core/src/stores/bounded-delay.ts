@@ -1,4 +1,4 @@
-import { storeLimits } from './storable.ts'
+import { storeLimits } from '../messages/storable.ts'
 
 /**
  * Clamps a delay to what every store accepts: finite, not negative, at most 100 years. `NaN` becomes 0, since a store

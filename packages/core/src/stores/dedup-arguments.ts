@@ -1,7 +1,7 @@
 import { ArgumentError } from '../errors/errors.ts'
 import type { RetentionRequest } from '../ports/message-query.ts'
 import { readRetention } from './administration-arguments.ts'
-import { isStorableText, storeLimits } from './storable.ts'
+import { isStorableText, storeLimits } from '../messages/storable.ts'
 
 type DedupRetention = Pick<RetentionRequest, 'dedupRetentionMs' | 'limit'>
 

@@ -1,4 +1,4 @@
-import { createLinkedList, type ListEntry } from '../deliveries/linked-list.ts'
+import { createLinkedList, type ListEntry } from '../collections/linked-list.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 
 /** Applies one timeout to many promises with a single timer, for work that is cheaper than a timer of its own. */

@@ -112,3 +112,6 @@ export function isBrokerHeader(name: string): boolean {
 export function isListedHeader(name: string): boolean {
   return reserved.has(name) || reserved.has(name.toLowerCase())
 }
+
+/** The `contentType` of an outbound message that has none. */
+export const defaultContentType = 'application/json'

@@ -4,7 +4,7 @@ import type { Mutable } from '../options/mutable.ts'
 import type { Visibility } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Headers, HeaderValue, InboundMessage } from '../ports/transport-message.ts'
-import { isStorableText, storeLimits } from '../stores/storable.ts'
+import { isStorableText, storeLimits } from '../messages/storable.ts'
 import { boundedSize, headerBounds } from './header-bounds.ts'
 import {
   isBrokerHeader,

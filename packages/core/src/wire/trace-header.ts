@@ -1,4 +1,4 @@
-import { isStorableText } from '../stores/storable.ts'
+import { isStorableText } from '../messages/storable.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Headers } from '../ports/transport-message.ts'
 import { readLenientText } from './header-readers.ts'

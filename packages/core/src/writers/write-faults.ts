@@ -3,7 +3,7 @@ import type { WriteOptions } from '../ports/writers.ts'
 import type { Visibility } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import { InboxIngressError } from '../errors/errors.ts'
-import { isStorableText } from '../stores/storable.ts'
+import { isStorableText } from '../messages/storable.ts'
 import { checkHeaderBounds } from '../wire/header-bounds.ts'
 import { isReservedHeader } from '../wire/header-names.ts'
 

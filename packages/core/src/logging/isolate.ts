@@ -1,7 +1,9 @@
 import { errorType } from '../errors/error-type.ts'
-import { silentLogger, type Logger } from './logger.ts'
+import type { Logger } from '../ports/logger.ts'
+import { silentLogger } from './loggers.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
-import { noTelemetry, type Span, type Telemetry } from './telemetry.ts'
+import type { Span, Telemetry } from '../ports/telemetry.ts'
+import { noTelemetry } from '../telemetry/no-telemetry.ts'
 
 /** Runs application code whose failure must not affect the caller: a throw or rejection is reported once. */
 type Guard = <T>(call: () => T) => T | undefined

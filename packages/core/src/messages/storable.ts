@@ -1,6 +1,6 @@
 import { InboxStorageError } from '../errors/errors.ts'
 import { isUuid } from '../ids/uuid.ts'
-import type { NewMessage } from '../messages/new-message.ts'
+import type { NewMessage } from './new-message.ts'
 
 /** Limits that every store enforces, so that a message accepted by a test store is also accepted in production. */
 export const storeLimits: {

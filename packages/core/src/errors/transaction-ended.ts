@@ -1,5 +1,5 @@
-import { InvalidOperationError } from '../errors/errors.ts'
-import { isLiteBusError } from '../errors/litebus-error.ts'
+import { InvalidOperationError } from './errors.ts'
+import { isLiteBusError } from './litebus-error.ts'
 
 const name = 'TransactionEndedError'
 

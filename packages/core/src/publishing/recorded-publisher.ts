@@ -1,12 +1,13 @@
 import type { Clock } from '../ports/clock.ts'
-import { noTelemetry, type Span, type Telemetry, type TelemetryAttributes } from '../ports/telemetry.ts'
+import type { Span, Telemetry, TelemetryAttributes } from '../ports/telemetry.ts'
+import { noTelemetry } from '../telemetry/no-telemetry.ts'
 import type { PublishOutcome, TransportPublisher } from '../ports/transport.ts'
 import type { OutboundMessage } from '../ports/transport-message.ts'
 import { checkHeaderBounds } from '../wire/header-bounds.ts'
 import { wireHeaders } from '../wire/header-names.ts'
 import { readTrace, writeTrace } from '../wire/trace-header.ts'
-import { transportInstruments } from './instruments.ts'
-import { unrecorded } from './unrecorded.ts'
+import { transportInstruments } from '../telemetry/instruments.ts'
+import { unrecorded } from '../telemetry/unrecorded.ts'
 
 /** Options of {@link recordedPublisher}. */
 export interface RecordedPublisherOptions {

@@ -1,8 +1,10 @@
 import { errorFields } from '../errors/error-type.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
 import { sleep } from '../time/sleep.ts'
-import type { Clock, Timer } from './clock.ts'
-import { silentLogger, type LogFields, type Logger } from './logger.ts'
+import type { Clock, Timer } from '../ports/clock.ts'
+import type { LogFields, Logger } from '../ports/logger.ts'
+import { createLogThrottle, type LogThrottle } from './log-throttle.ts'
+import { silentLogger } from './loggers.ts'
 
 /**
  * One component's handle for reporting that a storage or transport is unavailable at startup. All its users hit the
@@ -41,7 +43,7 @@ export interface AbsenceRetry {
 
 /** State shared by all components that use one resource. */
 interface Shared {
-  readonly loggedAt: Map<string, number>
+  throttle?: LogThrottle
   retrying: number
   reportedUntil: number
 }
@@ -49,16 +51,11 @@ interface Shared {
 const remindMs = 60_000
 const patienceMs = 3500
 const retryMs = 2000
-const maxCauses = 100
 
 const known = new WeakMap<object, Shared>()
 
 function sharedOf(thing: object): Shared {
-  const shared = known.get(thing) ?? {
-    loggedAt: new Map<string, number>(),
-    retrying: 0,
-    reportedUntil: Number.NEGATIVE_INFINITY,
-  }
+  const shared = known.get(thing) ?? { retrying: 0, reportedUntil: Number.NEGATIVE_INFINITY }
   known.set(thing, shared)
   return shared
 }
@@ -78,11 +75,9 @@ export function absenceOf(
   const claim = (cause: string): boolean => {
     // A silent logger must not claim the report, or the outage would never be logged.
     if (logger === silentLogger) return false
-    const now = clock.monotonic()
-    if (now - (shared.loggedAt.get(cause) ?? Number.NEGATIVE_INFINITY) < remindMs) return false
-    if (shared.loggedAt.size >= maxCauses) shared.loggedAt.clear()
-    shared.loggedAt.set(cause, now)
-    shared.reportedUntil = now + remindMs
+    shared.throttle ??= createLogThrottle(clock, remindMs)
+    if (shared.throttle(cause) === 0) return false
+    shared.reportedUntil = clock.monotonic() + remindMs
     return true
   }
   return {

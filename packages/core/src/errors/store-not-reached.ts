@@ -1,4 +1,4 @@
-import { isLiteBusError } from '../errors/litebus-error.ts'
+import { isLiteBusError } from './litebus-error.ts'
 
 /** The same in every copy of this package. */
 const mark = Symbol.for('@litebus/store-not-reached')

@@ -1,11 +1,11 @@
 import { errorFields } from '../errors/error-type.ts'
 import { unrecorded } from '../telemetry/unrecorded.ts'
 import { untilAborted } from '../time/until-aborted.ts'
-import { absenceOf } from './absence.ts'
-import type { Clock } from './clock.ts'
-import type { Logger } from './logger.ts'
-import type { Telemetry } from './telemetry.ts'
-import type { Transport } from './transport.ts'
+import { absenceOf } from './startup-outage.ts'
+import type { Clock } from '../ports/clock.ts'
+import type { Logger } from '../ports/logger.ts'
+import type { Telemetry } from '../ports/telemetry.ts'
+import type { Transport } from '../ports/transport.ts'
 
 /** Options of {@link reportMissingBroker}. */
 export interface MissingBrokerOptions {

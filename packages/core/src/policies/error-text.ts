@@ -1,5 +1,5 @@
-import { ownCode } from '../policies/classify-failure.ts'
-import { unwrapException } from '../policies/unwrap-exception.ts'
+import { ownCode } from './classify-failure.ts'
+import { unwrapException } from './unwrap-exception.ts'
 
 /** Longest text of an error that is kept, in bytes of UTF-8. */
 const errorTextBytes = 1024

@@ -1,11 +1,9 @@
 import { transportInstruments } from '../telemetry/instruments.ts'
-import { portRules, type OptionShape } from '../options/option-rules.ts'
-import { readOptions } from '../options/read-options.ts'
 import type { Failure } from '../policies/failure.ts'
-import { createBoundedLines } from './bounded-lines.ts'
-import type { Clock } from './clock.ts'
-import type { LogFields, Logger } from './logger.ts'
-import type { InstrumentId, Telemetry, TelemetryScope } from './telemetry.ts'
+import { createBoundedLines } from './summarizing-throttle.ts'
+import type { Clock } from '../ports/clock.ts'
+import type { LogFields, Logger } from '../ports/logger.ts'
+import type { InstrumentId, Telemetry, TelemetryScope } from '../ports/telemetry.ts'
 
 /**
  * How the library gave up on a message: `discarded` (removed from its source without a copy), `deadLettered` (kept
@@ -49,13 +47,6 @@ export interface GivenUpLogOptions {
   readonly clock: Clock
 }
 
-const shape: OptionShape<GivenUpLogOptions> = {
-  logger: { ...portRules.logger, optional: false },
-  telemetry: { ...portRules.telemetry, optional: false },
-  scope: 'text',
-  clock: { ...portRules.clock, optional: false },
-}
-
 const texts: Readonly<Record<GivenUpAs, string>> = {
   discarded: 'delivery discarded',
   deadLettered: 'messages became dead letters',
@@ -65,8 +56,7 @@ const texts: Readonly<Record<GivenUpAs, string>> = {
 }
 
 /** Creates the log. */
-export function createGivenUpLog(given: GivenUpLogOptions): GivenUpLog {
-  const { logger, telemetry, scope, clock } = readOptions('given-up log', given, { shape, open: true })
+export function createGivenUpLog({ logger, telemetry, scope, clock }: GivenUpLogOptions): GivenUpLog {
   const lines = createBoundedLines({ clock })
   const instrument: InstrumentId = { ...transportInstruments.givenUp, scope }
 

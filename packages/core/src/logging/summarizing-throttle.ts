@@ -1,6 +1,4 @@
-import { optional, portRules, type OptionShape } from '../options/option-rules.ts'
-import { resolveOptions } from '../options/read-options.ts'
-import type { Clock, Timer } from './clock.ts'
+import type { Clock, Timer } from '../ports/clock.ts'
 
 /** Rate-limits log lines, so that a flood of events cannot flood the log. */
 export interface BoundedLines {
@@ -23,12 +21,6 @@ export interface LineBounds {
   readonly windowMs?: number
 }
 
-const shape: OptionShape<LineBounds> = {
-  clock: { ...portRules.clock, optional: false },
-  lines: optional.any(10),
-  windowMs: optional.any(10_000),
-}
-
 /** Limit on tracked kinds, since handlers can supply any number of codes. */
 const maxKinds = 100
 
@@ -40,10 +32,7 @@ interface Kind {
 }
 
 /** Creates a rate limiter for log lines. */
-export function createBoundedLines(given: LineBounds): BoundedLines {
-  const { clock, lines, windowMs } = resolveOptions<LineBounds, never>('bounded lines', given, {
-    shape,
-  }).options
+export function createBoundedLines({ clock, lines = 10, windowMs = 10_000 }: LineBounds): BoundedLines {
   const kinds = new Map<string, Kind>()
 
   const end = (name: string): void => {
