@@ -1,7 +1,7 @@
 import type { StatusCounts } from '@litebus/core'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { hasLane } from '../schema/v1/function-parts.ts'
+import { hasLane } from '../schema/current/function-parts.ts'
 
 /** How long all instances share the statistics that one of them computed. */
 const sharedMs = 10_000

@@ -1,6 +1,6 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import type { Database } from '../database/database.ts'
-import { laneLockSlots } from '../schema/v1/lease-lanes.ts'
+import { laneLockSlots } from '../schema/current/lease-lanes.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
 

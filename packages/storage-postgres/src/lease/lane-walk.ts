@@ -1,4 +1,4 @@
-import { idleLaneMs } from '../schema/v1/lease-lanes.ts'
+import { idleLaneMs } from '../schema/current/lease-lanes.ts'
 
 /** Limit on lanes tracked as busy; the oldest are evicted first. */
 const rememberedLanes = 10_000

@@ -1,7 +1,7 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import type { Database, Row } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { serverStart } from '../schema/v2/check-server.ts'
+import { serverStart } from '../schema/current/check-server.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
 import type { ParkedMessages } from './parked-messages.ts'

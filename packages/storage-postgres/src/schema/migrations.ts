@@ -1,15 +1,10 @@
+import { currentFunctions } from './current/functions.ts'
 import { grantLike } from './grants.ts'
-import type { AxisNames, Names } from './names.ts'
-import { appendFunction, appendNewFunction, appendWaitingFunction } from './v1/append.ts'
-import { appendOneFunctions } from './v1/append-one.ts'
-import { sleepFunction } from './v1/append-wake.ts'
-import { leaseLanesFunction } from './v1/lease-lanes.ts'
-import { leaseReadyFunction } from './v1/lease-ready.ts'
-import { leaseSuspectFunction } from './v1/lease-suspect.ts'
-import { releaseFunction, renewFunction, settleFailedFunction, settleSucceededFunction } from './v1/settle.ts'
-import { sweepFunction } from './v1/sweep.ts'
-import { axisTables, sharedTables } from './v1/tables.ts'
-import * as v2 from './v2/index.ts'
+import type { Names } from './names.ts'
+import { functionsOfVersion1 } from './released/v1-functions.ts'
+import { axisTables, sharedTables } from './released/v1-tables.ts'
+import { functionsOfVersion2 } from './released/v2-functions.ts'
+import { lossColumns, migrationColumns, ownerTable, redriveTable } from './released/v2-tables.ts'
 
 /** One step from a version of the schema to the next. Never edited once released. */
 export interface Migration {
@@ -30,7 +25,7 @@ export interface Migration {
   readonly statements: (names: Names) => readonly string[]
 }
 
-/** All steps, oldest first. */
+/** All steps, oldest first. Only the last, unreleased one may use `current/`. */
 export const migrations: readonly Migration[] = [
   {
     version: 1,
@@ -41,7 +36,10 @@ export const migrations: readonly Migration[] = [
       '(inbox|outbox)_(append|append_one|append_one_new|append_one_full|append_new|append_waiting|sleep|lease_ready|lease_lanes|lease_suspect|sweep|settle_succeeded|settle_failed|release|renew)',
     statements: (names) => [
       ...sharedTables(names),
-      ...[names.inbox, names.outbox].flatMap((axis) => [...axisTables(axis), ...axisFunctions(names, axis)]),
+      ...[names.inbox, names.outbox].flatMap((axis) => [
+        ...axisTables(axis),
+        ...functionsOfVersion1(names, axis),
+      ]),
     ],
   },
   {
@@ -50,41 +48,26 @@ export const migrations: readonly Migration[] = [
     relations: 'owner|redrive',
     functions: '(inbox|outbox)_check_server',
     statements: (names) => [
-      ...v2.migrationColumns(names),
-      ...v2.ownerTable(names),
+      ...migrationColumns(names),
+      ...ownerTable(names),
       grantLike(names.sleeper, names.owner),
-      ...v2.redriveTable(names),
+      ...redriveTable(names),
       ...[names.inbox, names.outbox].flatMap((axis) => [
-        ...v2.lossColumns(axis),
-        v2.sweepFunction(names, axis),
-        v2.leaseReadyFunction(axis),
-        v2.leaseLanesFunction(names, axis),
-        v2.leaseSuspectFunction(axis),
-        ...v2.replaceSettleFailed(axis),
-        v2.renewFunction(names, axis),
-        ...v2.checkServerFunction(axis),
+        ...lossColumns(axis),
+        ...functionsOfVersion2(names, axis),
       ]),
+    ],
+  },
+  {
+    version: 3,
+    name: 'fenced ordering keys, and leases limited in bytes',
+    isAdditive: true,
+    statements: (names) => [
+      ...currentFunctions(names, names.inbox),
+      ...currentFunctions(names, names.outbox),
     ],
   },
 ]
 
 /** The version that this package works with. */
 export const expectedVersion: number = migrations.at(-1)?.version ?? 0
-
-function axisFunctions(names: Names, axis: AxisNames): readonly string[] {
-  return [
-    appendFunction(names, axis),
-    ...appendOneFunctions(names, axis),
-    appendWaitingFunction(axis),
-    appendNewFunction(names, axis),
-    sleepFunction(names, axis),
-    leaseReadyFunction(axis),
-    leaseLanesFunction(axis),
-    leaseSuspectFunction(axis),
-    sweepFunction(axis),
-    settleSucceededFunction(axis),
-    settleFailedFunction(axis),
-    releaseFunction(axis),
-    renewFunction(axis),
-  ]
-}

@@ -1,7 +1,7 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { Row, Run } from '../database/statement.ts'
 import { literal, type AxisNames, type Names } from './names.ts'
-import { serverStart } from './v2/check-server.ts'
+import { serverStart } from './current/check-server.ts'
 
 /**
  * A sequence is behind its table. This happens after a switch-over by logical replication, which copies tables but not

@@ -1,6 +1,5 @@
-import { grantFunctionLike } from '../grants.ts'
 import type { AxisNames } from '../names.ts'
-import { micros } from '../v1/function-parts.ts'
+import { micros } from './function-parts.ts'
 
 /** Identifies a server, and changes on restart. It is a number, so that the session's time zone does not affect it. */
 export const serverStart: string = micros('pg_postmaster_start_time()') + '::text'
@@ -9,10 +8,8 @@ export const serverStart: string = micros('pg_postmaster_start_time()') + '::tex
  * Returns empty text on the given server. On any other it returns that server's start time and `@`, or raises if its
  * sequence is behind. Tables are read only in that case, since the read would make serializable writers conflict.
  */
-export function checkServerFunction(names: AxisNames): readonly string[] {
-  const name = names.fn('check_server')
-  return [
-    `create function ${name}(p_server text) returns text
+export function checkServerFunction(names: AxisNames): string {
+  return `create or replace function ${names.fn('check_server')}(p_server text) returns text
 language plpgsql volatile
 as $litebus$
 begin
@@ -23,10 +20,5 @@ begin
     raise exception using errcode = 'LB004', message = 'the sequence of the ${names.axis} is behind its table';
   end if;
   return ${serverStart} || '@';
-end $litebus$`,
-    grantFunctionLike(
-      `${names.fn('append_one')}(uuid, integer, text, bytea, text, text, text)`,
-      `${name}(text)`,
-    ),
-  ]
+end $litebus$`
 }

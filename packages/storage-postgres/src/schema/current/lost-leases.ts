@@ -1,5 +1,5 @@
 import type { AxisNames, Names } from '../names.ts'
-import { failureRecord, withFailure } from '../v1/function-parts.ts'
+import { failureRecord, withFailure } from './function-parts.ts'
 
 /**
  * How long an owner's session lock may be missing before its leases end, in milliseconds. A live owner has reconnected

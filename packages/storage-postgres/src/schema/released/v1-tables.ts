@@ -1,5 +1,4 @@
 import type { AxisNames, Names } from '../names.ts'
-import { hasLane } from './function-parts.ts'
 
 /** Tables that both axes share. */
 export function sharedTables(names: Names): readonly string[] {
@@ -90,7 +89,7 @@ end $litebus$`,
     // Null due_at means ready: such rows are found by position on the primary key and cost no further index.
     `create index ${names.index('queue_due')} on ${names.queue} (due_at) where due_at is not null and lane is null`,
     `create index ${names.index('queue_lane_due')} on ${names.queue} (due_at)
-  where due_at is not null and ${hasLane}`,
+  where due_at is not null and (lane is null) is false`,
     `create index ${names.index('queue_lane')} on ${names.queue} (lane, seq) where lane is not null`,
     `create table ${names.done} (
   seq bigint primary key,

@@ -78,7 +78,7 @@ function wake(shared: Names, names: AxisNames): string {
  * locks others hold, `~` if {@link appendWaitingFunction} has to do it, or the time of the write in milliseconds, with the slots that were written unless all were.
  */
 export function appendFunction(shared: Names, names: AxisNames): string {
-  return `create function ${names.fn('append')}(${parameters}) returns text
+  return `create or replace function ${names.fn('append')}(${parameters}) returns text
 language plpgsql volatile
 as $litebus$
 declare
@@ -109,7 +109,7 @@ end $litebus$`
  * for a deadlock: the caller's transaction stays usable, and so does that of the other one.
  */
 export function appendWaitingFunction(names: AxisNames): string {
-  return `create function ${names.fn('append_waiting')}(${parameters}) returns text
+  return `create or replace function ${names.fn('append_waiting')}(${parameters}) returns text
 language plpgsql volatile
 as $litebus$
 declare
@@ -142,7 +142,7 @@ end $litebus$`
  * savepoint undoes what was written, without an error in the log of the server for each duplicate.
  */
 export function appendNewFunction(shared: Names, names: AxisNames): string {
-  return `create function ${names.fn('append_new')}(${parameters}) returns text
+  return `create or replace function ${names.fn('append_new')}(${parameters}) returns text
 language plpgsql volatile
 as $litebus$
 declare

@@ -1,5 +1,5 @@
 import type { AxisNames, Names } from '../names.ts'
-import { filterOf, fromMicros, isolationGuard, leasingSettings, micros } from '../v1/function-parts.ts'
+import { filterOf, fromMicros, isolationGuard, leasingSettings, micros } from './function-parts.ts'
 import { endLostLease, goneOwners, isOver } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */

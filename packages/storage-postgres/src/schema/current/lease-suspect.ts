@@ -7,8 +7,8 @@ import {
   leasedSelection,
   leasingSettings,
   rowsOfLane,
-} from '../v1/function-parts.ts'
-import { laneLockSlots } from '../v1/lease-lanes.ts'
+} from './function-parts.ts'
+import { laneLockSlots } from './lease-lanes.ts'
 import { isExhausted, trustedLosses } from './lost-leases.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { AxisNames } from '../names.ts'
-import { filterOf, rowByRow, rowsOfLane } from '../v1/function-parts.ts'
+import { filterOf, rowByRow, rowsOfLane } from './function-parts.ts'
 import { isExhausted, isOver } from './lost-leases.ts'
 
 /**

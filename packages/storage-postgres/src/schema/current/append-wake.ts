@@ -27,7 +27,7 @@ export function mayWakeAny(names: AxisNames): string {
  * that only work may not set a sequence, so this does it as its owner.
  */
 export function sleepFunction(shared: Names, names: AxisNames): string {
-  return `create function ${names.fn('sleep')}(p_id text, p_ms double precision, p_contracts text[], p_tenants text[]) returns void
+  return `create or replace function ${names.fn('sleep')}(p_id text, p_ms double precision, p_contracts text[], p_tenants text[]) returns void
 language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 begin

@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames, Names } from '../names.ts'
 import { failureRecord, isolationGuard, leasingSettings, onePlan, withFailure } from './function-parts.ts'
 
 /**
@@ -9,13 +9,13 @@ const stands = `q.seq = any (p_seqs) and q.owner = p_owner
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true`
 
 /** Those rows, locked in sequence order: two settles that meet must not deadlock. */
-export function fencedRows(names: AxisNames): string {
+function fencedRows(names: AxisNames): string {
   return `select q.seq from ${names.queue} q where ${stands} order by q.seq for update`
 }
 
 /** Records successes: the queue row goes, a narrow row of the done table comes. Answers the sequences that applied. */
 export function settleSucceededFunction(names: AxisNames): string {
-  return `create function ${names.fn('settle_succeeded')}(p_seqs bigint[], p_generations bigint[], p_owner text)
+  return `create or replace function ${names.fn('settle_succeeded')}(p_seqs bigint[], p_generations bigint[], p_owner text)
 returns text
 ${leasingSettings} set enable_hashjoin = off ${onePlan}
 as $litebus$
@@ -34,17 +34,20 @@ begin
 end $litebus$`
 }
 
-/** Records failures: another attempt later, or a dead letter with its history. Answers the sequences that applied. */
+/**
+ * Records failures with their error texts, as a scheduled retry or as a dead letter with its history. Returns the
+ * sequences that were applied.
+ */
 export function settleFailedFunction(names: AxisNames): string {
-  const failure = failureRecord({
+  const failure = `jsonb_strip_nulls(${failureRecord({
     attempt: 'q.attempts',
     category: 'l.category',
     code: 'l.code',
     at: 'v_now',
-  })
-  return `create function ${names.fn('settle_failed')}(
+  })} || jsonb_build_object('m', l.text))`
+  return `create or replace function ${names.fn('settle_failed')}(
   p_seqs bigint[], p_generations bigint[], p_owner text, p_delays double precision[], p_categories text[],
-  p_codes text[]
+  p_codes text[], p_texts text[] default null
 ) returns text
 ${leasingSettings} set enable_hashjoin = off
 as $litebus$
@@ -56,14 +59,15 @@ begin
   perform 1 from (${fencedRows(names)}) l;
   v_now := clock_timestamp();
   with l as materialized (
-    select q.tid, u.generation, u.delay, u.category, u.code
-    from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes) u(seq, generation, delay, category, code)
+    select q.tid, u.generation, u.delay, u.category, u.code, u.text
+    from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
+        u(seq, generation, delay, category, code, text)
       cross join lateral (
-        -- Locked above, so it keeps its place in the table.
+        -- Locked above, so its ctid is still valid.
         select q.ctid as tid from ${names.queue} q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
-    update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, suspect = false,
+    update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0,
       due_at = v_now + l.delay * interval '1 millisecond',
       first_failure_at = coalesce(q.first_failure_at, v_now), failures = ${withFailure('q.failures', failure)}
     from l where q.ctid = l.tid and l.delay is not null
@@ -83,7 +87,7 @@ end $litebus$`
 
 /** Gives leases back with their attempts. A suspect stays one, because it has not run to an end. */
 export function releaseFunction(names: AxisNames): string {
-  return `create function ${names.fn('release')}(
+  return `create or replace function ${names.fn('release')}(
   p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision
 ) returns void
 ${leasingSettings} set enable_hashjoin = off
@@ -99,11 +103,12 @@ end $litebus$`
 }
 
 /**
- * Extends leases. Rows that somebody has locked are skipped, not waited for: a handler whose transaction holds its
- * row must not stall the renewal of the others. Answers one letter a lease: renewed, skipped or lost.
+ * Extends leases. Locked rows are skipped, not waited for: a handler whose transaction holds its row must not stall the
+ * renewal of the others. An ended lease is restored if the row has not been leased since. Returns one letter per lease:
+ * renewed, skipped or lost.
  */
-export function renewFunction(names: AxisNames): string {
-  return `create function ${names.fn('renew')}(
+export function renewFunction({ owner }: Names, names: AxisNames): string {
+  return `create or replace function ${names.fn('renew')}(
   p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision
 ) returns text
 ${leasingSettings} set enable_hashjoin = off
@@ -113,10 +118,14 @@ declare
   v_renewed bigint[];
 begin
   ${isolationGuard}
+  -- An owner that renews is alive even without its listening connection: its leases end only by expiry.
+  delete from ${owner} o where o.ctid = any (array(
+    select o.ctid from ${owner} o where o.owner = p_owner and o.missed_at is not null for update skip locked));
   with l as materialized (
     ${fencedRows(names)} skip locked
   ), r as (
-    update ${names.queue} q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond'
+    update ${names.queue} q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
+      losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
     where q.seq = any (array(select l.seq from l)) returning q.seq
   ) select array_agg(r.seq) into v_renewed from r;
   if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;

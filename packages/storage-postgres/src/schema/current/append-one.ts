@@ -70,7 +70,7 @@ function full(names: AxisNames): Variant {
 }
 
 function appendOne(shared: Names, names: AxisNames, variant: Variant): string {
-  return `create function ${names.fn(variant.name)}(
+  return `create or replace function ${names.fn(variant.name)}(
   p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text${variant.parameters}
 ) returns text
 language plpgsql volatile

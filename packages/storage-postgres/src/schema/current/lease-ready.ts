@@ -1,7 +1,6 @@
 import type { AxisNames } from '../names.ts'
 import {
   comesLater,
-  failureRecord,
   filterOf,
   fromMicros,
   isolationGuard,
@@ -10,29 +9,25 @@ import {
   micros,
   onePlan,
   selectionWith,
-  withFailure,
 } from './function-parts.ts'
+import { isExhausted, parkExhausted, trustedLosses } from './lost-leases.ts'
 
 /**
- * Leases rows without ordering key: due ones by time, then ready ones by position. The header tells how far the
- * scan came, and under which snapshot, so that the next one need not walk over what is dead. Rows are found again by their
- * place in the table; one that a sweep changed before it was locked has another, and is left to the next scan. It counts
- * towards the limit, so the header says whether that was reached: fewer rows do not mean that nothing is left.
+ * Leases rows without an ordering key: due ones by time, then ready ones by position. A row whose lease was lost is due
+ * again once a sweep has ended that lease. The header reports how far the scan got and under which snapshot, so that
+ * the next scan can skip dead entries. Rows are relocated by `ctid`; one that a sweep updated before it was locked has
+ * a new `ctid` and is left to the next scan. It still counts toward the limit, so the header reports whether the limit
+ * was reached: fewer rows do not mean that none are left.
  */
 export function leaseReadyFunction(names: AxisNames): string {
-  const expired = failureRecord({
-    attempt: 'x.attempts',
-    category: `'UNKNOWN'`,
-    code: `'LEASE_EXPIRED'`,
-    at: 'v_now',
-  })
+  const isOrdinary = `q.lease_expires_at is null and q.losses <= v_trusted and not ${isExhausted()}`
   const searched = `q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and q.due_at < coalesce(v_due_to, 'infinity')`
   const findSuspect = `select q.due_at into v_suspect from ${names.queue} q
   where ${searched} and ${filterOf(names)}
-    and ((q.suspect and q.lease_expires_at is null) or q.lease_expires_at <= v_now)
+    and q.lease_expires_at is null and (q.losses > v_trusted or ${isExhausted()})
   order by q.due_at limit 1;`
-  return `create function ${names.fn('lease_ready')}(
+  return `create or replace function ${names.fn('lease_ready')}(
   p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision,
   p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[]
 ) returns table (${leasedColumns})
@@ -44,6 +39,7 @@ declare
   v_xmin text := pg_snapshot_xmin(pg_current_snapshot())::text;
   v_due_from timestamptz := ${fromMicros('p_due_from')};
   v_unfiltered boolean := p_tenants is null and p_contracts is null;
+  v_trusted integer := ${trustedLosses};
   v_generation bigint := nextval('${names.generation.replaceAll("'", "''")}'::regclass);
   v_sequence bigint;
   v_suspect timestamptz;
@@ -56,52 +52,51 @@ begin
   ${isolationGuard}
   select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
   return query with due as materialized (
-    select q.ctid as tid from ${names.queue} q
-    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
-      and q.lease_expires_at is null and not q.suspect and ${filterOf(names)}
-    order by q.due_at limit p_due_limit for update skip locked
-  ), ready as materialized (
-    select q.ctid as tid from ${names.queue} q
-    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
-    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
+    select array(
+      select q.ctid from ${names.queue} q
+      where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+        and ${isOrdinary} and ${filterOf(names)}
+      order by q.due_at limit p_due_limit for update skip locked) as tids
+  ), locked as materialized (
+    select d.tids || array(
+      select q.ctid from ${names.queue} q
+      where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
+      order by q.seq limit p_limit - cardinality(d.tids) for update skip locked) as tids
+    from due d
   ), found as materialized (
-    select set_config('litebus.found', ((select count(*) from due) + (select count(*) from ready))::text, true) as told
+    select set_config('litebus.found', cardinality(k.tids)::text, true) as told from locked k
   ), l as (
+    -- An array instead of a join, which would start a scan per row, each asking the file system for the table size.
     update ${names.queue} q
     set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner,
       generation = v_generation, attempts = q.attempts + 1
-    from (select d.tid from due d union all select r.tid from ready r) c
-    where q.ctid = c.tid
+    where q.ctid = any ((select k.tids from locked k)::tid[])
     returning q.seq, q.attempts, q.first_failure_at, q.due_at
   )
   select ${selectionWith(`l.attempts::text || coalesce(':' || ${micros('l.due_at')}::text, '')`)}
-  from l join ${names.message} m on m.seq = l.seq where (select f.told from found f) is not null;
+  from (select l.* from l order by l.due_at, l.seq) l
+    cross join lateral (select m.* from ${names.message} m where m.seq = l.seq offset 0) m
+  where (select f.told from found f) is not null;
   get diagnostics v_leased = row_count;
   -- Spares the caller a second statement when no row has an ordering key.
   if p_lanes and (p_lanes_if_full or v_leased < p_limit) then
     v_lanes := exists (select 1 from ${names.queue} q where q.lane is not null);
   end if;
 
-  -- Suspects are looked for as far as due rows were taken: behind an outage there may be a million of them.
+  -- Search for suspects only up to the first ordinary due row: an outage can leave a million due rows.
   select q.due_at into v_due_to from ${names.queue} q
   where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
-    and q.lease_expires_at is null and not q.suspect and ${filterOf(names)}
+    and ${isOrdinary} and ${filterOf(names)}
   order by q.due_at limit 1;
   ${findSuspect}
   if v_suspect is not null then
-    with x as (
-      delete from ${names.queue} q where q.seq = any (array(
-        select q.seq from ${names.queue} q
+    ${parkExhausted(
+      names,
+      `select q.seq from ${names.queue} q
         where ${searched} and q.due_at >= v_suspect
-          and q.lease_expires_at <= v_now and q.attempts >= p_max_attempts and ${filterOf(names)}
-        order by q.due_at limit 1000 for update skip locked))
-      returning q.seq, q.attempts, q.first_failure_at, q.failures
-    ), i as (
-      insert into ${names.dead} (seq, ended_at, attempts, blocks, category, code, first_failure_at, failures)
-      select x.seq, v_now, x.attempts, true, 'UNKNOWN', 'LEASE_EXPIRED', coalesce(x.first_failure_at, v_now),
-        ${withFailure('x.failures', expired)}
-      from x
-    ) select count(*) into v_parked from x;
+          and q.lease_expires_at is null and ${isExhausted()} and ${filterOf(names)}
+        order by q.due_at limit 1000 for update skip locked`,
+    )}
     ${findSuspect}
   end if;
   select q.due_at into v_next from ${names.queue} q

@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames, Names } from '../names.ts'
 import {
   comesLater,
   failureRecord,
@@ -14,6 +14,7 @@ import {
   rowsOfLane,
   withFailure,
 } from './function-parts.ts'
+import { endLostLease, goneOwners, isExhausted, isOver, parkExhausted, trustedLosses } from './lost-leases.ts'
 import { walkLanes } from './walk-lanes.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
@@ -23,26 +24,26 @@ export const laneLockSlots = 1024
 export const idleLaneMs = 300_000
 
 /**
+ * Rows of a lane whose leases are ended together when their owner is dead. Later rows follow when they become the head.
+ */
+const longestRun = 1000
+
+/**
  * Leases rows of ordering keys, in steps that each see what committed before them, because no single statement is
  * safe: workers with different snapshots lock different heads of one key.
  *
- * 1. Walk the next lanes after a cursor by their heads.
- * 2. Take a mutex a lane, never waiting.
- * 3. With a fresh snapshot: the first rows of each lane from its position on, cut at the first that is not due; lanes
- *    with a run in flight or a dead letter that stops them drop out, whatever the walk saw of them. A window that holds
- *    the whole lane shows every lease of it. Where it does not, the lane row points at the latest run; a lane without one
- *    is read to its end, and gets one when it is leased.
- * 4. Lock without waiting, cut each lane at the first row that somebody else has, write the lease.
- * 5. Park what a letter stops, under the mutex of its lane, and forget the rows of lanes that have been empty for long:
- *    every walk steps over them.
+ * 1. Scan the head rows of the next lanes after a cursor. If a lease is over, end the leases of its run; the next call
+ *    leases those rows.
+ * 2. Take one mutex per lane, without waiting.
+ * 3. With a fresh snapshot, read each lane's first rows from its position, up to the first that is not due. Drop lanes
+ *    with a run in flight or a blocking dead letter, whatever step 1 saw. If the rows read cover the whole lane, they
+ *    show all its leases. Otherwise the lane row points to the latest run; a lane without a lane row is read to its
+ *    end, and gets one when it is leased.
+ * 4. Lock without waiting, cut each lane at the first row that another transaction has locked, and write the lease.
+ * 5. Park messages that a dead letter blocks, under their lane's mutex. Delete the lane rows of long-empty lanes, since
+ *    every walk has to step over them.
  */
-export function leaseLanesFunction(names: AxisNames): string {
-  const expired = failureRecord({
-    attempt: 'x.attempts',
-    category: `'UNKNOWN'`,
-    code: `'LEASE_EXPIRED'`,
-    at: 'v_now',
-  })
+export function leaseLanesFunction(shared: Names, names: AxisNames): string {
   const parked = failureRecord({
     attempt: 'x.attempts',
     category: `'UNKNOWN'`,
@@ -52,7 +53,7 @@ export function leaseLanesFunction(names: AxisNames): string {
   const mutex = (lane: string): string =>
     `pg_try_advisory_xact_lock(${String(names.laneLockClass)}, hashtext(${lane}) & ${String(laneLockSlots - 1)})`
   const sequence = names.generation.replaceAll("'", "''")
-  return `create function ${names.fn('lease_lanes')}(
+  return `create or replace function ${names.fn('lease_lanes')}(
   p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision,
   p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[]
 ) returns table (${leasedColumns})
@@ -63,12 +64,16 @@ declare
   v_now timestamptz := clock_timestamp();
   v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
   v_unfiltered boolean := p_tenants is null and p_contracts is null;
+  v_trusted integer := ${trustedLosses};
+  v_gone text[];
   v_letters boolean;
   v_generation bigint;
   v_lanes text[];
   v_park text[];
   v_exhausted bigint[];
   v_suspects text[];
+  v_lost text[];
+  v_ended bigint := 0;
   v_empty text[];
   v_last text;
   v_walked integer;
@@ -80,15 +85,30 @@ begin
   ${isolationGuard}
   select p_policy <> 'skip' and exists (
     select 1 from ${names.dead} d where d.lane is not null and d.blocks) into v_letters;
+  v_gone := ${goneOwners(shared)};
   ${walkLanes(names)}
+  if v_lost is not null then
+    update ${names.queue} q set ${endLostLease}
+    where q.seq = any (array(
+      select q.seq from ${names.queue} q
+      where q.seq = any (array(
+          select r.seq from unnest(v_lost) u(lane) cross join lateral (
+            select q.seq from ${names.queue} q where ${rowsOfLane('u.lane', '0')}
+            order by q.lane, q.seq limit greatest(p_per_key, ${String(longestRun)})) r))
+        and ${isOver()}
+      order by q.seq for update skip locked));
+    get diagnostics v_ended = row_count;
+    -- This update gave the transaction its id, so it must not lease as well; see pending_xid below.
+    if v_ended > 0 then v_lanes := null; end if;
+  end if;
 
   select array_agg(u.lane order by u.n) into v_lanes from unnest(v_lanes) with ordinality u(lane, n)
   where ${mutex('u.lane')};
 
   if v_lanes is not null then
-    -- Rows are found again by their place in the table, which no plan can get wrong. One that changed has another place.
+    -- Rows are looked up again by ctid, for which there is no bad plan. A row that was updated meanwhile has a new ctid.
     return query with w as (
-      -- The position of the walk is from before the mutex: what was requeued since stands before it.
+      -- Read each lane again: the walk ran before the mutex, and a row requeued since then precedes its position.
       select u.n, u.lane, t.lane is not null as marked, t.run_from, t.run_to, t.generation, q.*,
         u.lane in (select b.lane from unnest(p_busy) b(lane)) as asked
       from unnest(v_lanes) with ordinality u(lane, n)
@@ -99,19 +119,19 @@ begin
           (array_agg(r.tried))[1] as tried, bool_or(r.held) as held, count(*) > p_per_key as partial
         from (
           select q.seq, q.ctid as tid, q.attempts > 0 as tried, coalesce(q.lease_expires_at > v_now, false) as held,
-            (q.due_at is null or q.due_at <= v_now) and q.lease_expires_at is null and not q.suspect
+            (q.due_at is null or q.due_at <= v_now) and q.lease_expires_at is null and q.losses <= v_trusted and not ${isExhausted()}
               and ${filterOf(names)} as ok
           from ${names.queue} q where ${rowsOfLane('u.lane', 'coalesce(t.safe_from, 0)')}
           order by q.lane, q.seq limit p_per_key + 1
         ) r
       ) q
-      -- In this snapshot a message that has failed for good is leased, or its letter is there.
+      -- Within this snapshot, a permanently failed message is either still leased or already a dead letter.
       where p_policy = 'skip' or not (select exists (select 1 from ${names.dead} d where d.lane is not null and d.blocks))
         or not exists (select 1 from ${names.dead} d where d.lane = u.lane and d.blocks ${rowByRow})
     ), pick as materialized (
       select w.n, w.lane, w.marked or w.partial or w.asked as marks, r.seq, r.tid
       from w cross join lateral unnest(w.seqs, w.tids) with ordinality r(seq, tid, place)
-      -- Behind one that has failed the others would only be given back when it does so again.
+      -- Lease a retried head alone: if it failed again, the rows behind it would have to be released.
       where r.place <= case when w.tried then 1 else p_per_key end and r.seq < coalesce(w.stop, r.seq + 1)
         and not case
           when w.held or w.stop = w.first then true
@@ -127,10 +147,10 @@ begin
     ), locked as materialized (
       select q.ctid as tid from ${names.queue} q
       where q.ctid = any (array(select pick.tid from pick))
-        and q.lease_expires_at is null and not q.suspect and (q.due_at is null or q.due_at <= v_now)
+        and q.lease_expires_at is null and q.losses <= v_trusted and (q.due_at is null or q.due_at <= v_now)
       for update skip locked
     ), cut as materialized (
-      -- Where rows that somebody else has took up the limit, others may wait in the lanes behind: the search goes on there.
+      -- If rows locked by others used up the limit, later lanes may have work: record where the search continues.
       select p.n, min(p.seq) as seq, case when (select count(*) from pick) = p_limit
         then set_config('litebus.filled_by', (select max(f.lane collate "C") from pick f), true) end
       from pick p where p.tid not in (select l.tid from locked l)
@@ -165,21 +185,15 @@ begin
     order by l.n, l.seq;
     if found then v_generation := currval('${sequence}'::regclass); end if;
   end if;
-  -- Parking comes last, and the sequence is asked by the statement that leases: the id of this transaction must be
-  -- younger than what that statement sees, see pending_xid.
+  -- Dead-lettering comes last, and the leasing statement calls nextval itself: the id of this transaction must be
+  -- assigned after the snapshot of that statement, see pending_xid.
   if v_exhausted is not null then
-    with x as (
-      delete from ${names.queue} q where q.seq = any (array(
-        select q.seq from ${names.queue} q where q.seq = any (v_exhausted)
-          and q.lease_expires_at <= v_now and q.attempts >= p_max_attempts
-        order by q.seq for update skip locked))
-      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-    ), i as (
-      insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-      select x.seq, v_now, x.attempts, true, x.lane, 'UNKNOWN', 'LEASE_EXPIRED',
-        coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', expired)}
-      from x
-    ) select count(*) into v_parked from x;
+    ${parkExhausted(
+      names,
+      `select q.seq from ${names.queue} q where q.seq = any (v_exhausted)
+          and q.lease_expires_at is null and ${isExhausted()}
+        order by q.seq for update skip locked`,
+    )}
   end if;
   if p_policy = 'park' and v_park is not null then
     select array_agg(u.lane) into v_park from unnest(v_park) u(lane) where ${mutex('u.lane')};
@@ -200,7 +214,7 @@ begin
     v_parked := v_parked + v_count;
   end if;
   if v_empty is not null then
-    -- Without its row a lane is read from below, so this may meet anything.
+    -- Deleting the row of a lane is always safe: the lane is then read from its start.
     delete from ${names.lane} t where t.lane = any (array(
       select t.lane from ${names.lane} t
       where t.lane = any (v_empty) and t.used_at < v_now - interval '${String(idleLaneMs)} milliseconds'
@@ -210,7 +224,7 @@ begin
   where ${hasLane} and q.due_at is not null and ${comesLater} order by q.due_at limit 1;
   o_metadata := json_build_object(
     'generation', v_generation, 'now', ${micros('v_now')}, 'nextDue', ${micros('v_next')},
-    'walked', v_walked, 'heads', v_heads, 'last', v_last, 'parked', v_parked,
+    'ended', v_ended, 'walked', v_walked, 'heads', v_heads, 'last', v_last, 'parked', v_parked,
     'suspects', v_suspects, 'filledBy', nullif(current_setting('litebus.filled_by', true), ''))::text;
   return next;
 end $litebus$`

@@ -1,7 +1,0 @@
-export { checkServerFunction } from './check-server.ts'
-export { leaseLanesFunction } from './lease-lanes.ts'
-export { leaseReadyFunction } from './lease-ready.ts'
-export { leaseSuspectFunction } from './lease-suspect.ts'
-export { renewFunction, replaceSettleFailed } from './settle.ts'
-export { sweepFunction } from './sweep.ts'
-export { lossColumns, migrationColumns, ownerTable, redriveTable } from './tables.ts'
