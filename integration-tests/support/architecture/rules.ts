@@ -49,7 +49,10 @@ export const architectureRules: ArchitectureRules = {
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
     composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle'),
-    lifecycle: { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:process'] },
+    lifecycle: {
+      mayDependOn: ['contracts'],
+      builtins: [...pureBuiltins, 'node:diagnostics_channel', 'node:process'],
+    },
     'storage-adapter': adapter,
     'transport-adapter': adapter,
     'telemetry-adapter': adapter,

@@ -4,6 +4,7 @@ import {
   optional,
   optionFaults,
   rangeFaults,
+  readOptions,
   required,
   resolveOptions,
   type OptionShape,
@@ -36,8 +37,35 @@ export interface HostedPart {
    * @defaultValue an even share
    */
   readonly stopBudgetMs?: number
+  /**
+   * Fraction of the unreserved shutdown time that this part may use when its turn comes, from 0 to 1.
+   * @defaultValue an even share
+   */
+  readonly stopShare?: number
   /** Health check: resolves if the part can do its work, with `'degraded'` if it needs attention. */
   readonly probe?: () => unknown
+}
+
+/** Options of {@link Host.run}. */
+export interface RunOptions {
+  /** Signals that begin the stop. @defaultValue SIGTERM and SIGINT */
+  readonly signals?: readonly NodeJS.Signals[]
+  /**
+   * Runs after a signal, while all parts still work: close your HTTP server here. It may use half of the shutdown
+   * budget; after that the parts are stopped anyway.
+   */
+  readonly beforeStop?: () => unknown
+}
+
+const runShape: OptionShape<RunOptions> = { signals: 'list?', beforeStop: 'function?' }
+
+/**
+ * Reads the argument of `run`.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function readRunOptions(given: readonly NodeJS.Signals[] | RunOptions): RunOptions {
+  return Symbol.iterator in given ? { signals: given } : readOptions('run', given, { shape: runShape })
 }
 
 /** Options of {@link createHost}. */
@@ -54,8 +82,9 @@ export interface HostOptions {
   readonly probeTimeoutMs?: number
   /**
    * How long the process may keep running after `run` has stopped the parts or failed to start them, in milliseconds.
-   * It then exits with its exit code, so that a leaked socket or timer cannot keep it alive. A shutdown after a signal
-   * takes at most this plus `shutdownBudgetMs`. `false` leaves exiting to the application.
+   * It then exits with its exit code, so that a leaked socket or timer cannot keep it alive. The time counts from the
+   * last response to an HTTP request in progress. A shutdown after a signal takes at most
+   * this plus `shutdownBudgetMs`. `false` leaves exiting to the application.
    * @defaultValue 1000
    */
   readonly exitAfterMs?: number | false
@@ -85,6 +114,11 @@ const partShape: OptionShape<HostedPart> = {
     (checks, option, budgetMs: number, { name }: HostedPart) => {
       checks.duration(`${option} of ${name}`, budgetMs)
     },
+  ),
+  stopShare: optional.where(
+    optional.any(undefined),
+    (share: number) => share >= 0 && share <= 1,
+    'to be from 0 to 1',
   ),
   probe: 'function?',
 }

@@ -1,9 +1,17 @@
 import { InvalidOperationError } from '@litebus/core'
 import { errorFields, errorType } from '@litebus/core/adapter'
-import { resolveHostOptions, type HostedPart, type HostOptions, type StopBudget } from './host-options.ts'
+import { withTimeoutOr } from '@litebus/core/internal'
+import {
+  readRunOptions,
+  resolveHostOptions,
+  type HostedPart,
+  type HostOptions,
+  type RunOptions,
+  type StopBudget,
+} from './host-options.ts'
 import { endProcess } from './end-process.ts'
 import { stopShareMs } from './stop-share.ts'
-import { within } from './within.ts'
+import { countOpenRequests } from './http-requests.ts'
 
 /** How one part stopped. */
 export interface PartReport {
@@ -61,9 +69,9 @@ export interface Host extends AsyncDisposable {
   /**
    * Starts, waits for one of the signals (also during the start), and stops. A second signal does not change the
    * deadline. The exit code is 1 if a part failed or left unfinished work. If the process is still alive `exitAfterMs`
-   * later, it is forced to exit.
+   * after the stop and the last response to an open HTTP request, it is forced to exit.
    */
-  run(signals?: readonly NodeJS.Signals[]): Promise<ShutdownReport>
+  run(options?: readonly NodeJS.Signals[] | RunOptions): Promise<ShutdownReport>
 }
 
 /**
@@ -126,7 +134,11 @@ export function createHost(given: HostOptions): Host {
     const startedAt = clock.monotonic()
     const budgetMs = stopShareMs(part, { leftMs: Math.max(0, deadline - startedAt), after })
     const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
-    const result = await within(clock, budgetMs, () => stopStarted(part, budget))
+    const result = await withTimeoutOr(
+      resultOf(() => stopStarted(part, budget)),
+      { clock, limitMs: budgetMs },
+      late,
+    )
     const base = { name: part.name, elapsedMs: clock.monotonic() - startedAt }
     if (result.status === 'done') {
       return { ...base, status: 'stopped', ...(result.value === undefined ? {} : { report: result.value }) }
@@ -170,7 +182,11 @@ export function createHost(given: HostOptions): Host {
           .filter((part) => part.probe !== undefined)
           .map(async (part) => {
             const { name } = part
-            const result = await within(clock, options.probeTimeoutMs, () => part.probe?.())
+            const result = await withTimeoutOr(
+              resultOf(() => part.probe?.()),
+              { clock, limitMs: options.probeTimeoutMs },
+              late,
+            )
             if (result.status === 'done')
               return {
                 name,
@@ -188,9 +204,15 @@ export function createHost(given: HostOptions): Host {
       const canWork = isRunning && probed.every(({ status }) => status === 'up')
       return { status: canWork ? 'up' : 'down', parts: probed }
     },
-    async run(signals = ['SIGTERM', 'SIGINT']) {
+    async run(argument = {}) {
+      const { signals = ['SIGTERM', 'SIGINT'], beforeStop } = readRunOptions(argument)
+      const requests = countOpenRequests()
       const { promise, resolve } = Promise.withResolvers<undefined>()
       const onSignal = (): void => {
+        if (stopped !== undefined)
+          logger.warn('the stop is in progress and waits for running work', {
+            budgetMs: options.shutdownBudgetMs,
+          })
         resolve(undefined)
       }
       for (const signal of signals) process.on(signal, onSignal)
@@ -200,14 +222,23 @@ export function createHost(given: HostOptions): Host {
         const cause = await Promise.race([running.then(() => 'started'), promise.then(() => 'signal')])
         running.catch(() => undefined)
         if (cause === 'started') await promise
+        if (beforeStop !== undefined)
+          started.push({
+            name: 'beforeStop',
+            stop: async () => {
+              await beforeStop()
+            },
+            stopShare: 0.5,
+          })
         const report = await stopOnce()
         const succeeded = report.outcome === 'graceful' || report.outcome === 'forced'
-        endProcess(succeeded, options)
+        endProcess(succeeded, { ...options, requests, leftMs: options.shutdownBudgetMs - report.elapsedMs })
         return report
       } catch (error) {
-        endProcess(false, options)
+        endProcess(false, { ...options, requests, leftMs: 0 })
         throw error
       } finally {
+        requests.close()
         for (const signal of signals) process.off(signal, onSignal)
       }
     },
@@ -216,6 +247,16 @@ export function createHost(given: HostOptions): Host {
     },
   }
   return host
+}
+
+const late = { status: 'late' } as const
+
+async function resultOf(work: () => unknown) {
+  try {
+    return { status: 'done', value: await work() } as const
+  } catch (error) {
+    return { status: 'failed', error } as const
+  }
 }
 
 /** Turns a synchronous throw into a rejection. */

@@ -27,6 +27,30 @@ describe('run', () => {
     expect(process.listenerCount(signal)).toBe(before)
   })
 
+  it('forces the exit only after open HTTP requests are answered', async () => {
+    const child = spawn(process.execPath, [
+      ...onSources,
+      fileURLToPath(new URL('http-program.ts', import.meta.url)),
+    ])
+    const exited = once(child, 'exit')
+    const response = await fetch(`http://127.0.0.1:${String(await once(child.stdout, 'data'))}`)
+    expect(await response.text()).toBe('answered')
+    expect(await exited).toEqual([0, null])
+  })
+
+  it('stops the parts although beforeStop hangs', async () => {
+    const { clock, events, host, part } = bench()
+    const running = host([part('a')]).run({ signals: [signal], beforeStop: forever })
+    await clock.advance(1)
+    process.emit(signal, signal)
+    await clock.advance(25_000)
+    expect((await running).parts).toMatchObject([
+      { name: 'beforeStop', status: 'late' },
+      { status: 'stopped' },
+    ])
+    expect(events).toEqual(['start a', 'stop a'])
+  })
+
   it('ignores a second signal and keeps the deadline', async () => {
     const { clock, events, host, part } = bench()
     const running = host([part('a', { stop: () => sleep(clock, 500) })]).run([signal])
