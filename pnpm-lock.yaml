@@ -383,6 +383,9 @@ importers:
       typescript-7:
         specifier: npm:typescript@7.0.2
         version: typescript@7.0.2
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   packages/bus:
     dependencies:

@@ -1,8 +1,16 @@
-import { type MessageContract, type TransactionalWriteOptions } from '@litebus/core'
-import { definedOptions, isolateLogger, toCaller } from '@litebus/core/adapter'
-import { createHost, type Host, type HostedPart, type StopBudget } from '@litebus/host'
+import {
+  isLiteBusError,
+  StoreUnavailableError,
+  type AnyMessageHandler,
+  type ContractWithInput,
+  type Payload,
+  type MessageContract,
+  type TransactionalWriteOptions,
+} from '@litebus/core'
+import { createHandlerRegistry, definedOptions, isolateLogger, toCaller } from '@litebus/core/adapter'
+import { createHost, type Host, type HostedPart, type HostOptions, type StopBudget } from '@litebus/host'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
-import { createIngress } from '@litebus/ingress'
+import { createIngress, type Ingress } from '@litebus/ingress'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
 import {
   partDefaults,
@@ -12,9 +20,10 @@ import {
   type ResolvedBusOptions,
 } from './bus-options.ts'
 import { createSchemaPart } from './schema-part.ts'
+import { createServicePart } from './service-part.ts'
 
-/** Stop budget shared by the parts that have no `graceMs` of their own. */
-const sharedStopMs = 25_000
+/** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */
+const stopShares = { worker: 0.85, relay: 0.6 } as const
 /** Additional time for releasing the messages of aborted handlers. */
 const releaseMs = 2000
 
@@ -29,11 +38,16 @@ export interface SendReceipt {
 /** Sends and handles messages, and starts and stops all the components needed for that. */
 export interface Bus<TTransaction> extends Host {
   /** Stores a message in your transaction, or in one of its own; it is delivered to a handler after the commit. */
-  send<T>(
-    contract: MessageContract<T>,
-    message: T,
+  send<T, TInput = T>(
+    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
+  /**
+   * Stops receiving and lets running handlers finish, while `send` and publishing continue until `stop`. For frameworks
+   * that close the dependencies of handlers before the HTTP server, as NestJS does.
+   */
+  stopHandlers(): Promise<void>
 }
 
 /**
@@ -44,12 +58,35 @@ export interface Bus<TTransaction> extends Host {
  */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TTransaction> {
   const options = readBusOptions(given)
-  const { clock, logger } = options
-  const parts = partsOf(options)
-  const shutdownBudgetMs = parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, sharedStopMs)
-  const host = createHost({ parts, shutdownBudgetMs, clock, logger })
+  const { clock, logger, exitAfterMs } = options
+  const storageState = { isClosed: false }
+  const handling = handlingParts(options)
+  const parts = [...connectionParts(options, storageState), ...relayOf(options), ...handling]
+  const shutdownBudgetMs = parts.reduce(
+    (sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs,
+    options.shutdownBudgetMs,
+  )
+  const host = createHost(
+    definedOptions<HostOptions>({ parts, shutdownBudgetMs, exitAfterMs, clock, logger }),
+  )
   const send = createSend(options)
-  return { ...host, send: (contract, message, write) => toCaller(send(contract, message, write)) }
+  const explain = (cause: unknown): never => {
+    if (!storageState.isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
+    throw new StoreUnavailableError(
+      'expected a running bus, found it stopped and its storage closed; close the HTTP server first, as in run({ beforeStop })',
+      { cause },
+    )
+  }
+  return {
+    ...host,
+    send: (contract, message, write) => toCaller(send(contract, message, write).catch(explain)),
+    async stopHandlers() {
+      const budgetMs = options.shutdownBudgetMs * stopShares.worker
+      const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
+      // Both parts keep their result, which `stop` reports.
+      await Promise.allSettled(handling.map((part) => Promise.resolve(part.stop?.(budget))))
+    },
+  }
 }
 
 /** Options passed to every part. */
@@ -61,7 +98,13 @@ function commonOf<TTransaction>({ clock, logger, telemetry }: BusOptions<TTransa
   })
 }
 
-function createSend<TTransaction>(options: ResolvedBusOptions<TTransaction>): Bus<TTransaction>['send'] {
+type Send<TTransaction> = (
+  contract: MessageContract<unknown>,
+  message: unknown,
+  options?: TransactionalWriteOptions<TTransaction>,
+) => Promise<SendReceipt>
+
+function createSend<TTransaction>(options: ResolvedBusOptions<TTransaction>): Send<TTransaction> {
   const { storage, transport, handlers, sends, requireTransaction, strictPayloads } = options
   const writer = { requireTransaction, strictPayloads, ...sizeLimitOf(options), ...writerOf(options) }
   if (transport === undefined) {
@@ -79,21 +122,38 @@ function createSend<TTransaction>(options: ResolvedBusOptions<TTransaction>): Bu
   }
 }
 
-/** The parts in start order: dependencies first. */
-function partsOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
+/** The parts that the others depend on, in start order. */
+function connectionParts<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  storageState: { isClosed: boolean },
+): readonly HostedPart[] {
   const { storage, transport, migrate, clock, logger } = options
-  const parts: HostedPart[] = [
-    { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.(), probe: () => probeStorage(storage) },
-  ]
+  const closeStorage = (): unknown => {
+    storageState.isClosed = true
+    return storage[Symbol.asyncDispose]?.()
+  }
+  const parts: HostedPart[] = [{ name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) }]
   if (migrate && storage.schema !== undefined) {
     parts.push({
       name: 'schema',
       ...createSchemaPart(storage.schema, { clock, logger: isolateLogger(logger) }),
     })
   }
+  if (storage.instances !== undefined)
+    parts.push(
+      createServicePart(storage.instances, profileOf(options), { clock, logger: isolateLogger(logger) }),
+    )
   if (transport !== undefined)
     parts.push({ name: 'transport', stop: () => transport.close(), probe: () => transport.probe() })
-  return [...parts, ...relayOf(options), ...workerOf(options)]
+  return parts
+}
+
+function profileOf<TTransaction>({ transport, source, handlers, sends }: ResolvedBusOptions<TTransaction>) {
+  return {
+    sources: source === undefined ? [] : [transport?.readerOf?.(source) ?? source],
+    handles: handlers.map(({ contract }) => contract.name),
+    sends: sends.map(({ name }) => name),
+  }
 }
 
 /** Without notifications work is still found, by polling. */
@@ -114,7 +174,7 @@ function partFor(
 
 /** A processor with a `graceMs` keeps it and its `abortWaitMs`, instead of the share that the host would give it. */
 function processorPart(
-  name: string,
+  name: keyof typeof stopShares,
   processor: Parameters<typeof partFor>[1],
   {
     graceMs,
@@ -122,7 +182,7 @@ function processorPart(
   }: { readonly graceMs?: number; readonly abortWaitMs?: number } = {},
 ): HostedPart {
   const part = partFor(name, processor)
-  if (graceMs === undefined) return part
+  if (graceMs === undefined) return { ...part, stopShare: stopShares[name] }
   return {
     ...part,
     stopBudgetMs: graceMs + abortWaitMs + releaseMs,
@@ -144,33 +204,58 @@ function relayOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): reado
   return [processorPart('relay', relay, more)]
 }
 
-function workerOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, transport, source, handlers, onError, worker: more } = options
+/** The worker and, if there is a source, the ingress. */
+function handlingParts<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
+  const { storage, handlers, onError, worker: more } = options
   if (handlers.length === 0) return []
+  // Report faults of the handlers before their contracts are read.
+  createHandlerRegistry(handlers)
+  const ignore = options.ingress?.ignore ?? options.ignore ?? []
+  const ingress = ingressOf({ ...options, ignore })
+  const builtIn: readonly AnyMessageHandler[] =
+    ingress?.unreadableHandler === undefined ? [] : [ingress.unreadableHandler]
   const worker = createInboxProcessor({
     retention: partDefaults.retention,
+    unknownContractWaitMs: partDefaults.unknownContractWaitMs,
+    ignore,
     ...commonOf(options),
     ...(onError === undefined ? {} : { onError }),
     ...more,
+    ...(more?.contracts === undefined
+      ? {}
+      : { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }),
     store: storage.inbox,
-    handlers,
+    handlers: [...handlers, ...builtIn],
   })
-  const parts = [processorPart('worker', worker, more)]
-  if (transport === undefined || source === undefined) return parts
+  return [
+    processorPart('worker', worker, more),
+    ...(ingress === undefined ? [] : [partFor('ingress', ingress)]),
+  ]
+}
+
+function ingressOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): Ingress | undefined {
+  const { storage, transport, source, handlers, ignore = [], ingress: more } = options
+  if (transport === undefined || source === undefined) return undefined
   const contracts = handlers.map(({ contract }) => contract)
-  const ingress = createIngress({
+  return createIngress({
     // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
     identity: 'message',
     probe: () => storage.inbox.probe(),
     ...commonOf(options),
     ...sizeLimitOf(options),
-    ...options.ingress,
+    ...more,
+    storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
+    ignore,
     transport,
     source,
     contracts,
-    inbox: createInbox({ store: storage.inbox, contracts, ...writerOf(options) }),
+    inbox: createInbox({
+      store: storage.inbox,
+      contracts,
+      allowUnknownContracts: true,
+      ...writerOf(options),
+    }),
   })
-  return [...parts, partFor('ingress', ingress)]
 }
 
 function sizeLimitOf<TTransaction>({ maxMessageBytes }: BusOptions<TTransaction>) {

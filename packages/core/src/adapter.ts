@@ -283,3 +283,4 @@ export {
 export { recordedPublisher, type RecordedPublisherOptions } from './publishing/recorded-publisher.ts'
 export { unpatched } from './telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './telemetry/unrecorded.ts'
+export { type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'

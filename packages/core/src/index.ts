@@ -6,7 +6,15 @@ import './node-version.ts'
 
 export { jsonSerializer } from './contracts/json-serializer.ts'
 export { defineContract } from './contracts/define-contract.ts'
-export { type Upcaster, type PayloadSerializer, type MessageContract } from './contracts/message-contract.ts'
+export {
+  type Upcaster,
+  type PayloadSerializer,
+  type MessageContract,
+  type ContractWithInput,
+  type Payload,
+  type ReadonlyDeep,
+} from './contracts/message-contract.ts'
+export { type IgnoredContracts } from './contracts/ignored-contracts.ts'
 export { type LiteBusErrorCode } from './errors/error-code.ts'
 export {
   ArgumentError,

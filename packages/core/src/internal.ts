@@ -6,3 +6,7 @@ import './node-version.ts'
 
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'
+export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'
+export { reasonOfResult } from './handlers/handler-result.ts'
+export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
+export { isTombstone } from './foreign/tombstone.ts'

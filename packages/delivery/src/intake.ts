@@ -46,7 +46,7 @@ export interface Intake {
   pause(reason: PauseReason): void
   /** Clears a pause reason; intake resumes when none is left. */
   resume(reason: PauseReason): void
-  /** Cancels the subscription and subscribes again when `until` has resolved. */
+  /** Cancels the subscription and subscribes again when `until` has resolved. Before `start`, defers the first subscription. */
   suspend(until: (signal: AbortSignal) => Promise<void>): void
   /** Stops permanently; see `Subscription.stop` of the transport. */
   stop(budgetMs: number): Promise<StopReport>
@@ -200,7 +200,7 @@ export function createIntake(options: IntakeOptions): Intake {
   }
   const keepSubscribed = async (first: Subscribed | undefined): Promise<void> => {
     let subscribed = first
-    if (subscribed === undefined) await beforeRestart()
+    if (subscribed === undefined && conditions.size === 0) await beforeRestart()
     while (!stopping.signal.aborted) {
       try {
         if (subscribed === undefined) await untilMaySubscribe()
@@ -217,6 +217,11 @@ export function createIntake(options: IntakeOptions): Intake {
     }
   }
   const start = async (): Promise<void> => {
+    if (conditions.size > 0) {
+      void reportMissingBroker(options, stopping.signal)
+      running = keepSubscribed(undefined)
+      return
+    }
     let first: Subscribed | undefined
     const answered = new AbortController()
     const slow = clock.schedule(probeAfterMs, () => {

@@ -2,7 +2,6 @@ import type { Clock, FailureClassifier, HandlerResult, Logger, MessageStore } fr
 import {
   classifyFailure,
   createBoundedLines,
-  deploymentDelayMs,
   errorFields,
   failureOfResult,
   isContractUnknownHere,
@@ -13,10 +12,12 @@ import {
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
+import { reasonOfResult } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
+import type { UnknownContractPolicy } from './unknown-contracts.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
 export interface HandlerDispatcherOptions<TTransaction> {
@@ -24,9 +25,11 @@ export interface HandlerDispatcherOptions<TTransaction> {
   readonly registry: HandlerRegistry<TTransaction>
   /** Store whose transactions complete messages. */
   readonly store: Pick<MessageStore<TTransaction>, 'completeIn' | 'completeInTransaction'>
-  /** Used to compute a message's age. */
+  /** Decides on messages without a handler. */
+  readonly onUnknownContract: UnknownContractPolicy
+  /** Time source. */
   readonly clock: Clock
-  /** Logs messages that are skipped because their contract is unknown or no transaction is available. */
+  /** Logs messages that are skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
   /** Logs errors that occur after a handler has called `completeIn`. */
   readonly logger: Logger
@@ -42,6 +45,7 @@ export function createHandlerDispatcher<TTransaction>({
   givenUp,
   logger,
   classifier,
+  onUnknownContract,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
   const lines = createBoundedLines({ clock })
   /** Report it explicitly: leasing still works while other handlers hold the connections, so nothing else would show it. */
@@ -106,22 +110,10 @@ export function createHandlerDispatcher<TTransaction>({
     return outcome
   }
   /** The outcome of a decoding failure, which may be transient if the schema calls a service. */
-  const unreadable = (error: unknown): DispatchOutcome => ({
-    kind: 'failed',
-    failure: classifyFailure(error, classifier),
-    error,
-  })
-  const giveBack = ({ message }: LeasedEnvelope): DispatchOutcome => {
-    givenUp.report({
-      as: 'skipped',
-      messageId: message.id,
-      place: 'inbox',
-      category: 'CONFIGURATION',
-      code: 'CONTRACT_NOT_REGISTERED',
-      fields: { contractName: message.contractName, contractVersion: message.contractVersion },
-    })
-    return { kind: 'unavailable', delayMs: deploymentDelayMs(message.createdAt, clock.now()) }
-  }
+  const undecodable = ({ message }: LeasedEnvelope, error: unknown): DispatchOutcome =>
+    isContractUnknownHere(error)
+      ? onUnknownContract(message, error)
+      : { kind: 'failed', failure: classifyFailure(error, classifier), error }
   return {
     dispatch(envelope, context) {
       const { contractName, contractVersion, text } = envelope.message
@@ -130,10 +122,13 @@ export function createHandlerDispatcher<TTransaction>({
       try {
         decoded = registry.contracts.decodeNow(contractName, contractVersion, body)
       } catch (error) {
-        return isContractUnknownHere(error) ? giveBack(envelope) : unreadable(error)
+        return undecodable(envelope, error)
       }
       return decoded instanceof Promise
-        ? decoded.then((message) => handle(message, envelope, context), unreadable)
+        ? decoded.then(
+            (message) => handle(message, envelope, context),
+            (error: unknown) => undecodable(envelope, error),
+          )
         : handle(decoded, envelope, context)
     },
     close() {
@@ -156,7 +151,9 @@ interface HandlerCall<TTransaction> {
 
 function outcomeOf(result: HandlerResult): DispatchOutcome {
   const failed = failureOfResult(result)
-  return failed === undefined ? { kind: 'succeeded' } : { kind: 'failed', ...failed }
+  return failed === undefined
+    ? { kind: 'succeeded' }
+    : { kind: 'failed', ...failed, error: reasonOfResult(result) }
 }
 
 function contextOf<TTransaction>(

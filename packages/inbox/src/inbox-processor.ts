@@ -1,15 +1,17 @@
-import { OptionsError, type AnyMessageHandler, type MessageStore } from '@litebus/core'
+import { OptionsError, type AnyMessageHandler, type IgnoredContracts, type MessageStore } from '@litebus/core'
 import {
   createGivenUpLog,
   createHandlerRegistry,
   isolateLogger,
   isolateTelemetry,
+  optional,
   rangeFaults,
   readOptions,
   storeRule,
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { ignoredNames, ignoreRule } from '@litebus/core/internal'
 import {
   createProcessor,
   processorStoreRule,
@@ -19,6 +21,7 @@ import {
 } from '@litebus/processing'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
+import { createUnknownContractPolicy } from './unknown-contracts.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
@@ -26,11 +29,25 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly store: MessageStore<TTransaction>
   /** Handlers, one per contract and version. */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
+  /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
+  readonly ignore?: IgnoredContracts
+  /**
+   * How long a message whose contract or version has no handler waits for an instance that has one, in milliseconds
+   * since it was stored. It then becomes a dead letter.
+   * @defaultValue `Infinity`; 24 hours in a bus
+   */
+  readonly unknownContractWaitMs?: number
+}
+
+const ownRules = {
+  store: storeRule('inbox', processorStoreRule),
+  ignore: ignoreRule,
+  unknownContractWaitMs: optional.duration(Number.POSITIVE_INFINITY, { or: Number.POSITIVE_INFINITY }),
 }
 
 const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...processorTuningShape,
-  store: storeRule('inbox', processorStoreRule),
+  ...ownRules,
   handlers: 'list',
 }
 
@@ -40,9 +57,14 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
  * @throws OptionsError when the store is not an inbox, or handlers or options are not valid.
  */
 export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<TTransaction>): Processor {
-  const { handlers, ...options } = readOptions('inbox processor', given, { shape })
+  const {
+    handlers,
+    ignore = [],
+    unknownContractWaitMs = Number.POSITIVE_INFINITY,
+    ...options
+  } = readOptions('inbox processor', given, { shape })
   // The processor checks the ranges of its own options.
-  const faults = rangeFaults('', options, { store: shape.store })
+  const faults = rangeFaults('', { store: options.store, ignore, unknownContractWaitMs }, ownRules)
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
   const registry = createHandlerRegistry(handlers)
   const handled = new Set(handlers.map(({ contract }) => contract.name))
@@ -61,7 +83,25 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     clock,
   })
   const { classifier, store } = options
-  const dispatcher = createHandlerDispatcher({ registry, store, clock, givenUp, logger, classifier })
+  const onUnknownContract = createUnknownContractPolicy({
+    isIgnored: ignoredNames(
+      ignore,
+      handlers.map(({ contract }) => contract),
+    ),
+    waitMs: unknownContractWaitMs,
+    clock,
+    givenUp,
+    telemetry: isolateTelemetry(telemetry),
+  })
+  const dispatcher = createHandlerDispatcher({
+    registry,
+    store,
+    clock,
+    givenUp,
+    logger,
+    classifier,
+    onUnknownContract,
+  })
   return createProcessor({
     ...options,
     dispatcher: recordedDispatcher(dispatcher, isolateTelemetry(telemetry)),

@@ -20,9 +20,10 @@ export function createInbox<TTransaction>(options: InboxOptions<TTransaction>): 
   const writer = createMessageWriter('inbox', options)
   const inbox: Inbox<TTransaction> = {
     contracts: Object.freeze(options.contracts.map(({ name, version }) => Object.freeze({ name, version }))),
+    allowsUnknownContracts: options.allowUnknownContracts === true,
     requiresTransaction: options.requireTransaction === true,
     accept: (contract, message, write) =>
-      toCaller(writer.writeOne(contract, message, write).then(inboxReceipt)),
+      toCaller(writer.writeOne<unknown>(contract, message, write).then(inboxReceipt)),
     acceptBatch: (items, batch) =>
       toCaller(writer.write(items, batch).then((results) => results.map(inboxReceipt))),
   }

@@ -207,6 +207,7 @@ describe('the signal of a handler', () => {
     if (envelope?.message.id !== id) throw new Error('expected the message')
     const never = new AbortController().signal
     await createHandlerDispatcher({
+      onUnknownContract: () => ({ kind: 'unavailable', delayMs: 0 }),
       registry,
       store: storage.inbox,
       clock,

@@ -10,7 +10,7 @@ const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 describe('the options of a write', () => {
   it.each([
     ['an undefined transaction', { transaction: undefined }, 'expected transaction to have a value'],
-    ['an undefined ordering key', { orderingKey: undefined }, 'expected orderingKey to have a value'],
+    ['an undefined idempotency key', { idempotency: undefined }, 'expected idempotency to have a value'],
     ['a misspelt transaction', { transation: {} }, 'expected no write option transation'],
     ['a transaction in place of the options', { isOpen: true }, 'expected no write option isOpen'],
   ])('refuse %s, and nothing is written', async (_what, options, fault) => {

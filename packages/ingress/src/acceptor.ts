@@ -5,7 +5,8 @@ import {
   type InboxReceipt,
   type WriteItem,
 } from '@litebus/core'
-import { inTime, type Timer } from '@litebus/core/adapter'
+import type { Timer } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { withoutOwnKey } from './row-names.ts'
 
@@ -57,7 +58,8 @@ export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Ent
     : { accept: single, flush: () => undefined }
 }
 
-async function acceptOne(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {
+/** Writes one mapped delivery to the inbox. */
+export async function acceptOne(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {
   try {
     return await inbox.accept(item.contract, item.message, item.options)
   } catch (error) {
@@ -77,7 +79,7 @@ function acceptInTime<T>(
     new StoreUnavailableError(
       `expected the inbox to accept within ${String(limitMs)} ms, found it still busy`,
     )
-  return inTime(work, { clock, limitMs, onLate })
+  return withTimeout(work, { clock, limitMs, onLate })
 }
 
 async function acceptAll(

@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@litebus/core'
-import { absenceOf, errorFields, sleep, untilAborted, within } from '@litebus/core/adapter'
+import { absenceOf, errorFields, sleep } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import type { Intake } from '@litebus/delivery'
 import type { IngressBacklogOptions } from './ingress-options.ts'
 
@@ -28,8 +29,7 @@ export async function watchBacklog(
   { high, low, pendingCount, intervalMs }: Required<IngressBacklogOptions>,
   { intake, stopping, inbox, source, logger, clock, probe, executionBudgetMs }: BacklogWatch,
 ): Promise<void> {
-  const inTime = <T>(answer: Promise<T>): Promise<T> =>
-    untilAborted(within(clock, executionBudgetMs, answer), stopping)
+  const timeout = { clock, limitMs: executionBudgetMs, signal: stopping }
   const absence = absenceOf(inbox, { logger, clock })
   let isTold = false
   const tell = (error: unknown): void => {
@@ -39,8 +39,8 @@ export async function watchBacklog(
   }
   while (!stopping.aborted) {
     try {
-      if (probe !== undefined) await inTime(probe())
-      const pending = await inTime(pendingCount())
+      if (probe !== undefined) await withTimeout(probe(), timeout)
+      const pending = await withTimeout(pendingCount(), timeout)
       isTold = false
       if (pending > high) intake.pause('backlog')
       else if (pending < low || pending === 0) intake.resume('backlog')

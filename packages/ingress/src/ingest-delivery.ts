@@ -1,4 +1,5 @@
 import {
+  isOversize,
   settleDelivery,
   type DeploymentWait,
   type QueueEnd,
@@ -11,16 +12,18 @@ import {
   backoffDelayMs,
   classifyFailure,
   IngressAckPolicy,
-  inTime,
   isNewerVersion,
+  transportInstruments,
   type BoundedLines,
   type Delivery,
 } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './acceptor.ts'
 import type { Discarder } from './discard.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
-import type { MapDelivery } from './map-delivery.ts'
+import { authorize, unreadableContract, type MapDelivery, type Mapped } from './map-delivery.ts'
 import type { RequeueLog } from './requeue-log.ts'
+import { unreadableItem } from './unreadable.ts'
 
 /** Dependencies for ingesting one delivery. */
 export interface IngestContext {
@@ -88,10 +91,16 @@ interface Arrival {
   readonly givenUp: AbortSignal
 }
 
-function acceptFirst(arrival: Arrival, item: WriteItem, context: IngestContext): Promise<SettlementTerminal> {
+function acceptFirst(arrival: Arrival, item: Mapped, context: IngestContext): Promise<SettlementTerminal> {
+  if (item === 'ignored') return ignore(arrival.delivery, context)
   return new Promise((resolve) => {
     context.acceptor.accept(new FirstAttempt(arrival, item, resolve, context))
   })
+}
+
+function ignore(delivery: Delivery, { options, budget }: IngestContext): Promise<SettlementTerminal> {
+  options.telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': options.source })
+  return settleDelivery(delivery, { act: 'accept' }, budget)
 }
 
 /** A class, like all per-delivery state: V8 may allocate an object literal in the old generation. */
@@ -136,7 +145,8 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
   const { delivery, takenAtMs, givenUp } = held
   const { options, outage, stopping, budget } = context
   const heldUntil = takenAtMs + options.holdLimitMs
-  let { item, error } = held
+  let item: Mapped | undefined = held.item
+  let { error } = held
   let unavailable = false
   for (let attempt = 1; ; attempt++) {
     const failure = IngressAckPolicy.unwrapException(error)
@@ -164,6 +174,7 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
       error = again
       continue
     }
+    if (item === 'ignored') return ignore(delivery, context)
     const answer = await acceptHeld(delivery, item, context)
     if ('ended' in answer) return answer.ended
     error = answer.failed
@@ -195,25 +206,49 @@ function isAborted(signal: AbortSignal): boolean {
 }
 
 /** Callbacks and schemas are application code: a hung call must not hold a delivery forever. */
-function mappedInTime(
-  mapping: Promise<WriteItem>,
+function mappedInTime<T>(
+  mapping: Promise<T>,
   { clock, executionBudgetMs: limitMs }: ResolvedIngressOptions,
-): Promise<WriteItem> {
+): Promise<T> {
   const onLate = (): Error =>
     new DOMException(`expected a delivery to be mapped within ${String(limitMs)} ms`, 'TimeoutError')
-  return inTime(mapping, { clock, limitMs, onLate })
+  return withTimeout(mapping, { clock, limitMs, onLate })
 }
 
-/** Requeue or discard; see the ack policy. */
-function byPolicy(
-  { delivery, takenAtMs, givenUp }: Held,
-  error: unknown,
-  context: IngestContext,
-): Promise<SettlementTerminal> {
+/** Requeues or discards as the ack policy says; with `storeEverything`, stores instead of discarding. */
+function byPolicy(held: Held, error: unknown, context: IngestContext): Promise<SettlementTerminal> {
+  const { delivery, takenAtMs, givenUp } = held
   if (isNewerVersion(error)) return context.deployment.wait(delivery, { takenAtMs, givenUp })
-  return IngressAckPolicy.shouldRequeue(error, context.options.requeueOnFailure)
-    ? requeue(delivery, error, context)
+  const isKept = held.item?.contract === unreadableContract
+  if (isKept || IngressAckPolicy.shouldRequeue(error, context.options.requeueOnFailure))
+    return requeue(delivery, error, context)
+  return belongsInInbox(delivery, error, context.options)
+    ? keepUnreadable({ delivery, takenAtMs, givenUp }, context)
     : context.discarder.discard(delivery, error, takenAtMs)
+}
+
+/** An oversized body goes to the broker's dead-letter queue if there is one, so that the limit protects the store. */
+function belongsInInbox({ message }: Delivery, error: unknown, options: ResolvedIngressOptions): boolean {
+  if (!options.storeEverything) return false
+  if (isLiteBusError(error) && error.deliveryFault?.part === 'authorization') return false
+  return (
+    !isOversize(message, options.maxMessageBytes) ||
+    !options.transport.capabilitiesOf(options.source).nativeDeadLetter
+  )
+}
+
+async function keepUnreadable(arrival: Arrival, context: IngestContext): Promise<SettlementTerminal> {
+  const { delivery, takenAtMs } = arrival
+  const { options } = context
+  try {
+    // Mapping may have failed before the delivery was authorized.
+    await mappedInTime(authorize(delivery, options), options)
+  } catch (error) {
+    return IngressAckPolicy.shouldRequeue(error, true)
+      ? requeue(delivery, error, context)
+      : context.discarder.discard(delivery, error, takenAtMs)
+  }
+  return acceptFirst(arrival, unreadableItem(delivery, options), context)
 }
 
 function requeue(

@@ -3,6 +3,7 @@ import {
   type BackoffOptions,
   type Clock,
   type ContractOf,
+  type IgnoredContracts,
   type Inbox,
   type InboundMessage,
   type Logger,
@@ -23,6 +24,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { ignoreRule } from '@litebus/core/internal'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 
 /** Options of {@link createIngress}. */
@@ -33,9 +35,18 @@ export interface IngressOptions {
   readonly source: string
   /** Writer of the inbox. */
   readonly inbox: Inbox<never>
-  /** Accepted contracts; other messages are discarded. */
+  /** Accepted contracts; other messages are discarded, unless `storeEverything` is set. */
   readonly contracts: readonly MessageContract<unknown>[]
-  /** Resolves if the inbox store is available. Called before intake resumes after an outage. @defaultValue none */
+  /** Contracts outside `contracts` whose messages are acked and counted, but not stored. @defaultValue none */
+  readonly ignore?: IgnoredContracts
+  /**
+   * Stores deliveries that would otherwise be discarded, except those that `authorizeDelivery` refuses. The inbox
+   * processor then lets unknown contracts wait, and dead-letters invalid messages. Create the inbox with
+   * `allowUnknownContracts`, and add the `unreadableHandler` of the ingress to the handlers.
+   * @defaultValue false; true in a bus without `onDiscard`
+   */
+  readonly storeEverything?: boolean
+  /** Resolves if the inbox store is available. The ingress subscribes only after it has passed. @defaultValue none */
   readonly probe?: () => Promise<void>
   /**
    * Whether transient failures requeue the delivery. With `false`, every failed delivery is discarded.
@@ -173,6 +184,8 @@ const shape: OptionShape<IngressOptions> = {
       'expected at least one contract, found none: every delivery would be discarded',
     )
   }),
+  ignore: ignoreRule,
+  storeEverything: optional.kind('boolean?', false),
   probe: 'function?',
   requeueOnFailure: optional.any(true),
   maxMessageBytes: maxMessageBytesRule,
@@ -247,6 +260,10 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   checks.that(
     !options.trustApplicationHeaders || options.identity !== 'brokerDelivery',
     "identity 'brokerDelivery' contradicts trustApplicationHeaders: true, which takes the id of the message",
+  )
+  checks.that(
+    !options.storeEverything || options.inbox.allowsUnknownContracts === true,
+    'expected an inbox that stores unknown contracts for storeEverything, found one that rejects them; pass allowUnknownContracts: true to createInbox',
   )
   const { contracts: accepted } = resolved.inbox
   for (const { name, version } of accepted === undefined ? [] : resolved.contracts) {

@@ -13,6 +13,7 @@ import {
   type SettlementCounts,
   type StopOptions,
 } from '@litebus/delivery'
+import type { AnyMessageHandler } from '@litebus/core'
 import { createContractRegistry } from '@litebus/core/adapter'
 import { createAcceptor } from './acceptor.ts'
 import { acknowledge } from './acknowledge.ts'
@@ -22,6 +23,8 @@ import { ingestDelivery, type IngestContext, type Ingesting } from './ingest-del
 import { createDeliveryMapping } from './map-delivery.ts'
 import { createRequeueLog } from './requeue-log.ts'
 import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
+import { suspendWithoutStore, warnOfLossyDiscards } from './start-checks.ts'
+import { createUnreadableHandler } from './unreadable.ts'
 
 /** Takes broker deliveries into an inbox. */
 export interface Ingress extends AsyncDisposable {
@@ -30,6 +33,11 @@ export interface Ingress extends AsyncDisposable {
   /** Why intake is paused; empty if it is not. */
   readonly pausedBy: readonly PauseReason[]
   /**
+   * With `storeEverything`: the inbox handler of deliveries that were stored as `litebus.unreadable`. It dead-letters
+   * them with their cause, and reads them again after a redrive.
+   */
+  readonly unreadableHandler?: AnyMessageHandler
+  /**
    * Health check: resolves if intake is consuming, or paused only by an operator.
    *
    * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
@@ -37,7 +45,7 @@ export interface Ingress extends AsyncDisposable {
   probe(): Promise<void>
   /** Deliveries by terminal. */
   counts(): SettlementCounts
-  /** Subscribes. Also resolves if the broker is unreachable; retries then continue in the background. */
+  /** Subscribes. Also resolves if the broker or the store is unreachable; retries then continue in the background. */
   start(): Promise<void>
   /** Lets an operator stop intake. */
   pause(): void
@@ -117,12 +125,18 @@ export function createIngress(given: IngressOptions): Ingress {
     get pausedBy() {
       return intake.reasons
     },
+    ...(options.storeEverything ? { unreadableHandler: createUnreadableHandler(context.map, options) } : {}),
     probe: () => probeIntake(intake, options.source),
     counts: () => pipeline.counts(),
     async start() {
+      if (options.probe !== undefined && intake.state === 'idle') {
+        await suspendWithoutStore(options, intake, stopping)
+        if (stopping.aborted) return
+      }
       await pipeline.start()
       void checkCopyPlaces(options, { 'onDiscard.deadLetter': options.onDiscard?.deadLetter })
       await assertSeenPlaces({ ...options, parks: false }, pipeline)
+      warnOfLossyDiscards(options)
       // Start the watch last: a failed start may be retried, and would leak a watch each time.
       if (options.backlog !== undefined) {
         void watchBacklog(options.backlog, { ...options, probe: options.probe, intake, stopping })

@@ -4,6 +4,7 @@ import {
   InvocationError,
   isLiteBusError,
   wireHeaders,
+  type ContractName,
   type ContractOf,
   type ForeignMessage,
   type InboundMessage,
@@ -25,47 +26,85 @@ import {
   type WireMetadata,
   type Mutable,
 } from '@litebus/core/adapter'
+import { ignoredNames, isTombstone } from '@litebus/core/internal'
 import { CallbackFault } from './callback-fault.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { nameRows, type RowNames } from './row-names.ts'
 
+/** The parts of a delivery that determine its inbox row. */
+export type Received = Pick<Delivery, 'message' | 'identity' | 'formerIdentity' | 'deliveryId'>
+
+/** The write for a delivery, or `ignored` if it is only acked and counted. */
+export type Mapped = WriteItem | 'ignored'
+
 /**
  * Turns a delivery into what the inbox accepts, in this order: size and bounds, identity, authorization, required
- * headers, contract, body and schema, metadata. The received bytes are stored as they are.
+ * headers, contract, body and schema, metadata. The received bytes are stored as they are. With `storeEverything`,
+ * contract, body and schema are left to the inbox processor.
  *
  * @throws InboxIngressError, MessageContractNotRegisteredError or PayloadError, all of them terminal; also a wrapped
  * error of the authorization callback, or the error of an unavailable service that the contract calls.
  */
-export type MapDelivery = (delivery: Delivery) => WriteItem | Promise<WriteItem>
+export type MapDelivery = (delivery: Received, isAuthorized?: boolean) => Mapped | Promise<Mapped>
+
+/** The contract under which a delivery that cannot be mapped is stored. */
+export const unreadableContract: ContractName = { name: 'litebus.unreadable', version: 1 }
 
 /** Builds the mapping of one source. */
 export function createDeliveryMapping(
   contracts: ContractRegistry,
   options: ResolvedIngressOptions & { readonly lines: BoundedLines },
 ): MapDelivery {
+  const { contractOf, trustApplicationHeaders, clock } = options
   const names = nameRows(options.source)
   const tellOmitted = tellOmittedHeaders(options)
-  return (delivery) => {
+  const isIgnoredName = ignoredNames(options.ignore, options.contracts)
+  let warnsOfTenant = !trustApplicationHeaders
+
+  const isIgnored = ({ headers }: InboundMessage): boolean => {
+    const name = readLenientText(headers, wireHeaders.contractName)
+    try {
+      return name !== undefined && isIgnoredName(name)
+    } catch (cause) {
+      throw new CallbackFault('ignore', cause)
+    }
+  }
+  const warnOfTenant = ({ headers }: InboundMessage): void => {
+    if (!warnsOfTenant || headers[wireHeaders.tenantId] === undefined) return
+    warnsOfTenant = false
+    options.logger.warn(
+      'the tenant of a message is dropped: if you trust the publishers of this source, set trustApplicationHeaders in the ingress options',
+      { source: options.source },
+    )
+  }
+  return (delivery, isAuthorized = false) => {
+    if (isIgnored(delivery.message)) return 'ignored'
     admit(delivery.message, options.maxMessageBytes)
-    const { contractOf } = options
     const foreign = contractOf === undefined ? undefined : recognized(delivery.message, contractOf)
     const message = foreign?.message ?? delivery.message
+    if (isTombstone(message) || (foreign !== undefined && (foreign.ignore || isIgnored(message))))
+      return 'ignored'
     const sourceId = sourceIdOf(delivery, foreign?.namedId, options)
     const read = (): WriteItem | Promise<WriteItem> => {
-      const { trustApplicationHeaders, clock } = options
       const metadata = readHeaders(message, { trustApplicationHeaders, nowMs: clock.now() })
       checkTenant(metadata)
+      warnOfTenant(message)
       tellOmitted(metadata, sourceId)
-      const decoded = contracts.decodeNow(metadata.contractName, metadata.contractVersion, message.body)
       const { identity, formerIdentity, deliveryId } = delivery
       const storedAs = sourceId === identity ? formerIdentity : undefined
       const calledBySource = options.identity === 'message' ? sourceId : storableId(deliveryId ?? sourceId)
       const parts = { metadata, body: message.body, sourceId, calledBySource, storedAs }
+      // The registry rejects the reserved name, under which a publisher could bypass `authorizeDelivery`.
+      if (options.storeEverything && metadata.contractName !== unreadableContract.name)
+        return itemOf(undefined, parts, names)
+      const decoded = contracts.decodeNow(metadata.contractName, metadata.contractVersion, message.body)
       return decoded instanceof Promise
         ? decoded.then(({ message: payload }) => itemOf(payload, parts, names))
         : itemOf(decoded.message, parts, names)
     }
-    return options.authorizeDelivery === undefined ? read() : authorize(delivery, options).then(read)
+    return isAuthorized || options.authorizeDelivery === undefined
+      ? read()
+      : authorize(delivery, options).then(read)
   }
 }
 
@@ -112,11 +151,12 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
 function recognized(
   delivered: InboundMessage,
   contractOf: ContractOf,
-): { readonly message: InboundMessage; readonly namedId: string | undefined } {
+): { readonly message: InboundMessage; readonly namedId: string | undefined; readonly ignore: boolean } {
   try {
     let foreign: ForeignMessage | undefined
     const message = recognize(delivered, () => (foreign = contractOf(delivered)))
-    return { message, namedId: (foreign?.messageId ?? '') === '' ? undefined : message.messageId }
+    const namedId = (foreign?.messageId ?? '') === '' ? undefined : message.messageId
+    return { message, namedId, ignore: foreign?.ignore === true }
   } catch (cause) {
     throw new CallbackFault('contractOf', cause)
   }
@@ -135,7 +175,7 @@ function checkTenant({ tenantId }: WireMetadata): void {
 
 /** Prefers an id from `contractOf`: it survives a republish, while the delivery id may not. */
 function sourceIdOf(
-  delivery: Delivery,
+  delivery: Received,
   named: string | undefined,
   options: ResolvedIngressOptions,
 ): string | undefined {
@@ -153,8 +193,9 @@ function sourceIdOf(
   return id
 }
 
-async function authorize(
-  { message }: Delivery,
+/** Resolves if `authorizeDelivery` allows the delivery. */
+export async function authorize(
+  { message }: Received,
   { authorizeDelivery }: ResolvedIngressOptions,
 ): Promise<void> {
   if (authorizeDelivery === undefined) return

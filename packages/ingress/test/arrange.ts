@@ -180,3 +180,9 @@ export function gate(): { readonly promise: Promise<undefined>; readonly open: (
     },
   }
 }
+
+/** The probe of a store that is available when the ingress starts. */
+export function afterStart(probe: () => Promise<void>): () => Promise<void> {
+  let calls = 0
+  return () => (calls++ === 0 ? Promise.resolve() : probe())
+}

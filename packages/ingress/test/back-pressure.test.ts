@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
 import { memoryTransport } from '@litebus/transport-memory'
-import { bench, gate } from './arrange.ts'
+import { afterStart, bench, gate } from './arrange.ts'
 
 /** Options with explicit `undefined` values, as untyped callers pass them. */
 const definedByNobody = { budgetMs: undefined } as unknown as { budgetMs: number }
@@ -66,7 +66,7 @@ describe('backlog', () => {
     }
     const subject = parts.ingress({
       executionBudgetMs: 2000,
-      probe: () => answer(hangs.probe, undefined),
+      probe: afterStart(() => answer(hangs.probe, undefined)),
       backlog: { high: 10, low: 5, intervalMs: 500, pendingCount: () => answer(hangs.pendingCount, 0) },
     })
     await subject.start()
@@ -83,7 +83,7 @@ describe('backlog', () => {
   })
 
   it('logs a failing count once per run of failures', async () => {
-    const parts = bench()
+    const parts = bench([{ name: 'billing', deadLetter: 'billing.dead' }])
     let isBroken = true
     const pendingCount = () => (isBroken ? Promise.reject(new TypeError('a bug')) : Promise.resolve(0))
     const subject = parts.ingress({ backlog: { high: 10, low: 5, pendingCount } })

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
 import { definedOptions, type TransportCapabilities } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
-import { bench } from './arrange.ts'
+import { afterStart, bench } from './arrange.ts'
 import type { IngressOptions } from '../src/index.ts'
 
 describe('the hold limit', () => {
@@ -20,7 +20,7 @@ describe('the hold limit', () => {
           return definedOptions<TransportCapabilities>(capabilities)
         },
       },
-      probe: () => Promise.reject(new Error('down')),
+      probe: afterStart(() => Promise.reject(new Error('down'))),
       ...options,
     })
     parts.order('a')
@@ -66,7 +66,7 @@ describe('the hold limit', () => {
       asked += 1
       return asked === 1 || down ? new Promise(() => undefined) : Promise.resolve()
     }
-    const { subject, clock, parts } = await held(1000, { probe })
+    const { subject, clock, parts } = await held(1000, { probe: afterStart(probe) })
     await clock.advance(2000)
     expect([subject.state, asked]).toEqual(['suspended', 1])
     await clock.advance(31_000)

@@ -10,7 +10,7 @@ import {
 import { sleep } from '@litebus/core/adapter'
 import { createInbox } from '@litebus/inbox'
 import { memoryTransport } from '@litebus/transport-memory'
-import { bench, contractHeaders, orderPlaced } from './arrange.ts'
+import { afterStart, bench, contractHeaders, orderPlaced } from './arrange.ts'
 
 describe('an outage of the store', () => {
   it.each([
@@ -94,7 +94,7 @@ describe('an outage of the store', () => {
       throw new StoreUnavailableError('down')
     }
     const probe = () => Promise.reject(new StoreUnavailableError('down'))
-    const subject = parts.ingress({ holdLimitMs: 1000, probe })
+    const subject = parts.ingress({ holdLimitMs: 1000, probe: afterStart(probe) })
     parts.order('a', 'b')
     await subject.start()
     await parts.clock.advance(10_000)
@@ -136,10 +136,10 @@ describe('an outage of the store', () => {
     }
     const subject = parts.ingress({
       holdLimitMs: 60_000,
-      probe: () => {
+      probe: afterStart(() => {
         probes += 1
         return down ? Promise.reject(new StoreUnavailableError('down')) : Promise.resolve()
-      },
+      }),
     })
     parts.order('a', 'b', 'c')
     await subject.start()
@@ -166,7 +166,10 @@ describe('an outage of the store', () => {
     parts.before = () => {
       if (down) throw new StoreUnavailableError('down')
     }
-    const subject = parts.ingress({ holdLimitMs: 60_000, probe: () => Promise.reject(new Error('down')) })
+    const subject = parts.ingress({
+      holdLimitMs: 60_000,
+      probe: afterStart(() => Promise.reject(new Error('down'))),
+    })
     const headers = { ...contractHeaders, 'litebus-ordering-key': 'k' }
     await subject.start()
     down = true
@@ -183,7 +186,10 @@ describe('an outage of the store', () => {
       if (down && id === 'a') throw new StoreUnavailableError('down')
       if (id === 'b') throw new StoreUnavailableError('down')
     }
-    const subject = parts.ingress({ holdLimitMs: 60_000, probe: () => Promise.reject(new Error('down')) })
+    const subject = parts.ingress({
+      holdLimitMs: 60_000,
+      probe: afterStart(() => Promise.reject(new Error('down'))),
+    })
     const headers = { ...contractHeaders, 'litebus-ordering-key': 'k' }
     parts.put({ messageId: 'a', headers }, { messageId: 'b', headers })
     await subject.start()

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
-import { bench } from './arrange.ts'
+import { afterStart, bench } from './arrange.ts'
 
 describe('suspension during a store outage', () => {
   it('probes again when a probe hangs', async () => {
@@ -14,7 +14,7 @@ describe('suspension during a store outage', () => {
     }
     const subject = parts.ingress({
       holdLimitMs: 10_000,
-      probe: () => (++probes === 1 ? new Promise<never>(() => undefined) : Promise.resolve()),
+      probe: afterStart(() => (++probes === 1 ? new Promise<never>(() => undefined) : Promise.resolve())),
     })
     parts.order('a')
     await subject.start()
@@ -42,7 +42,7 @@ describe('suspension during a store outage', () => {
       transport: { ...inner, publisher: { publish } },
       holdLimitMs: 10_000,
       onDiscard: { deadLetter: 'gone' },
-      probe: () => (down ? Promise.reject(new StoreUnavailableError('down')) : Promise.resolve()),
+      probe: afterStart(() => (down ? Promise.reject(new StoreUnavailableError('down')) : Promise.resolve())),
     })
     parts.put({ messageId: 'poison', headers: {} })
     await subject.start()

@@ -19,7 +19,7 @@ export function createOutbox<TTransaction>(options: OutboxOptions<TTransaction>)
   const writer = createMessageWriter('outbox', options)
   return {
     enqueue: (contract, message, write) =>
-      toCaller(writer.writeOne(contract, message, write).then(outboxReceipt)),
+      toCaller(writer.writeOne<unknown>(contract, message, write).then(outboxReceipt)),
     enqueueBatch: (items, batch) =>
       toCaller(writer.write(items, batch).then((results) => results.map(outboxReceipt))),
   }

@@ -1,7 +1,8 @@
 import type { MessageStore } from '@litebus/core'
-import { SuspectGate, type Axis, type DedupStore } from '@litebus/core/adapter'
+import { SuspectGate, type Axis, type DedupStore, type InstanceRegistry } from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
+import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
@@ -15,6 +16,8 @@ export interface MemoryStorage extends AsyncDisposable {
   readonly outbox: MessageStore<MemoryTransaction>
   /** Deduplication for consumers without an inbox. */
   readonly dedup: DedupStore<MemoryTransaction>
+  /** The buses that use this storage. */
+  readonly instances: InstanceRegistry
   /** Opens a transaction that the caller ends. */
   begin(): MemoryTransaction
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
@@ -40,6 +43,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     for (const axis of new Set(pending.map(({ state }) => state.axis))) axes[axis].signal.raise()
   })
   const keys = new DedupState()
+  const instances = createMemoryInstances(resolved.clock)
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
@@ -54,6 +58,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       inbox: store('inbox'),
       outbox: store('outbox'),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
+      instances,
       begin: () => transactions.begin(),
       async transaction(work) {
         const transaction = transactions.begin()

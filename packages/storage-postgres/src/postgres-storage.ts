@@ -9,8 +9,10 @@ import {
   SuspectGate,
   type Axis,
   type DedupStore,
+  type InstanceRegistry,
   type RedriveAudit,
 } from '@litebus/core/adapter'
+import { createInstanceRegistry } from './admin/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
@@ -47,6 +49,8 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly dedup: DedupStore<PostgresTransaction>
   /** The redrive audit, written by `@litebus/redrive`. */
   readonly redriveAudit: RedriveAudit
+  /** The buses that use this schema. */
+  readonly instances: InstanceRegistry
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
   /** Ends the listener and, where the storage made it, the pool. Idempotent. */
@@ -230,6 +234,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
   shareAbsence(pool, [...Object.values(stores), schema])
   return {
     ...stores,
+    instances: createInstanceRegistry(housekeeping.database, names),
     redriveAudit: createRedriveAudit(maintenance, names, ready),
     schema,
     close,

@@ -150,7 +150,7 @@ export async function validate<T>(contract: MessageContract<T>, message: unknown
 }
 
 /** Returns a promise only if the schema does. */
-function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
+export function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
   if (contract.schema === undefined) return message
   const failed = (cause: unknown): unknown => {
     if (isPassing(cause)) return cause

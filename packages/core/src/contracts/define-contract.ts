@@ -1,13 +1,19 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { ArgumentError } from '../errors/errors.ts'
 import { contractFaults, copyContract } from './contract-faults.ts'
-import type { MessageContract } from './message-contract.ts'
+import type { ContractWithInput, MessageContract } from './message-contract.ts'
 
 /**
- * Declares a contract; the type of the message comes from the schema or from the type argument.
+ * Declares a contract; senders pass the input type of its schema, and handlers receive the output type.
  *
  * @throws ArgumentError listing every fault: an unknown option, or an invalid name, version, schema, upcaster or
  * serializer.
  */
+export function defineContract<T, TInput>(
+  contract: Omit<MessageContract<T>, 'schema'> & { readonly schema: StandardSchemaV1<TInput, T> },
+): ContractWithInput<T, unknown extends TInput ? T : TInput>
+/** Declares a contract whose senders and handlers use the same type. */
+export function defineContract<T>(contract: MessageContract<T>): MessageContract<T>
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T> {
   const faults = contractFaults(contract)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))

@@ -28,3 +28,17 @@ export interface MessageContract<T> {
   /** Serializer of this contract. @defaultValue JSON in UTF-8 */
   readonly serializer?: PayloadSerializer
 }
+
+/** A contract that also knows the input type of its schema. Senders pass the input; handlers receive the output. */
+export interface ContractWithInput<T, TInput> extends MessageContract<T> {
+  /** Carries the input type; never set at run time. */
+  readonly '~input'?: { readonly type: TInput }
+}
+
+/** A type whose arrays and fields may be read-only at any depth, as `as const` makes them. */
+export type ReadonlyDeep<T> = T extends string | number | boolean | bigint | ((...values: never[]) => unknown)
+  ? T
+  : { readonly [Key in keyof T]: ReadonlyDeep<T[Key]> }
+
+/** The payload of a write. It takes no part in type inference, so that a wrong payload cannot widen the contract. */
+export type Payload<T> = NoInfer<T> | NoInfer<ReadonlyDeep<T>>

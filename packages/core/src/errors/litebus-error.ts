@@ -3,6 +3,11 @@ import type { LiteBusErrorCode } from './error-code.ts'
 
 const brand = Symbol.for('@litebus/error')
 
+/** Sets the name of an error class, which a minifier would otherwise change. */
+export function keepName(errorClass: object, name: string): void {
+  Object.defineProperty(errorClass, 'name', { value: name })
+}
+
 /** Optional details of an error. */
 export interface LiteBusErrorOptions {
   /** The error that led to this one. It is kept, never logged by LiteBus. */
@@ -16,6 +21,10 @@ export interface LiteBusErrorOptions {
  * unlike `instanceof`, both work across duplicate installs of this package.
  */
 export class LiteBusError extends Error {
+  static {
+    keepName(this, 'LiteBusError')
+  }
+
   /** Machine-readable error code. */
   readonly code: LiteBusErrorCode
   /** What was wrong with the delivery, for errors about one; unlike the message, it may be logged. */

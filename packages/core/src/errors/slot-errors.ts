@@ -1,4 +1,4 @@
-import { LiteBusError, type LiteBusErrorOptions } from './litebus-error.ts'
+import { keepName, LiteBusError, type LiteBusErrorOptions } from './litebus-error.ts'
 
 /** One slot (message position) of a batch that could not be written. */
 export interface ConflictingSlot {
@@ -15,6 +15,10 @@ export interface ConflictingSlot {
  * different rows) under `returnExisting`. Nothing of the batch was written; the caller's transaction is usable.
  */
 export class IdempotencyConflictError extends LiteBusError {
+  static {
+    keepName(this, 'IdempotencyConflictError')
+  }
+
   /** The slots that conflict. */
   readonly slots: readonly ConflictingSlot[]
 
@@ -30,6 +34,10 @@ export class IdempotencyConflictError extends LiteBusError {
  * was written; the caller's transaction is usable; retry after the other one ends.
  */
 export class DuplicateInFlightError extends LiteBusError {
+  static {
+    keepName(this, 'DuplicateInFlightError')
+  }
+
   /** The slots whose keys are being written elsewhere. */
   readonly slots: readonly ConflictingSlot[]
 

@@ -23,6 +23,8 @@ export interface ForeignMessage {
   readonly correlationId?: string | undefined
   /** W3C trace context. */
   readonly traceparent?: string | undefined
+  /** The message needs no handling, such as a test event: it is acked and counted. @defaultValue false */
+  readonly ignore?: boolean | undefined
   /** The payload, if the body is an envelope around it. @defaultValue the body */
   readonly body?: Uint8Array | string | undefined
 }

@@ -20,6 +20,8 @@ export interface RejectResult {
   readonly kind: 'reject'
   /** Short stable code. */
   readonly code: string
+  /** Explanation for operators. It is stored with the dead letter in an inbox, and never logged. */
+  readonly reason?: string
 }
 
 /** Asks for another attempt, after `afterMs` or after the backoff. */
@@ -31,8 +33,16 @@ export function retry(options: { readonly code: string; readonly afterMs?: numbe
 }
 
 /** Dead-letters the message: category `REJECTED`, permanent. */
-export function reject(options: { readonly code: string }): RejectResult {
-  return { kind: 'reject', code: failureCode(options.code) }
+export function reject({ code, reason }: { readonly code: string; readonly reason?: string }): RejectResult {
+  return { kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) }
+}
+
+/** The text that is stored with the failure of a handler result. */
+export function reasonOfResult(result: unknown): string | undefined {
+  const { kind, reason } = (result ?? {}) as Partial<Record<'kind' | 'reason', unknown>>
+  if (kind === 'retry' || kind === 'reject') return typeof reason === 'string' ? reason : undefined
+  const found = result === null ? 'null' : typeof result
+  return `expected the handler to return nothing, retry() or reject(), found a value of type ${found}. The handler has run, so a redrive repeats its effects outside the transaction. Await the last call instead of returning it`
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { MessageContract } from '../contracts/message-contract.ts'
+import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import type { Idempotency, MessageMetadata, Visibility } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
@@ -86,12 +86,14 @@ export interface OutboxReceipt extends Receipt {
 export interface Inbox<TTransaction = unknown> {
   /** The contracts that it accepts, for checks at construction. @defaultValue not known before a message is written */
   readonly contracts?: readonly Pick<MessageContract<unknown>, 'name' | 'version'>[]
+  /** Whether it stores received bodies of contracts that it does not know. @defaultValue false */
+  readonly allowsUnknownContracts?: boolean
   /** Whether each write requires the caller's transaction, which an ingress does not have. @defaultValue false */
   readonly requiresTransaction?: boolean
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
-  accept<T>(
-    contract: MessageContract<T>,
-    message: T,
+  accept<T, TInput = T>(
+    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<InboxReceipt>
   /** Stores all messages or none, in one statement; one receipt per slot. */
@@ -104,9 +106,9 @@ export interface Inbox<TTransaction = unknown> {
 /** Writes into the outbox. */
 export interface Outbox<TTransaction = unknown> {
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
-  enqueue<T>(
-    contract: MessageContract<T>,
-    message: T,
+  enqueue<T, TInput = T>(
+    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<OutboxReceipt>
   /** Stores all messages or none, in one statement; one receipt per slot. */

@@ -122,6 +122,7 @@ const errorType = 'error.type'
 /** Instruments of the components that use a broker. */
 export interface TransportInstruments {
   readonly ackFailedAfterAccept: Instrument
+  readonly ignored: Instrument
   readonly breakerOpen: Instrument
   readonly breakerFailures: Instrument
   readonly settlements: Instrument
@@ -142,6 +143,10 @@ export interface TransportInstruments {
 export const transportInstruments: TransportInstruments = Object.freeze({
   ackFailedAfterAccept: define('LiteBus.Inbox', 'counter', 'ingress.ack_failed_after_accept', {
     description: 'A delivery was stored in the inbox but its ack failed; the redelivery is deduplicated.',
+  }),
+  ignored: define(transport, 'counter', 'litebus.messages.ignored', {
+    description: 'Messages that were acked without handling: tombstones, and contracts listed in `ignore`.',
+    attributes: ['messaging.destination.name'],
   }),
   breakerOpen: define(transport, 'gauge', 'litebus.transport.circuit_breaker.open', {
     description: 'Destinations whose messages are held back because the broker does not accept them.',

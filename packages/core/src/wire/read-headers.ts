@@ -154,19 +154,23 @@ function withLastOfRepeated(headers: Headers): Headers {
 function required<T>(value: T | undefined, name: string): T {
   if (value === undefined) {
     throw new InboxIngressError(
-      `expected header ${name}, found none; publish with the LiteBus contract headers`,
+      `expected header ${name}, found none; publish with the LiteBus contract headers, or set contractOf to read messages of other senders`,
       { deliveryFault: { part: 'headers', header: name, expected: 'a value', found: 0 } },
     )
   }
   return value
 }
 
-interface ApplicationHeaders {
+/** The application headers of a delivery. */
+export interface ApplicationHeaders {
+  /** The headers as text. */
   readonly headers: Record<string, string>
+  /** Number of headers that exceed a bound or are not text. */
   readonly omitted: number
 }
 
-function applicationHeaders(received: Headers): ApplicationHeaders {
+/** Converts the headers that are not reserved to text, in order, as far as the bounds allow. */
+export function applicationHeaders(received: Headers): ApplicationHeaders {
   const headers: Record<string, string> = {}
   let omitted = 0
   let count = 0

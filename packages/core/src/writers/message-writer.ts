@@ -17,6 +17,8 @@ import { storeRule } from '../stores/store-rule.ts'
 import { isTransactionEnded } from '../errors/transaction-ended.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
+import { createRoundTripCheck } from './round-trip.ts'
+import { createWarnOnce, warnOfOptions } from './write-warnings.ts'
 
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
@@ -24,6 +26,12 @@ export interface WriterOptions<TTransaction> {
   readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady'>
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
+  /**
+   * Whether a write with `bodyIsValidated` may name a contract that is not in `contracts`. An ingress with
+   * `storeEverything` needs this.
+   * @defaultValue false
+   */
+  readonly allowUnknownContracts?: boolean
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
@@ -37,7 +45,8 @@ export interface WriterOptions<TTransaction> {
   readonly requireTransaction?: boolean
   /**
    * Refuses messages that JSON would silently change: a `Map` becomes `{}`, `NaN` becomes `null`, a `Date` arrives as
-   * text. If false, the first such message of each contract is logged.
+   * text. Also refuses those that their own schema rejects after serialization.
+   * If false, the first such message of each contract is logged.
    * @defaultValue false
    */
   readonly strictPayloads?: boolean
@@ -51,6 +60,7 @@ export const maxMessageBytesRule: DefaultedRule = optional.integer(4 * 1024 * 10
 const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   store: storeRule(axis, { members: ['axis', 'append'] }),
   contracts: 'list',
+  allowUnknownContracts: optional.kind('boolean?', false),
   maxMessageBytes: maxMessageBytesRule,
   ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
   telemetry: optional.telemetry,
@@ -93,12 +103,15 @@ export function createMessageWriter<TTransaction>(
   } = options
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
   const isolated = isolateTelemetry(telemetry)
+  const warn = createWarnOnce(isolateLogger(logger))
   const settings: WriterSettings = {
     registry: createContractRegistry(contracts),
     maxMessageBytes,
+    allowUnknownContracts: options.allowUnknownContracts,
     storesContentType: axis === 'outbox',
     currentTrace: () => isolated.currentTrace?.(),
     inspect: createPayloadInspector({ strict: strictPayloads, logger: isolateLogger(logger) }),
+    checkRoundTrip: createRoundTripCheck(strictPayloads, warn),
   }
 
   const write: MessageWriter<TTransaction>['write'] = async (items, batch = {}) => {
@@ -115,6 +128,7 @@ export function createMessageWriter<TTransaction>(
     }
     // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
     const messages = prepareAll(items, settings)
+    for (const item of items) warnOfOptions(item, warn)
     const options = transaction === undefined ? { ordering } : { ordering, transaction }
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
     // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.

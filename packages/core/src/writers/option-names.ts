@@ -36,6 +36,16 @@ export const slotNames: Names<WriteOptions> = {
 /** Options of a write of one message. */
 export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...slotNames, ...batchNames }
 
+/** Metadata that is often copied from a request or a handler context, where it may be absent. */
+const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
+  'tenantId',
+  'orderingKey',
+  'correlationId',
+  'causationId',
+  'trace',
+  'headers',
+])
+
 /**
  * Rejects a value that is not an object with named fields.
  *
@@ -72,9 +82,8 @@ function refuseMisshapenSlot(axis: string, slot: WriteItem): void {
 }
 
 /**
- * Rejects unknown options and options given as `undefined`, which would silently change where and how a message is
- * written. With an undefined transaction, the write would commit on its own and survive a rollback of the caller's
- * work.
+ * Rejects unknown options, and `undefined` for an option that decides where or how a message is written. With an
+ * undefined transaction, the write would commit on its own and survive a rollback of the caller's work.
  *
  * @throws OptionsError naming every fault.
  */
@@ -87,7 +96,7 @@ export function refuseMisspelt(axis: string, options: object, names: Readonly<Re
     if ((names[name] === true && value !== undefined) || !Object.hasOwn(options, name)) continue
     if (names[name] !== true) {
       faults.push(unknownName('write option ', name, Object.keys(names)))
-    } else {
+    } else if (!mayBeUndefined.has(name)) {
       faults.push(`expected ${name} to have a value, found undefined; leave it out where there is none`)
     }
   }

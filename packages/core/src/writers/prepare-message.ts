@@ -11,12 +11,15 @@ import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Mutable } from '../options/mutable.ts'
 import type { WriteItem, WriteOptions } from '../ports/writers.ts'
+import type { RoundTripCheck } from './round-trip.ts'
 import { writeFaults } from './write-faults.ts'
 
 /** A writer's settings for preparing messages. */
 export interface WriterSettings {
   /** Contracts that may be written. */
   readonly registry: ContractRegistry
+  /** Whether a validated body may be of a contract that is not registered. @defaultValue false */
+  readonly allowUnknownContracts?: boolean
   /** Largest body in bytes; 0 means no limit. */
   readonly maxMessageBytes: number
   /**
@@ -26,6 +29,8 @@ export interface WriterSettings {
   readonly storesContentType?: boolean
   /** Checks messages before they are serialized. */
   readonly inspect?: PayloadInspector
+  /** Checks messages after they are serialized. */
+  readonly checkRoundTrip?: RoundTripCheck
   /** Trace context of the code that writes. */
   readonly currentTrace?: (() => TraceContext | undefined) | undefined
 }
@@ -54,7 +59,7 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
   const { body } = options
   if (body === undefined) {
     settings.inspect?.(contract, message)
-    const encoded = serialize(contract, message, settings.registry)
+    const encoded = serialize(contract, message, settings)
     return encoded instanceof Promise ? encoded.then(finish) : finish(encoded)
   }
   refuseTooLarge(body, settings)
@@ -77,7 +82,7 @@ function prepareValidated({ contract, options }: ValidatedItem, settings: Writer
   const { body } = options
   refuseFaults(options)
   // No size check: the caller has applied its own limit, and rejecting the body here would lose an admitted delivery.
-  settings.registry.resolve(contract.name, contract.version)
+  if (settings.allowUnknownContracts !== true) settings.registry.resolve(contract.name, contract.version)
   return newMessage(contract, { options, body, settings })
 }
 
@@ -136,7 +141,7 @@ function newMessage(
 function serialize(
   contract: MessageContract<unknown>,
   message: unknown,
-  registry: ContractRegistry,
+  { registry, checkRoundTrip }: WriterSettings,
 ): Uint8Array | Promise<Uint8Array> {
   const registered = registry.resolve(contract.name, contract.version)
   if (registered.version !== contract.version) {
@@ -144,7 +149,10 @@ function serialize(
       `expected contract ${contract.name} in version ${String(registered.version)}, found version ${String(contract.version)}; write the version that is registered`,
     )
   }
-  return encodeNow(registered, message)
+  const checked = (body: Uint8Array): Uint8Array | Promise<Uint8Array> =>
+    checkRoundTrip?.(registered, message, body)?.then(() => body) ?? body
+  const encoded = encodeNow(registered, message)
+  return encoded instanceof Promise ? encoded.then(checked) : checked(encoded)
 }
 
 /**

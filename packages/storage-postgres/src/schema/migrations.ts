@@ -1,4 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
+import { instanceTable } from './current/instance-table.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -62,7 +63,10 @@ export const migrations: readonly Migration[] = [
     version: 3,
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
+    relations: 'instance',
     statements: (names) => [
+      instanceTable(names),
+      grantLike(names.sleeper, names.instance),
       ...currentFunctions(names, names.inbox),
       ...currentFunctions(names, names.outbox),
     ],

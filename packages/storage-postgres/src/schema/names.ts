@@ -44,6 +44,8 @@ export interface Names {
   readonly sleeper: string
   /** Owners of leases that have a connection of their own. */
   readonly owner: string
+  /** Running buses. */
+  readonly instance: string
   /** The redrive audit. */
   readonly redrive: string
   /** Keys of consumers without an inbox. */
@@ -112,6 +114,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
     owner: qualify('owner'),
+    instance: qualify('instance'),
     redrive: qualify('redrive'),
     dedup: qualify('dedup'),
     dedupGeneration: qualify('dedup_generation'),

@@ -1,0 +1,116 @@
+import { describe, expect, it } from '@jest/globals'
+import { defineContract, silentLogger, type LogFields, type MessageContract } from '@litebus/core'
+import { createOutbox } from '@litebus/outbox'
+import { memoryStorage } from '@litebus/storage-memory'
+import { z } from 'zod'
+
+function sender(schema: z.ZodType, strictPayloads = false) {
+  const contract = defineContract({ name: 'placed', version: 1, schema })
+  const warnings: string[] = []
+  const warn = (text: string, fields?: LogFields) => void warnings.push(`${text} ${JSON.stringify(fields)}`)
+  const store = memoryStorage().outbox
+  const outbox = createOutbox({
+    store,
+    contracts: [contract],
+    strictPayloads,
+    logger: { ...silentLogger, warn },
+  })
+  const send = async (message: unknown, options: object = {}) => {
+    await outbox.enqueue(contract, message, options)
+    await new Promise((resolve) => setImmediate(resolve))
+  }
+  return { send, warnings, store }
+}
+
+describe('a sender', () => {
+  it('names the field that its schema rejects after serialization, also if the field is rare', async () => {
+    const { send, warnings } = sender(z.object({ paidAt: z.date().optional() }))
+    for (let n = 0; n < 150; n++) await send({})
+    await send({ paidAt: new Date() })
+    expect(warnings).toEqual([expect.stringMatching(/rejects the serialized.*paidAt/)])
+  })
+
+  const link = z.object({ link: z.instanceof(URL) })
+  it.each([link, link.refine(() => Promise.resolve(true))])(
+    'rejects such a message with strictPayloads',
+    async (schema) => {
+      const { send, store } = sender(schema, true)
+      await expect(send({ link: new URL('https://example.org') })).rejects.toThrow(
+        'at link after serialization',
+      )
+      expect((await store.query({})).records).toEqual([])
+    },
+  )
+
+  it('names the fields that its schema strips, without their values', async () => {
+    const { send, warnings } = sender(z.object({ users: z.array(z.object({ id: z.string() })) }))
+    await send({ users: [{ id: '7', passwordHash: 'hunter2' }] })
+    expect(warnings).toEqual([expect.stringContaining('"users.*.passwordHash"')])
+    expect(warnings.join()).not.toContain('hunter2')
+  })
+
+  it('warns of a default that differs on each attempt', async () => {
+    const { send, warnings } = sender(z.object({ id: z.string().default(() => crypto.randomUUID()) }))
+    await send({})
+    expect(warnings).toEqual([expect.stringContaining('different values')])
+  })
+
+  it('is silent about schemas that rename fields, add constants or restore dates', async () => {
+    const schema = z.object({
+      user_id: z.string().optional(),
+      at: z.coerce.date(),
+      kind: z.string().default('a'),
+    })
+    const { send, warnings } = sender(schema.transform(({ user_id: id, kind }) => ({ id, kind })))
+    await send({ user_id: '7', at: '2026-01-01' })
+    expect(warnings).toEqual([])
+  })
+
+  it.each([
+    [{ correlationId: undefined, causationId: undefined, trace: undefined, headers: undefined }, []],
+    [{ tenantId: undefined }, ['no tenant']],
+    [{ orderingKey: undefined }, ['not ordered']],
+    [{ orderingKey: 'k', visibility: { afterMs: 5000 } }, []],
+    [{ visibility: { afterMs: 86_400_000 } }, []],
+    [{ orderingKey: 'k', visibility: { afterMs: 86_400_000 } }, ['blocks the later']],
+    [{ orderingKey: 'k', visibility: { at: new Date('2100-01-01') } }, ['blocks the later']],
+  ])('accepts %p with the warnings %p', async (options, texts) => {
+    const { send, warnings } = sender(z.number())
+    await send(1, options)
+    await send(2, options)
+    expect(warnings).toEqual(texts.map((text) => expect.stringContaining(text)))
+  })
+
+  it('compiles only payloads that match the input of the contract', async () => {
+    const schema = z.object({
+      at: z.iso.date().transform((text) => new Date(text)),
+      method: z.enum(['card', 'cash']).default('card'),
+      lines: z.array(z.number()),
+    })
+    const placed = defineContract({ name: 'placed', version: 1, schema })
+    const typed = defineContract<{ id: string; total: number }>({
+      name: 'typed',
+      version: 1,
+      schema: z.object({ id: z.string(), total: z.number() }),
+    })
+    const widened: MessageContract<z.output<typeof schema>> = placed
+    const outbox = createOutbox({ store: memoryStorage().outbox, contracts: [widened, typed] })
+    const wrapper = <T>(contract: MessageContract<T>, message: T) => outbox.enqueue(contract, message)
+    const frozen = { at: '2026-01-01', lines: [1] } as const
+    const partial = { id: '7' }
+    await outbox.enqueue(placed, frozen)
+    await outbox.enqueue<{ id: string; total: number }>(typed, { id: '7', total: 1 })
+    await wrapper(typed, { id: '7', total: 1 })
+    const wrong = await Promise.allSettled([
+      // @ts-expect-error the output of the schema is not its input
+      outbox.enqueue(placed, { ...frozen, at: new Date() }),
+      // @ts-expect-error a misspelt member of a union
+      outbox.enqueue(placed, { ...frozen, method: 'crad' }),
+      // @ts-expect-error null
+      outbox.enqueue(typed, null),
+      // @ts-expect-error a missing field
+      outbox.enqueue(typed, partial),
+    ])
+    expect(wrong.filter(({ status }) => status === 'fulfilled')).toEqual([])
+  })
+})

@@ -1,0 +1,19 @@
+/** What one running bus does with a storage. */
+export interface ServiceInstance {
+  /** UUID of this run. */
+  readonly id: string
+  /** The sources that it consumes, as `Transport.readerOf` names them. */
+  readonly sources: readonly string[]
+  /** Names of the contracts that it handles. */
+  readonly handles: readonly string[]
+  /** Names of the contracts that it sends through a transport. */
+  readonly sends: readonly string[]
+}
+
+/** The buses that currently use a storage. */
+export interface InstanceRegistry {
+  /** Records an instance for `ttlMs` by the store's clock, and returns the other live ones, at most 1000. */
+  announce(instance: ServiceInstance, ttlMs: number): Promise<readonly ServiceInstance[]>
+  /** Removes an instance. */
+  withdraw(id: string): Promise<void>
+}

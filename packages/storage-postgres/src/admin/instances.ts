@@ -1,0 +1,32 @@
+import type { InstanceRegistry, ServiceInstance } from '@litebus/core/adapter'
+import type { Database } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+
+/** Builds the registry of the buses that use a schema. */
+export function createInstanceRegistry(database: Database, { instance: table }: Names): InstanceRegistry {
+  return {
+    async announce(instance, ttlMs) {
+      await database.run(
+        'register an instance',
+        `with expired as (
+          delete from ${table} where id in (
+            select id from ${table} where expires_at <= clock_timestamp() and id <> $1::uuid for update skip locked))
+        insert into ${table} (id, profile, expires_at)
+        values ($1::uuid, $2::json, clock_timestamp() + $3::float8 * interval '1 millisecond')
+        on conflict (id) do update set profile = excluded.profile, expires_at = excluded.expires_at`,
+        [instance.id, JSON.stringify(instance), ttlMs],
+      )
+      // Read after the commit, so that of two instances that start together at least one sees the other.
+      const rows = await database.read(
+        'list instances',
+        `select profile::text from ${table} where id <> $1::uuid and expires_at > clock_timestamp()
+        order by expires_at desc limit 1000`,
+        [instance.id],
+      )
+      return rows.map(([profile]) => JSON.parse(String(profile)) as ServiceInstance)
+    },
+    async withdraw(id) {
+      await database.run('unregister an instance', `delete from ${table} where id = $1::uuid`, [id])
+    },
+  }
+}

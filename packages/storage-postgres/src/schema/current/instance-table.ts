@@ -1,0 +1,10 @@
+import type { Names } from '../names.ts'
+
+/** The running buses. Each renews its own row, and deletes expired ones. */
+export function instanceTable({ instance }: Names): string {
+  return `create table ${instance} (
+  id uuid primary key,
+  profile json not null,
+  expires_at timestamptz not null
+)`
+}
