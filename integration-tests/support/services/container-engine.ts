@@ -21,8 +21,9 @@ export interface ContainerRequest {
   readonly readyTimes: number
 }
 
-/** A `docker` program proves nothing; the client rejects within milliseconds where no engine runs. */
+/** Whether an engine responds. `LITEBUS_TEST_DOCKER=0` turns containers off without contacting one. */
 export async function hasContainerEngine(): Promise<boolean> {
+  if (process.env.LITEBUS_TEST_DOCKER === '0') return false
   try {
     await getContainerRuntimeClient()
     return true

@@ -67,6 +67,12 @@ const providers = {
     if (server !== undefined && promtool !== undefined) return Promise.resolve({ server, promtool })
     throw new ServiceMissing('NOT RUN: Prometheus: install prometheus (Debian)')
   },
+  terminal() {
+    // The BSD program of the same name takes other arguments.
+    const script = process.platform === 'linux' ? findProgram('script') : undefined
+    if (script !== undefined) return Promise.resolve(script)
+    throw new ServiceMissing('NOT RUN: pseudo-terminal: install script from util-linux')
+  },
   startRabbitNode() {
     if (findRabbitmqBinaries() !== undefined) return Promise.resolve(startRabbitNode)
     throw new ServiceMissing('NOT RUN: RabbitMQ node: install rabbitmq-server (Debian)')

@@ -20,7 +20,7 @@ async function ask(path: string): Promise<unknown> {
   if (address === undefined) {
     throw new Error(
       `expected the address of the service keeper in ${keeperVariable}, found none: ` +
-        'run tests by `pnpm jest`, and scripts within `await using keeper = await startKeeper()`',
+        'put the test into a tier with services, such as test/integration; run a script within `await using keeper = await startKeeper()`',
     )
   }
   const response = await fetch(`${address}/${path}`, { method: 'POST' })

@@ -11,7 +11,7 @@ export interface ResolveOptions {
 }
 
 /**
- * Tries the environment, a local port, a container and an own server, in this order. If the environment names a server
+ * Tries the environment, a local port, installed programs and a container, in this order. If the environment names a server
  * that does not respond, it throws instead of falling back.
  */
 export async function resolveService(
@@ -27,11 +27,11 @@ export async function resolveService(
   if (localUrl !== undefined && mayUseLocal(environment) && (await isListening(definition, localUrl))) {
     return { status: 'available', source: 'local', service: await definition.attach(localUrl) }
   }
+  const own = await definition.startOwn()
+  if (own !== undefined) return { status: 'available', source: 'own', service: own }
   if (startContainer !== undefined && (await hasContainerEngine())) {
     return { status: 'available', source: 'docker', service: await startContainer() }
   }
-  const own = await definition.startOwn()
-  if (own !== undefined) return { status: 'available', source: 'own', service: own }
   return { status: 'missing', notRun: `NOT RUN: ${definition.title}: ${definition.howToGet}` }
 }
 

@@ -1,5 +1,5 @@
 /** How a service was found; the values are listed in lookup order. */
-export type ServiceSource = 'environment' | 'local' | 'docker' | 'own'
+export type ServiceSource = 'environment' | 'local' | 'own' | 'docker'
 
 /** A server that answers, and what it takes to keep test files apart on it. */
 export interface RunningService extends AsyncDisposable {

@@ -14,7 +14,7 @@ export const postgresDefinition: ServiceDefinition = {
   attach: (url) => Promise.resolve(postgresDatabases(url, () => Promise.resolve())),
   async startContainer() {
     const container = await startContainer({
-      image: 'postgres:18-alpine',
+      image: 'postgres:18.4-alpine',
       port: 5432,
       environment: { POSTGRES_HOST_AUTH_METHOD: 'trust' },
       readyLog: /ready to accept connections/,

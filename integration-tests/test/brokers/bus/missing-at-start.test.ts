@@ -41,7 +41,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
         worker: { random: () => 0 },
         transport: amqpTransport({
           url: toBroker.through(vhost.url),
-          topology: { queues: [{ name: 'billing' }] },
+          topology: { queues: [{ name: 'billing', ordered: true }] },
           logger,
         }),
         source: 'billing',
@@ -95,7 +95,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
       const logger: Logger = { ...keptIn(lines), info: (message) => infos.push(message) }
       const partsOf = (url: string, connection: string) => ({
         storage: postgresStorage({ connection, logger }),
-        transport: amqpTransport({ url, topology: { queues: [{ name: 'billing' }] }, logger }),
+        transport: amqpTransport({ url, topology: { queues: [{ name: 'billing', ordered: true }] }, logger }),
         sends: [orderPlaced],
         routing: { resolve: () => ({ destination: 'billing' }) },
         logger,

@@ -43,9 +43,9 @@ describe('the resolution of a service', () => {
     { found: 'environment', environment: { BROKER_URL: 'broker://named', CI: 'true' }, ...everything },
     { found: 'local', environment: { CI: 'true' }, ...everything },
     { found: 'local', environment: { LITEBUS_TEST_LOCAL: '1' }, ...everything },
-    { found: 'docker', environment: {}, ...everything },
-    { found: 'docker', environment: { CI: 'true', BROKER_URL: '' }, ...everything, answering: [] },
-    { found: 'own', environment: {}, own: true },
+    { found: 'own', environment: {}, ...everything },
+    { found: 'own', environment: { CI: 'true', BROKER_URL: '' }, ...everything, answering: [] },
+    { found: 'docker', environment: {}, engine: true },
   ])('takes the first that there is: $found with $environment', async ({ found, ...world }) => {
     const { definition, options } = inWorld(world)
     expect(await resolveService(definition, options)).toMatchObject({ status: 'available', source: found })

@@ -64,8 +64,7 @@ await describeWithServices(
     }, 120_000)
 
     it('rejects only the message that exceeds the size limit of the broker', async () => {
-      await using node = await startRabbitNode()
-      await node.ctl(['eval', 'application:set_env(rabbit, max_message_size, 1000).'])
+      await using node = await startRabbitNode({ settings: { max_message_size: '1000' } })
       await using transport = amqpTransport({
         url: node.url,
         ...quick,
