@@ -317,12 +317,21 @@ importers:
       '@prisma/client':
         specifier: 7.10.1
         version: 7.10.1(typescript@6.0.3)
+      '@standard-schema/spec':
+        specifier: ^1.1.0
+        version: 1.1.0
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
       amqplib:
         specifier: 2.3.1
         version: 2.3.1
+      cockatiel:
+        specifier: ^3.2.1
+        version: 3.2.1
+      commander:
+        specifier: ^15.1.0
+        version: 15.1.0
       drizzle-orm:
         specifier: 0.45.4
         version: 0.45.4(@opentelemetry/api@1.10.0)(@prisma/client@7.10.1(typescript@6.0.3))(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1)(supports-color@8.1.1))(kysely@0.29.9)(pg@8.23.1)(postgres@3.4.11)

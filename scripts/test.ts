@@ -1,17 +1,19 @@
-/* `pnpm test`: every gate, then `N passed, N failed` alone on the last line. */
+/* `pnpm test [stage…]`: builds, runs the stages, and prints `N passed, N failed` alone on the last line. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { allGates } from './gates/gates.ts'
+import { gatesOf } from './gates/gates.ts'
 import { describeResult, summarize } from './gates/report-gates.ts'
 import { runGates } from './gates/run-gates.ts'
+import { describeOtherStages, readStages } from './gates/stages.ts'
 
+const stages = readStages(process.argv.slice(2))
 const folder = mkdtempSync(join(tmpdir(), 'litebus-test-'))
 process.once('exit', () => {
   rmSync(folder, { recursive: true, force: true })
 })
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1))
 
-const results = await runGates(allGates(folder), (result) => process.stdout.write(describeResult(result)))
+const results = await runGates(gatesOf(stages, folder), (text) => process.stdout.write(text))
 if (results.some(({ failed }) => failed > 0)) process.exitCode = 1
-process.stdout.write(`${summarize(results)}\n`)
+console.log(`\n${describeOtherStages(stages)}${results.map(describeResult).join('')}${summarize(results)}`)

@@ -1,54 +1,55 @@
 import { join } from 'node:path'
 import type { Gate } from './gate.ts'
+import type { Stage } from './stages.ts'
 
-const typescript7 = 'integration-tests/node_modules/typescript-7/bin/tsc'
-const jestEnvironment = { NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning' }
+/** Tasks of `turbo.json`. */
+const staticChecks = [
+  'lint',
+  'lint:package',
+  'lint:workflows',
+  'build:typescript-7',
+  'typecheck:tests',
+  'format:check',
+  'boundaries',
+  'deadcode',
+  'api',
+]
 
-/** All gates of `pnpm test`, in order. `results` is a folder for files that pass between a gate and the runner. */
-export function allGates(results: string): readonly Gate[] {
+const check: Gate = {
+  name: 'check',
+  command: 'turbo',
+  args: ['run', ...staticChecks, '--continue=always', '--concurrency=3'],
+  environment: { TURBO_TELEMETRY_DISABLED: '1', TURBO_NO_UPDATE_NOTIFIER: '1' },
+  needs: ['build'],
+}
+
+/** The gates that run the stages, in order. Jest writes its results into the folder `results`. */
+export function gatesOf(stages: readonly Stage[], results: string): readonly Gate[] {
+  const has = (stage: Stage): boolean => stages.includes(stage)
+  // One Jest run for all of these, so that each server starts once.
+  const serviceTiers = stages.filter((stage) => stage !== 'unit' && stage !== 'check')
   return [
-    { name: 'build', command: 'tsc', args: ['-b'] },
-    { name: 'build CommonJS', command: 'node', args: ['scripts/commonjs.js'], needs: ['build'] },
-    {
-      name: 'build with TypeScript 7',
-      command: 'node',
-      args: [typescript7, '-p', 'integration-tests/typescript-7'],
-    },
-    {
-      name: 'lint',
-      command: 'eslint',
-      args: ['.', '--max-warnings', '0'],
-      needs: ['build'],
-      inBackground: true,
-    },
-    { name: 'typecheck:tests', command: 'tsc', args: ['-p', 'tsconfig.test.json'] },
-    { name: 'format:check', command: 'prettier', args: ['--check', '.'] },
-    { name: 'boundaries', command: 'depcruise', args: ['packages', '--config', '.dependency-cruiser.cjs'] },
-    { name: 'deadcode', command: 'knip', args: [] },
-    { name: 'api', command: 'node', args: ['scripts/api-reports.ts'], needs: ['build'] },
-    turbo('lint:package'),
-    jest(results),
+    // The other stages run on the sources, and need not wait for the build.
+    { ...script('build'), inBackground: !has('check') && !has('packaging') },
+    ...(has('unit') ? [countingTests(script('unit'), results)] : []),
+    ...(has('check') ? [check] : []),
+    ...(serviceTiers.length > 0
+      ? [
+          countingTests(
+            { ...script('jest', '--selectProjects', ...serviceTiers), name: serviceTiers.join('+') },
+            results,
+          ),
+        ]
+      : []),
   ]
 }
 
-function turbo(task: string): Gate {
-  return {
-    name: task,
-    command: 'turbo',
-    args: ['run', task, '--continue', '--output-logs=errors-only'],
-    environment: { TURBO_TELEMETRY_DISABLED: '1' },
-    needs: ['build'],
-  }
+/** Runs a script of the root `package.json`. */
+function script(name: string, ...args: readonly string[]): Gate {
+  return { name, command: process.execPath, args: ['--run', name, '--', ...args] }
 }
 
-/** The tests run on sources, packaging excepted; without a build they still tell a lot. */
-function jest(results: string): Gate {
-  const jestResults = join(results, 'jest.json')
-  return {
-    name: 'jest',
-    command: 'jest',
-    args: ['--json', `--outputFile=${jestResults}`],
-    environment: jestEnvironment,
-    jestResults,
-  }
+function countingTests(gate: Gate, results: string): Gate {
+  const jestResults = join(results, `${gate.name}.json`)
+  return { ...gate, args: [...gate.args, '--json', `--outputFile=${jestResults}`], jestResults }
 }

@@ -2,20 +2,17 @@ import { spawn } from 'node:child_process'
 import type { Gate, GateResult } from './gate.ts'
 import { jestCounts } from './jest-counts.ts'
 
-/** Starts gates in their order, all of them even if one fails, and tells each result as it comes. */
-export async function runGates(
-  gates: readonly Gate[],
-  tell: (result: GateResult) => void,
-): Promise<readonly GateResult[]> {
+type Print = (text: string) => void
+
+/** Starts gates in their order, all of them even if one fails, and prints their output as it arrives. */
+export async function runGates(gates: readonly Gate[], print: Print): Promise<readonly GateResult[]> {
   const results: GateResult[] = []
   const running: Promise<void>[] = []
   const run = async (gate: Gate): Promise<void> => {
     const broken = (gate.needs ?? []).filter((need) =>
       results.some(({ name, failed }) => name === need && failed > 0),
     )
-    const result = broken.length > 0 ? unrun(gate, broken) : await runGate(gate)
-    results.push(result)
-    tell(result)
+    results.push(broken.length > 0 ? unrun(gate, broken) : await runGate(gate, print))
   }
   for (const gate of gates) {
     if (gate.inBackground === true) running.push(run(gate))
@@ -31,13 +28,14 @@ function unrun({ name }: Gate, broken: readonly string[]): GateResult {
     seconds: 0,
     passed: 0,
     failed: 1,
-    output: `not run, because it needs: ${broken.join(', ')}\n`,
+    output: `NOT RUN: ${name}: needs ${broken.join(', ')}\n`,
   }
 }
 
-async function runGate(gate: Gate): Promise<GateResult> {
+async function runGate(gate: Gate, print: Print): Promise<GateResult> {
+  print(`--- ${gate.name}\n`)
   const started = performance.now()
-  const { succeeded, output } = await execute(gate)
+  const { succeeded, output } = await execute(gate, print)
   const seconds = (performance.now() - started) / 1000
   const counts =
     gate.jestResults === undefined
@@ -52,7 +50,7 @@ interface Execution {
 }
 
 /* `close` and not `exit`: the output is whole only then. A program that cannot be started is a failed gate. */
-function execute({ command, args, environment }: Gate): Promise<Execution> {
+function execute({ command, args, environment }: Gate, print: Print): Promise<Execution> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       env: { ...process.env, ...environment },
@@ -60,10 +58,16 @@ function execute({ command, args, environment }: Gate): Promise<Execution> {
     })
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => (output += text))
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        output += text
+        print(text)
+      })
     }
     child.once('error', (error) => {
-      resolve({ succeeded: false, output: `expected to start ${command}, found: ${error.message}\n` })
+      resolve({
+        succeeded: false,
+        output: `NOT RUN: expected to start ${command}, found: ${error.message}\n`,
+      })
     })
     child.once('close', (code) => {
       resolve({ succeeded: code === 0, output })

@@ -45,7 +45,7 @@ await runOrExit(['changeset', ['version', ...snapshot]], { cwd: root })
 // `git checkout .` would leave these, and the next train would go on from the canary.
 if (channel === 'canary') for (const file of newChangelogs) await rm(file, { force: true })
 if (!process.argv.includes('--no-checks'))
-  await runOrExit([process.execPath, ['scripts/test.ts']], { cwd: root })
+  await runOrExit([process.execPath, ['scripts/test.ts', 'all']], { cwd: root })
 for (const { manifest } of await readReleasedPackages(root))
   console.log(`${manifest.name} ${manifest.version}`)
 console.log(

@@ -27,7 +27,7 @@ async function peersOf(name: string): Promise<Readonly<Record<string, string>>> 
 /** The lowest version that a package accepts: what its range begins with. */
 async function lowestVersion(name: string, sdk: string): Promise<string> {
   const range = (await peersOf(name))[sdk] ?? ''
-  const lowest = /^(?:>=|\^)(\d+(?:\.\d+){0,2})$/.exec(range)?.[1]
+  const lowest = /^(?:>=|\^)(\d+(?:\.\d+){0,2})(?: |$)/.exec(range)?.[1]
   if (lowest === undefined)
     throw new Error(`expected a range like >=1.2.3 or ^1.2.3 for ${sdk}, found ${range}`)
   const [major = '', minor = '0', patch = '0'] = lowest.split('.')

@@ -14,7 +14,17 @@ const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--
 
 /** Files and folders that a visitor finds at the root, and why nothing else is there. */
 const expectedAtRoot = new Set([
-  ...['.changeset', '.ci', 'benchmarks', 'docs', 'examples', 'integration-tests', 'packages', 'scripts'],
+  ...[
+    '.changeset',
+    '.ci',
+    '.github',
+    'benchmarks',
+    'docs',
+    'examples',
+    'integration-tests',
+    'packages',
+    'scripts',
+  ],
   ...['.gitattributes', '.gitignore', '.dependency-cruiser.cjs', '.prettierignore', '.prettierrc.json'],
   ...['AGENTS.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'SECURITY.md', 'UPGRADING.md'],
   ...['api-extractor.base.json', 'eslint.config.js', 'jest.config.js', 'knip.json', 'turbo.json'],

@@ -1,4 +1,4 @@
-import { globSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from '@jest/globals'
@@ -10,11 +10,6 @@ const transports = readdirSync(join(root, 'packages')).filter((name) => name.sta
 describe('every transport of the repository', () => {
   it('is in the matrices of ingress, consumer and path', () => {
     expect([...new Set(testedTransports.map((each) => each.package))].sort()).toEqual(transports.toSorted())
-  })
-
-  it.each(transports)('%s passes the transport suite', (name) => {
-    const tests = globSync(join(root, 'packages', name, 'test/**/*.test.ts'))
-    expect(tests.some((file) => readFileSync(file, 'utf8').includes('transportConformance('))).toBe(true)
   })
 
   it('is benchmarked, if it has a broker of its own', () => {

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -24,15 +25,12 @@ function gate(name: string, code: string, more: Partial<Gate> = {}): Gate {
   }
 }
 
-async function run(...gates: readonly Gate[]): Promise<readonly GateResult[]> {
-  const told: GateResult[] = []
-  const results = await runGates(gates, (result) => told.push(result))
-  expect(told).toEqual(results)
-  return results
+function run(...gates: readonly Gate[]): Promise<readonly GateResult[]> {
+  return runGates(gates, () => undefined)
 }
 
 const pass = gate('pass', '')
-const fail = gate('fail', 'console.log("seen"); console.error("why"); process.exit(3)')
+const fail = gate('fail', 'process.exit(3)')
 
 describe('the runner of the gates', () => {
   test('runs all gates and sums them up, whichever fails', async () => {
@@ -45,10 +43,21 @@ describe('the runner of the gates', () => {
     expect(summarize(await run(pass, { ...fail, inBackground: true }))).toBe('1 passed, 1 failed')
   })
 
-  test('shows both outputs of a gate that failed', async () => {
-    const [result] = await run(fail)
-    if (result === undefined) throw new Error('expected one result')
-    expect(describeResult(result)).toMatch(/^FAILED {2}fail .* s\n(?: {4}(?:seen|why)\n){2}$/)
+  test('prints the output of a gate while it is still running', async () => {
+    const file = join(folder, 'printed')
+    const untilPrinted = `
+      console.error('progress')
+      setInterval(() => fs.existsSync(${JSON.stringify(file)}) && process.exit(0), 10)
+      setTimeout(() => process.exit(1), 20_000)`
+    const results = await runGates([gate('waits', untilPrinted)], (text) => {
+      if (text.includes('progress')) writeFileSync(file, '')
+    })
+    expect(summarize(results)).toBe('1 passed, 0 failed')
+  })
+
+  test('names each failed test file once in the closing report', async () => {
+    const results = await run(gate('jest', 'console.log("FAIL a\\nPASS b\\nFAIL a"); process.exit(1)'))
+    expect(results.map(describeResult).join('')).toMatch(/^FAILED {2}jest .* s\nFAIL a\n$/)
   })
 
   test('shows only the NOT RUN lines of a gate that passed', async () => {
@@ -61,7 +70,7 @@ describe('the runner of the gates', () => {
 
   test('fails a gate without running it when its prerequisite failed', async () => {
     const results = await run(fail, { ...pass, needs: ['fail'] })
-    expect(results[1]).toMatchObject({ passed: 0, failed: 1, output: 'not run, because it needs: fail\n' })
+    expect(results[1]).toMatchObject({ passed: 0, failed: 1, output: 'NOT RUN: pass: needs fail\n' })
   })
 
   test('counts a program that is not there as a failed gate', async () => {

@@ -19,5 +19,8 @@ it('fails a handler that leaves a role set which may not complete its message, a
     }),
   )
   // Not STORE_UNAVAILABLE, which says that the transaction may have been committed.
-  await expect(Promise.all(completions)).rejects.toMatchObject({ code: '42501' })
+  await expect(Promise.all(completions)).rejects.toMatchObject({
+    code: '42501',
+    message: `permission denied for schema ${schema}`,
+  })
 })

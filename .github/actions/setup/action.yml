@@ -1,0 +1,14 @@
+name: Set up
+description: Installs Node, micromamba and the dependencies of the workspace
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 24
+        package-manager-cache: false
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - run: npx --yes pnpm@12 install --frozen-lockfile
+      shell: bash

@@ -1,0 +1,52 @@
+name: Release
+
+on:
+  workflow_dispatch:
+    inputs:
+      channel:
+        description: stable publishes the versions committed on main, canary a snapshot of the changesets
+        type: choice
+        options: [canary, stable]
+
+permissions:
+  contents: read
+
+concurrency: release
+
+jobs:
+  checks:
+    if: inputs.channel == 'canary' || github.ref == 'refs/heads/main'
+    uses: ./.github/workflows/checks.yml
+
+  publish:
+    needs: checks
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: npm
+    permissions:
+      contents: write # Tags.
+      id-token: write # Provenance.
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npx --yes pnpm@12 install --frozen-lockfile
+      - if: inputs.channel == 'canary'
+        run: npx --yes pnpm@12 release:prepare canary --no-checks
+      - name: Publish
+        env:
+          CHANNEL: ${{ inputs.channel }}
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          git config user.name 'github-actions[bot]'
+          git config user.email 'github-actions[bot]@users.noreply.github.com'
+          registry=$(npm config get registry)
+          echo "${registry#https:}:_authToken=$NPM_TOKEN" >> ~/.npmrc
+          npx --yes pnpm@12 release:publish "$CHANNEL"
+      - name: Push the tags of the published packages
+        if: ${{ !cancelled() && inputs.channel == 'stable' }}
+        run: git push origin --tags

@@ -1,0 +1,40 @@
+import { execFileSync } from 'node:child_process'
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { describe, expect, test } from '@jest/globals'
+import { gatesOf } from '../../../../scripts/gates/gates.ts'
+import { describeOtherStages, readStages } from '../../../../scripts/gates/stages.ts'
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+
+describe('the test command', () => {
+  test('runs the tiers that need only Node by default, and says what the others need', () => {
+    const stages = readStages([])
+    expect(gatesOf(stages, '').map(({ name }) => name)).toEqual(['build', 'unit', 'integration'])
+    expect(describeOtherStages(stages)).toMatch(/pnpm test brokers +needs RabbitMQ/)
+  })
+
+  test('rejects an unknown stage instead of running fewer tests', () => {
+    expect(() => readStages(['unit', 'broker'])).toThrow('found broker:')
+  })
+
+  test.each(['check', 'packaging'] as const)('finishes the build before %s', (stage) => {
+    expect(gatesOf([stage], '')[0]).toMatchObject({ name: 'build', inBackground: false })
+  })
+
+  test('runs every test file exactly once with all stages, except the long tests', () => {
+    const listed = gatesOf(readStages(['all']), '')
+      .filter(({ jestResults }) => jestResults !== undefined)
+      .flatMap(({ command, args }) => {
+        const listing = [...args.filter((arg) => !arg.startsWith('--outputFile')), '--listTests']
+        return JSON.parse(
+          execFileSync(command, listing, { cwd: root, encoding: 'utf8', stdio: 'pipe' }),
+        ) as string[]
+      })
+    const files = globSync('{packages/*,integration-tests}/test/**/*.test.ts', { cwd: root })
+      .filter((file) => !file.includes('/test/long/'))
+      .map((file) => join(root, file))
+    expect(listed.toSorted()).toEqual(files.toSorted())
+  })
+})

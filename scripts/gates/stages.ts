@@ -1,0 +1,38 @@
+/** The static checks and the Jest projects, each with what it needs. */
+const requirements = {
+  unit: 'Node only',
+  integration: 'Node only',
+  check: 'actionlint, for the workflows',
+  brokers: 'RabbitMQ, Java 17 and Maven; for a few files kcat, amqp-tools, pika and Prometheus',
+  faults: 'RabbitMQ, Java 17, Maven and PgBouncer',
+  packaging: 'RabbitMQ, Java 17, Maven, the npm registry and the full git history',
+}
+
+export type Stage = keyof typeof requirements
+
+const allStages = Object.keys(requirements) as readonly Stage[]
+
+/** The stages that the command line names. Without any, those that need only Node. */
+export function readStages(args: readonly string[]): readonly Stage[] {
+  const names = args.filter((arg) => arg !== '--')
+  const unknown = names.filter((name) => name !== 'all' && !Object.hasOwn(requirements, name))
+  if (unknown.length > 0) {
+    throw new Error(
+      `expected all or any of ${allStages.join(', ')}, found ${unknown.join(', ')}: use \`pnpm jest <path>\` for single files`,
+    )
+  }
+  if (names.length === 0) return ['unit', 'integration']
+  return allStages.filter((stage) => names.includes('all') || names.includes(stage))
+}
+
+/** Lists the stages that were not selected, with their commands and requirements. */
+export function describeOtherStages(selected: readonly Stage[]): string {
+  const lines = allStages
+    .filter((stage) => !selected.includes(stage))
+    .map(
+      (stage) =>
+        `  pnpm ${(stage === 'check' ? stage : `test ${stage}`).padEnd(17)} needs ${requirements[stage]}\n`,
+    )
+  if (lines.length === 0) return ''
+  return `Not part of this run (\`pnpm test:all\` runs everything, see CONTRIBUTING.md):\n${lines.join('')}\n`
+}
