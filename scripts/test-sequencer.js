@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
 const isSuite = ({ path }) =>
-  /(?:conformance|broken-\w+|released-api|examples|tarballs|installs)\.test\.ts$/u.test(path)
+  /(?:conformance|broken-\w+|\w+-release|examples|tarballs|installs)\.test\.ts$/u.test(path)
 
 /**
  * Starts the conformance suites and the documented programs first. In a fresh clone Jest goes by the size of a file, so these

@@ -1,19 +1,18 @@
-import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runCommand } from '../services/run-command.ts'
+import { linkModules } from './link-modules.ts'
 import type { Example } from './read-examples.ts'
 import { onSources } from '../processes/on-sources.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const require = createRequire(import.meta.url)
 
-const tscOf = (name: string): string => join(dirname(require.resolve(`${name}/package.json`)), 'bin/tsc')
-/** `pnpm unit` checks with TypeScript 7, which is several times quicker, and leaves the other cores to the other tests. */
-const compiler =
-  process.env['LITEBUS_UNIT'] === '1' ? [tscOf('typescript-7'), '--singleThreaded'] : [tscOf('typescript')]
+/** TypeScript 7 is several times quicker. The tarball tests cover older compilers. */
+const compiler = [join(dirname(require.resolve('typescript-7/package.json')), 'bin/tsc'), '--singleThreaded']
 
 /** A project of its own that sees the packages as users do, and their sources instead of a build. */
 export interface ExampleProject extends AsyncDisposable {
@@ -27,10 +26,10 @@ export interface ExampleProject extends AsyncDisposable {
   add(example: Pick<Example, 'name' | 'code'>): Promise<void>
 }
 
-/** Prepares an empty project outside of the repository, whose packages it resolves. */
-export async function createExampleProject(): Promise<ExampleProject> {
+/** Prepares an empty project in a temporary folder, on the packages of this repository or of a release checkout. */
+export async function createExampleProject(workspace: string = root): Promise<ExampleProject> {
   const folder = await mkdtemp(join(tmpdir(), 'litebus-readmes-'))
-  await linkModules(join(folder, 'node_modules'))
+  await linkModules(folder, workspace)
   await mkdir(join(folder, 'src'))
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }')
   await writeFile(
@@ -64,20 +63,4 @@ export async function createExampleProject(): Promise<ExampleProject> {
       await rm(folder, { recursive: true, force: true })
     },
   }
-}
-
-/** Every package of the workspace, and the SDKs that the integration tests have. */
-async function linkModules(target: string): Promise<void> {
-  await mkdir(join(target, '@litebus'), { recursive: true })
-  const sdks = join(root, 'integration-tests/node_modules')
-  const links = [
-    ...(await readdir(join(root, 'packages'))).map((name) => [
-      join(root, 'packages', name),
-      `@litebus/${name}`,
-    ]),
-    ...(await readdir(sdks))
-      .filter((name) => !/^\.|^@litebus$/.test(name))
-      .map((name) => [join(sdks, name), name]),
-  ]
-  for (const [source = '', name = ''] of links) await symlink(source, join(target, name), 'dir')
 }

@@ -26,8 +26,9 @@ process.exit()
 `
 
 /** The program under 'Quick start' in the README of the repository. */
-export async function readQuickStart(): Promise<string> {
-  const readme = fileURLToPath(new URL('../../../README.md', import.meta.url))
+export async function readQuickStart(
+  readme: string = fileURLToPath(new URL('../../../README.md', import.meta.url)),
+): Promise<string> {
   const [example, ...others] = (await readExamples(readme, 'readme')).filter(({ runnable }) => runnable)
   if (example === undefined || others.length > 0)
     throw new Error(`expected one runnable example in ${readme}, found ${String(others.length)} more or none`)

@@ -16,7 +16,7 @@ const fence = /^```(\S+)[ \t]*([^\n]*)\n([\s\S]*?)^```[ \t]*$/gm
 
 /**
  * The blocks of a README. A block of language `ts` is type-checked; with `ts runnable` it is executed as well, and a
- * block `text output` behind it is what it must print.
+ * block `text output` behind it is what it must print. Without that block it must print nothing.
  */
 export async function readExamples(file: string, label: string): Promise<readonly Example[]> {
   const text = await readFile(file, 'utf8')

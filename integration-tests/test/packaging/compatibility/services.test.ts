@@ -1,44 +1,60 @@
-import { readFileSync } from 'node:fs'
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
-import { addFirstExamples } from '../../../support/compatibility/first-examples.ts'
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import {
+  checkOutRelease,
+  releases,
+  type ReleaseCheckout,
+} from '../../../support/compatibility/release-checkout.ts'
+import { addExampleApplications, releasedExamples } from '../../../support/compatibility/released-examples.ts'
 import { orderAndBill, orders } from '../../../support/processes/order-and-bill.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
-import { runQuickStart, type QuickStartProject } from '../../../support/readmes/quick-start.ts'
+import {
+  readQuickStart,
+  runQuickStart,
+  type QuickStartProject,
+} from '../../../support/readmes/quick-start.ts'
+import { runTransactionExamples } from '../../../support/readmes/transaction-examples.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 
-let project: ExampleProject
-beforeAll(async () => {
-  project = await createExampleProject()
-  await addFirstExamples(project.folder)
-})
-afterAll(async () => {
-  await project[Symbol.asyncDispose]()
-})
-
 await describeWithServices(
-  'the first examples',
+  'on the current packages,',
   ['postgres', 'rabbitmq', 'startPostgresNode'],
   (services) => {
-    it('still carry an order to its invoice as the README shows', async () => {
-      const quickStart: QuickStartProject = {
-        add: (name, code) => project.add({ name, code }),
-        run: (name, env) => project.run(name, env),
-      }
-      const code = readFileSync(
-        new URL('../../../fixtures/first-release/programs/readme-3.ts', import.meta.url),
-        'utf8',
-      )
-      expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
-    }, 60_000)
+    describe.each(Object.entries(releases))('the examples of the %s release', (_, commit) => {
+      const resources = new AsyncDisposableStack()
+      let release: ReleaseCheckout
+      let project: ExampleProject
+      beforeAll(async () => {
+        release = resources.use(await checkOutRelease(commit))
+        project = resources.use(await createExampleProject())
+        await addExampleApplications(project, release)
+      })
+      afterAll(() => resources.disposeAsync())
 
-    it('still bill every order once in two services', async () => {
-      await using vhost = await services.rabbitmq.createVhost()
-      const example = `${project.folder}/src/orders-and-billing`
-      expect(await orderAndBill(services.postgres, { AMQP_URL: vhost.url }, example)).toBe(orders)
-    }, 60_000)
+      it('still carry an order to its invoice as the README shows', async () => {
+        const quickStart: QuickStartProject = {
+          add: (name, code) => project.add({ name, code }),
+          run: (name, env) => project.run(name, env),
+        }
+        const code = await readQuickStart(`${release.folder}/README.md`)
+        expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
+      })
 
-    it('still lose nothing in the quickstart', async () => {
-      await expect(project.run('quickstart/src/main')).resolves.toContain('lost 0')
-    }, 90_000)
+      it('still bill every order once in two services', async () => {
+        await using vhost = await services.rabbitmq.createVhost()
+        const example = `${project.folder}/src/orders-and-billing`
+        expect(await orderAndBill(services.postgres, { AMQP_URL: vhost.url }, example)).toBe(orders)
+      })
+
+      // The program compares each of its counts with the expected value, and exits with 1 if any differs.
+      it('still lose nothing in the quickstart', async () => {
+        await expect(project.run('quickstart/src/main')).resolves.toContain('lost 0')
+      }, 90_000)
+    })
+
+    it('the ORM examples of the second release still store an order and its message', async () => {
+      await using release = await checkOutRelease(releases.second)
+      const examples = await releasedExamples(release, 'docs/how-to/your-transaction.md')
+      expect(await runTransactionExamples(examples, services.postgres)).toEqual({ orders: 7, messages: 7 })
+    }, 120_000)
   },
 )

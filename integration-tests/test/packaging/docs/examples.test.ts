@@ -51,8 +51,7 @@ test('every block of TypeScript in a README has strict types', async () => {
 describe('each runnable block does what its README says', () => {
   const runnable = [...packageExamples, ...pageExamples].filter((example) => example.runnable)
   test.each(runnable.map((example) => [example.name, example] as const))('%s', async (name, { output }) => {
-    const printed = await project.run(name)
-    expect(printed).toBe(output ?? printed)
+    expect(await project.run(name)).toBe(output ?? '')
   })
 })
 

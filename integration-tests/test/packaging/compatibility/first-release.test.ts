@@ -12,12 +12,14 @@ import { apiProgram, firstPackages } from '../../../support/compatibility/api-pr
 import { memoryBinding, memoryDedupBinding } from '../../../fixtures/first-release/store-fixture.ts'
 import { createToyBroker } from '../../../fixtures/first-release/toy/toy-broker.ts'
 import { toyTransport } from '../../../fixtures/first-release/toy/toy-transport.ts'
-import { addFirstExamples } from '../../../support/compatibility/first-examples.ts'
+import { comparableOutput } from '../../../support/compatibility/comparable-output.ts'
+import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import { addExampleApplications } from '../../../support/compatibility/released-examples.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 
 /*
  * What was written against the first state of the packages: examples, README programs, a store, and a transport. The files
- * below `compatibility/first` are as they were, and are never changed.
+ * below `fixtures/first-release` are as they were, and are never changed.
  */
 const first = fileURLToPath(new URL('../../../fixtures/first-release', import.meta.url))
 const programs = readdirSync(`${first}/programs`).map((file) => file.replace(/\.ts$/u, ''))
@@ -33,28 +35,35 @@ export const uuidV7: () => { readonly gone: true } = Now.uuidV7
 export type { GoneOptions } from '@litebus/core'
 `
 
+const resources = new AsyncDisposableStack()
 let project: ExampleProject
+let onRelease: ExampleProject
 beforeAll(async () => {
-  project = await createExampleProject()
+  const release = resources.use(await checkOutRelease(releases.first))
+  onRelease = resources.use(await createExampleProject(release.folder))
+  project = resources.use(await createExampleProject())
   for (const name of programs) {
-    await project.add({ name, code: readFileSync(`${first}/programs/${name}.ts`, 'utf8') })
+    const code = readFileSync(`${first}/programs/${name}.ts`, 'utf8')
+    await project.add({ name, code })
+    await onRelease.add({ name, code })
   }
   for (const name of firstPackages) await project.add({ name: `api-${name}`, code: apiProgram(name) })
   await project.add({ name: 'api-broken', code: brokenApi })
-  await addFirstExamples(project.folder)
+  await addExampleApplications(project, release)
 })
-afterAll(async () => {
-  await project[Symbol.asyncDispose]()
-})
+afterAll(() => resources.disposeAsync())
 
 describe('programs of the first READMEs', () => {
   it('still type-check strictly, as does every use of the first API', async () => {
     await expect(project.check()).resolves.toBeUndefined()
   }, 150_000)
 
-  test.each(programs.filter((name) => name.endsWith('.run')))('%s still runs', async (name) => {
-    await expect(project.run(name)).resolves.not.toBe('')
-  })
+  test.each(programs.filter((name) => name.endsWith('.run')))(
+    '%s prints what it prints on the first release',
+    async (name) => {
+      expect(comparableOutput(await project.run(name))).toEqual(comparableOutput(await onRelease.run(name)))
+    },
+  )
 })
 
 const passed = JSON.parse(readFileSync(`${first}/cases.json`, 'utf8')) as Readonly<

@@ -1,0 +1,83 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import ts from 'typescript'
+import type { ReleaseCheckout } from './release-checkout.ts'
+
+/** An entry point of a released package. */
+export interface EntryPoint {
+  /** What users import, such as `@litebus/core/adapter`. */
+  readonly specifier: string
+  /** Its source file in the checkout. */
+  readonly source: string
+  /** The declarations in its API report. */
+  readonly declarations: string
+}
+
+export function entryPointsOf({ folder }: ReleaseCheckout): readonly EntryPoint[] {
+  return readdirSync(join(folder, 'packages')).flatMap((name) => {
+    const home = join(folder, 'packages', name)
+    const { exports } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as {
+      readonly exports: Readonly<Record<string, string | { readonly '@litebus/source': string }>>
+    }
+    return Object.entries(exports).flatMap(([subpath, target]) => {
+      if (typeof target === 'string') return []
+      const path = join(name, subpath)
+      const report = readFileSync(join(home, 'etc', `${path.replaceAll('/', '-')}.api.md`), 'utf8')
+      return {
+        specifier: `@litebus/${path}`,
+        source: join(home, target['@litebus/source']),
+        declarations: report.slice(report.indexOf('```ts') + '```ts'.length, report.lastIndexOf('```')),
+      }
+    })
+  })
+}
+
+/**
+ * A program that compiles only if the entry point is still compatible: every name is exported, every value is
+ * assignable to its released type, no interface has lost a member, and released options are still accepted.
+ */
+export function compatibilityProgram({ specifier, source, declarations }: EntryPoint): string {
+  const { statements } = ts.createSourceFile('api.d.ts', declarations, ts.ScriptTarget.Latest, true)
+  return [
+    `import type * as Released from '${source}'`,
+    `import * as Now from '${specifier}'`,
+    'declare function released<T>(): T',
+    'released<keyof typeof Released>() satisfies keyof typeof Now',
+    ...new Set(statements.flatMap((statement) => checksOf(statement, specifier))),
+  ].join('\n')
+}
+
+/** Checks for the values that TypeScript does not find assignable even to an identical copy. */
+const specialChecks: Readonly<Record<string, string>> = {
+  // A class with private fields is compared by identity.
+  SuspectGate:
+    'new Now.SuspectGate(...released<ConstructorParameters<typeof Released.SuspectGate>>()) satisfies Omit<Released.SuspectGate, never>',
+  gateSuspects:
+    "Now.gateSuspects satisfies <T>(store: Released.SeparateLeaser<T>, gating: Omit<Released.SuspectGating, 'gate'> & { gate: Now.SuspectGate }) => Released.MessageLeaser<T>",
+  // Its second type parameter cannot be inferred.
+  resolveOptions:
+    "(Now.resolveOptions<{ a?: 1; b?: 2 }, 'b'>) satisfies typeof Released.resolveOptions<{ a?: 1; b?: 2 }, 'b'>",
+}
+
+function checksOf(node: ts.Statement, specifier: string): readonly string[] {
+  const exists = (name: string): string => `export type { ${name} } from '${specifier}'`
+  const assignable = (name: string): string =>
+    specialChecks[name] ?? `Now.${name} satisfies typeof Released.${name}`
+  if (ts.isExportDeclaration(node) && node.exportClause && ts.isNamedExports(node.exportClause)) {
+    return node.exportClause.elements.map(({ name }) => exists(name.text))
+  }
+  if (!node.getText().startsWith('export ')) return []
+  if (ts.isVariableStatement(node))
+    return node.declarationList.declarations.map(({ name }) => assignable(name.getText()))
+  if ((ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node)) && node.name)
+    return [assignable(node.name.text)]
+  if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) {
+    throw new Error(`expected a known kind of declaration in ${specifier}, found: ${node.getText()}`)
+  }
+  const name = node.name.text
+  const type = node.typeParameters ? `${name}<${node.typeParameters.map(() => 'any').join(', ')}>` : name
+  // Assignability alone would not notice that an optional member is gone.
+  const members = `released<keyof Released.${type}>() satisfies keyof Now.${type}`
+  const accepted = `released<Released.${type}>() satisfies Now.${type}`
+  return [exists(name), members, ...(name.endsWith('Options') ? [accepted] : [])]
+}
