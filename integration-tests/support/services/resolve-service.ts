@@ -37,6 +37,7 @@ export async function resolveService(
 
 /** Uses a server already running on a developer's machine only on request; on CI, by default. */
 function mayUseLocal(environment: NodeJS.ProcessEnv): boolean {
+  if (environment.LITEBUS_TEST_LOCAL === '0') return false
   return environment.CI === 'true' || environment.LITEBUS_TEST_LOCAL === '1'
 }
 

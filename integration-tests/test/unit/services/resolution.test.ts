@@ -45,6 +45,7 @@ describe('the resolution of a service', () => {
     { found: 'local', environment: { LITEBUS_TEST_LOCAL: '1' }, ...everything },
     { found: 'own', environment: {}, ...everything },
     { found: 'own', environment: { CI: 'true', BROKER_URL: '' }, ...everything, answering: [] },
+    { found: 'own', environment: { CI: 'true', LITEBUS_TEST_LOCAL: '0' }, ...everything },
     { found: 'docker', environment: {}, engine: true },
   ])('takes the first that there is: $found with $environment', async ({ found, ...world }) => {
     const { definition, options } = inWorld(world)
