@@ -6,12 +6,13 @@ import {
   classifyFailure,
   decideRetry,
   readHeaders,
-  recognize,
+  transportInstruments,
   sleep,
   type Delivery,
   type ReturnOptions,
   type WireMetadata,
 } from '@litebus/core/adapter'
+import { readForeign, type Recognized } from '@litebus/core/internal'
 import {
   admit,
   headerBoundsHold,
@@ -48,15 +49,22 @@ export async function consumeDelivery(
   const { options } = context
   const isOverLimit = (delivery.deliveryCount ?? 1) > options.maxDeliveries
   const oversize = isOversize(delivery.message, options.maxMessageBytes)
-  let message: InboundMessage
+  let recognized: Recognized
   try {
-    message = oversize ? delivery.message : recognize(delivery.message, options.contractOf)
+    const contractOf = oversize ? undefined : options.contractOf
+    const contracts = contractOf === undefined ? [] : options.handlers.map(({ contract }) => contract)
+    recognized = readForeign(delivery.message, contractOf, contracts)
   } catch (error) {
     // An error of `contractOf` is not the delivery's fault: requeue it, up to `maxDeliveries` times.
     const faults = context.countContractFault(delivery, error)
     if (!isOverLimit && faults <= options.maxDeliveries)
       return settleDelivery(delivery, { act: 'return', options: { delayMs: faultDelayMs } }, context.budget)
     return park(delivery, { ...unhandled, messageId: messageIdOf(delivery), failure: overLimit }, context)
+  }
+  const { message, isIgnored } = recognized
+  if (isIgnored) {
+    options.telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': options.source })
+    return settleDelivery(delivery, { act: 'accept' }, context.budget)
   }
   const messageId = idOf(delivery, message)
   const admitted = readDelivery(delivery, message, options)

@@ -42,12 +42,14 @@ export { type ErrorContext, type ErrorListener } from './handlers/error-listener
 export { type HandlerContext } from './handlers/handler-context.ts'
 export { retry, reject, type HandlerResult } from './handlers/handler-result.ts'
 export { fromCloudEvents } from './foreign/cloud-events.ts'
+export { fromDebezium } from './foreign/debezium.ts'
 export {
   firstOf,
-  fromDebezium,
   fromEventBridge,
+  fromEventGrid,
   fromMassTransit,
   fromNestJs,
+  fromS3,
   fromSns,
 } from './foreign/envelopes.ts'
 export {

@@ -9,4 +9,4 @@ export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts
 export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'
 export { reasonOfResult } from './handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
-export { isTombstone } from './foreign/tombstone.ts'
+export { readForeign, type Recognized } from './foreign/foreign-message.ts'

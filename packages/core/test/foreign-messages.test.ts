@@ -63,7 +63,7 @@ describe('a message from a non-LiteBus producer', () => {
       (readAs(sent(envelope), fromCloudEvents()) as { body: unknown }).body
     expect(body(`${begin}, "data" : ${order} }`)).toBe(order)
     expect(body(`${begin},"data_base64":"${Buffer.from('bytes').toString('base64')}"}`)).toBe('bytes')
-    expect(body(`${begin}}`)).toBe('')
+    expect(body(`${begin}}`)).toBe('null')
   })
 
   it('is read as a NestJS packet with a string or object pattern', () => {

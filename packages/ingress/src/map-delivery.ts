@@ -5,8 +5,6 @@ import {
   isLiteBusError,
   wireHeaders,
   type ContractName,
-  type ContractOf,
-  type ForeignMessage,
   type InboundMessage,
   type WriteItem,
   type WriteOptions,
@@ -14,7 +12,6 @@ import {
 import {
   IngressAckPolicy,
   isStorableText,
-  recognize,
   shortLived,
   storableId,
   storeLimits,
@@ -26,7 +23,7 @@ import {
   type WireMetadata,
   type Mutable,
 } from '@litebus/core/adapter'
-import { ignoredNames, isTombstone } from '@litebus/core/internal'
+import { ignoredNames, readForeign, type Recognized } from '@litebus/core/internal'
 import { CallbackFault } from './callback-fault.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { nameRows, type RowNames } from './row-names.ts'
@@ -55,7 +52,7 @@ export function createDeliveryMapping(
   contracts: ContractRegistry,
   options: ResolvedIngressOptions & { readonly lines: BoundedLines },
 ): MapDelivery {
-  const { contractOf, trustApplicationHeaders, clock } = options
+  const { trustApplicationHeaders, clock } = options
   const names = nameRows(options.source)
   const tellOmitted = tellOmittedHeaders(options)
   const isIgnoredName = ignoredNames(options.ignore, options.contracts)
@@ -80,18 +77,22 @@ export function createDeliveryMapping(
   return (delivery, isAuthorized = false) => {
     if (isIgnored(delivery.message)) return 'ignored'
     admit(delivery.message, options.maxMessageBytes)
-    const foreign = contractOf === undefined ? undefined : recognized(delivery.message, contractOf)
-    const message = foreign?.message ?? delivery.message
-    if (isTombstone(message) || (foreign !== undefined && (foreign.ignore || isIgnored(message))))
-      return 'ignored'
-    const sourceId = sourceIdOf(delivery, foreign?.namedId, options)
+    const { message, foreign, isIgnored: needsNoHandling } = recognized(delivery.message, options)
+    if (needsNoHandling || (foreign !== undefined && isIgnored(message))) return 'ignored'
+    const namedId = (foreign?.messageId ?? '') === '' ? undefined : message.messageId
+    // An idempotency key deduplicates without comparing bodies, so the row keeps the id of its delivery.
+    const keyedBy = foreign?.bodyMayDiffer === true ? storableId(namedId) : undefined
+    const sourceId =
+      keyedBy === undefined
+        ? sourceIdOf(delivery, namedId, options)
+        : sourceIdOf(delivery, undefined, { identity: options.identity, requireStableIdentity: false })
     const read = (): WriteItem | Promise<WriteItem> => {
       const metadata = readHeaders(message, { trustApplicationHeaders, nowMs: clock.now() })
       checkTenant(metadata)
       warnOfTenant(message)
       tellOmitted(metadata, sourceId)
       const { identity, formerIdentity, deliveryId } = delivery
-      const storedAs = sourceId === identity ? formerIdentity : undefined
+      const storedAs = keyedBy ?? (sourceId === identity ? formerIdentity : undefined)
       const calledBySource = options.identity === 'message' ? sourceId : storableId(deliveryId ?? sourceId)
       const parts = { metadata, body: message.body, sourceId, calledBySource, storedAs }
       // The registry rejects the reserved name, under which a publisher could bypass `authorizeDelivery`.
@@ -114,7 +115,7 @@ interface ItemParts {
   readonly sourceId: string | undefined
   /** The id by which operators can find the message at its source. */
   readonly calledBySource: string | undefined
-  /** The id under which an earlier version may have stored the message. */
+  /** Another id under which the message may be stored already; it names the idempotency key. */
   readonly storedAs: string | undefined
 }
 
@@ -124,7 +125,8 @@ function itemOf(
   { idOf, keyOf }: RowNames,
 ): WriteItem {
   const { contractName: name, contractVersion: version } = metadata
-  const key = metadata.idempotencyKey ?? (sourceId === undefined ? undefined : keyOf(storedAs ?? sourceId))
+  const keyId = storedAs ?? sourceId
+  const key = metadata.idempotencyKey ?? (keyId === undefined ? undefined : keyOf(keyId))
   const options: Mutable<WriteOptions> = shortLived({ body, bodyIsValidated: true })
   if (sourceId !== undefined) {
     options.messageId = idOf(sourceId)
@@ -147,16 +149,12 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (visibility !== undefined) options.visibility = visibility
 }
 
-/** The recognized message, and its id if `contractOf` supplies one, even if that equals the id it already had. */
 function recognized(
   delivered: InboundMessage,
-  contractOf: ContractOf,
-): { readonly message: InboundMessage; readonly namedId: string | undefined; readonly ignore: boolean } {
+  { contractOf, contracts }: ResolvedIngressOptions,
+): Recognized {
   try {
-    let foreign: ForeignMessage | undefined
-    const message = recognize(delivered, () => (foreign = contractOf(delivered)))
-    const namedId = (foreign?.messageId ?? '') === '' ? undefined : message.messageId
-    return { message, namedId, ignore: foreign?.ignore === true }
+    return readForeign(delivered, contractOf, contracts)
   } catch (cause) {
     throw new CallbackFault('contractOf', cause)
   }
@@ -177,7 +175,7 @@ function checkTenant({ tenantId }: WireMetadata): void {
 function sourceIdOf(
   delivery: Received,
   named: string | undefined,
-  options: ResolvedIngressOptions,
+  options: Pick<ResolvedIngressOptions, 'identity' | 'requireStableIdentity'>,
 ): string | undefined {
   const { message } = delivery
   const own =

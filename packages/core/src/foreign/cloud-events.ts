@@ -2,6 +2,8 @@ import type { InboundMessage } from '../ports/transport-message.ts'
 import { readLenientText } from '../wire/header-readers.ts'
 import {
   contractOfType,
+  headersOf,
+  isJsonType,
   jsonBodyOf,
   textMember,
   type ContractOf,
@@ -29,7 +31,11 @@ export function fromCloudEvents(options: ForeignContracts = {}): ContractOf {
   return (message) => {
     for (const prefix of prefixes) {
       const attributes = attributesOf((name) => readLenientText(message.headers, prefix + name))
-      if (attributes !== undefined) return foreignOf(attributes, options)
+      if (attributes !== undefined)
+        return {
+          ...foreignOf(attributes, options),
+          jsonBody: message.body.byteLength === 0 ? 'null' : undefined,
+        }
     }
     return structured(message, options)
   }
@@ -40,10 +46,16 @@ function structured(message: InboundMessage, options: ForeignContracts): Foreign
   if (envelope === undefined || textMember(envelope.json, 'specversion') === undefined) return undefined
   const attributes = attributesOf((name) => textMember(envelope.json, name))
   if (attributes === undefined) return undefined
+  const event = {
+    ...foreignOf(attributes, options),
+    headers: headersOf(envelope.json, 'ce-', ['data', 'data_base64']),
+  }
   const binary = textMember(envelope.json, 'data_base64')
-  const body =
-    binary === undefined ? (jsonMember(envelope.text, ['data']) ?? '') : Buffer.from(binary, 'base64')
-  return { ...foreignOf(attributes, options), body }
+  if (binary !== undefined) return { ...event, body: Buffer.from(binary, 'base64') }
+  const { data } = envelope.json
+  const json = jsonMember(envelope.text, ['data'])
+  const isText = typeof data === 'string' && !isJsonType(textMember(envelope.json, 'datacontenttype'))
+  return { ...event, body: isText ? data : (json ?? ''), jsonBody: json ?? 'null' }
 }
 
 function attributesOf(read: (name: string) => string | undefined): EventAttributes | undefined {

@@ -1,8 +1,11 @@
+import { createHash } from 'node:crypto'
 import { definedOptions } from '../options/defined-options.ts'
 import type { InboundMessage } from '../ports/transport-message.ts'
 import { readLenientText } from '../wire/header-readers.ts'
 import {
   contractOfType,
+  firstCharacterOf,
+  headersOf,
   jsonBodyOf,
   textMember,
   type ContractOf,
@@ -35,7 +38,8 @@ export function fromNestJs(options: ForeignContracts = {}): ContractOf {
 /**
  * Reads SNS notifications that arrive in their envelope. Message attributes named like LiteBus headers supply contract,
  * id, ordering key, correlation id and trace. If they name no contract, `inner` (for example `fromCloudEvents()`) reads
- * the message, with the attributes as its headers. If neither yields a contract, the subject is the contract name.
+ * the message, with the attributes as its headers. If neither yields a contract, the subject is the contract name, or
+ * else the topic's ARN.
  */
 export function fromSns(options: ForeignContracts & { readonly inner?: ContractOf } = {}): ContractOf {
   return (message) => {
@@ -48,7 +52,7 @@ export function fromSns(options: ForeignContracts & { readonly inner?: ContractO
     const name = readLenientText(headers, 'litebus-contract-name')
     const inner = name === undefined ? options.inner?.(notification) : undefined
     const version = Number(readLenientText(headers, 'litebus-contract-version') ?? 1)
-    const subject = textMember(json, 'Subject')
+    const subject = typeAmong([textMember(json, 'Subject'), textMember(json, 'TopicArn')], options)
     if (inner === undefined && name === undefined && subject === undefined) return undefined
     return {
       contract: name === undefined ? contractOfType(subject ?? '', options) : { name, version },
@@ -58,8 +62,29 @@ export function fromSns(options: ForeignContracts & { readonly inner?: ContractO
       traceparent: readLenientText(headers, 'traceparent'),
       body,
       ...definedOptions<Partial<ForeignMessage>>(inner ?? {}),
+      headers: {
+        ...headersOf(
+          definedOptions({
+            TopicArn: json['TopicArn'],
+            Subject: json['Subject'],
+            Timestamp: json['Timestamp'],
+          }),
+          'sns-',
+        ),
+        ...headers,
+        ...inner?.headers,
+      },
     }
   }
+}
+
+/** The first of a message's types that `contracts` lists, or else its first type. */
+function typeAmong(
+  types: readonly (string | undefined)[],
+  { contracts = {} }: ForeignContracts,
+): string | undefined {
+  const named = types.filter((type) => type !== undefined)
+  return named.find((type) => Object.hasOwn(contracts, type)) ?? named[0]
 }
 
 function attributesOf({ MessageAttributes: attributes }: JsonObject): Record<string, string> {
@@ -82,72 +107,77 @@ export function fromEventBridge(options: ForeignContracts = {}): ContractOf {
       contract: contractOfType(type, options),
       messageId: textMember(event.json, 'id'),
       body: jsonMember(event.text, ['detail']),
+      headers: headersOf(event.json, 'eventbridge-', ['detail']),
     }
   }
 }
 
 /**
- * Reads MassTransit envelopes. The first message type names the contract, without `urn:message:`:
- * `Company.Project:SubmitOrder`.
+ * Reads MassTransit envelopes. The contract is named by the first message type that `contracts` lists, or else by the
+ * first type, without `urn:message:`: `Company.Project:SubmitOrder`.
  */
 export function fromMassTransit(options: ForeignContracts = {}): ContractOf {
   return (message) => {
     const envelope = jsonBodyOf(message)
     const types = envelope?.json['messageType']
-    const type: unknown = Array.isArray(types) ? types[0] : undefined
-    if (envelope === undefined || typeof type !== 'string') return undefined
+    const urns = Array.isArray(types) ? types.filter((urn) => typeof urn === 'string') : []
+    const type = typeAmong(
+      urns.map((urn) => urn.replace(/^urn:message:/u, '')),
+      options,
+    )
+    if (envelope === undefined || type === undefined) return undefined
     return {
-      contract: contractOfType(type.replace(/^urn:message:/u, ''), options),
+      contract: contractOfType(type, options),
       messageId: textMember(envelope.json, 'messageId'),
       correlationId:
         textMember(envelope.json, 'correlationId') ?? textMember(envelope.json, 'conversationId'),
+      traceparent: textMember(envelope.json['headers'], 'MT-Activity-Id'),
       body: jsonMember(envelope.text, ['message']),
+      headers: headersOf(envelope.json['headers'], ''),
     }
   }
 }
 
 /**
- * Reads Debezium messages. An outbox row from its event router uses the row's id, and takes its contract name from the
- * `eventType` header (`table.fields.additional.placement: type:header:eventType`), or else from its topic. A change
- * event of another table is named by table and operation (`orders.created`, `.updated`, `.deleted`, `.read`); its
- * payload is the change, with `before` and `after`.
+ * Reads S3 event notifications. The contract is named by the kind of event, such as `s3:ObjectCreated`, and the payload
+ * is the whole notification with its `Records`. The test event that S3 sends for a new configuration is ignored.
  */
-export function fromDebezium(options: ForeignContracts = {}): ContractOf {
+export function fromS3(options: ForeignContracts = {}): ContractOf {
   return (message) => {
-    const change = jsonBodyOf(message)
-    const wrapped =
-      change !== undefined && Object.hasOwn(change.json, 'schema') && Object.hasOwn(change.json, 'payload')
-    const payload = wrapped ? change.json['payload'] : change?.json
-    const operation = operations[textMember(payload, 'op') ?? '']
-    const table = textMember((payload as JsonObject | undefined)?.['source'], 'table')
-    if (change !== undefined && operation !== undefined && table !== undefined) {
-      return {
-        contract: contractOfType(`${table}.${operation}`, options),
-        body: wrapped ? jsonMember(change.text, ['payload']) : undefined,
-      }
-    }
-    const id = readLenientText(message.headers, 'id')
-    if (id === undefined) return undefined
+    const json = jsonBodyOf(message)?.json
+    if (json?.['Event'] === 's3:TestEvent')
+      return { contract: contractOfType('s3:TestEvent', options), ignore: true }
+    const record: unknown = Array.isArray(json?.['Records']) ? json['Records'][0] : undefined
+    const kind = textMember(record, 'eventName')?.split(':')[0]
+    if (kind === undefined || textMember(record, 'eventSource') !== 'aws:s3') return undefined
+    // A notification has no id, but it contains the time and the id of the request.
     return {
-      contract: contractOfType(readLenientText(message.headers, 'eventType') ?? message.destination, options),
-      messageId: id,
-      body: wrapped
-        ? (textMember(change.json, 'payload') ?? jsonMember(change.text, ['payload']))
-        : textInside(message),
+      contract: contractOfType(`s3:${kind}`, options),
+      messageId: createHash('sha256').update(message.body).digest('hex'),
     }
   }
 }
 
-const operations: Readonly<Record<string, string>> = { c: 'created', u: 'updated', d: 'deleted', r: 'read' }
-
-/** The event router writes a JSON column as a JSON-encoded string, unless it is configured to expand it. */
-function textInside({ body }: InboundMessage): string | undefined {
-  if (body[0] !== 34) return undefined
-  try {
-    const inner: unknown = JSON.parse(Buffer.from(body).toString())
-    return typeof inner === 'string' ? inner : undefined
-  } catch {
-    return undefined
+/**
+ * Reads events in the Event Grid schema, alone or in an array of one: `eventType` names the contract, and `data` is the
+ * payload.
+ */
+export function fromEventGrid(options: ForeignContracts = {}): ContractOf {
+  return ({ body }) => {
+    // The inside of an array of several events is not valid JSON, so none of them is dropped unnoticed.
+    const inside =
+      firstCharacterOf(body) === '[' ? body.subarray(body.indexOf(0x5b) + 1, body.lastIndexOf(0x5d)) : body
+    const event = jsonBodyOf({ body: inside })
+    const [type, id, time, topic = ''] = ['eventType', 'id', 'eventTime', 'topic'].map((name) =>
+      textMember(event?.json, name),
+    )
+    if (event === undefined || type === undefined || id === undefined || time === undefined) return undefined
+    return {
+      contract: contractOfType(type, options),
+      messageId: `${topic} ${id}`.trimStart(),
+      body: jsonMember(event.text, ['data']) ?? 'null',
+      headers: headersOf(event.json, 'eventgrid-', ['data']),
+    }
   }
 }
 

@@ -1,7 +1,8 @@
+import type { MessageContract } from '../contracts/message-contract.ts'
 import type { Mutable } from '../options/mutable.ts'
 import type { InboundMessage } from '../ports/transport-message.ts'
 import { findHeader } from '../wire/header-readers.ts'
-import { wireHeaders } from '../wire/header-names.ts'
+import { isReservedHeader, wireHeaders } from '../wire/header-names.ts'
 
 /** Name and version of a contract. A `MessageContract` satisfies this type. */
 export interface ContractName {
@@ -17,6 +18,11 @@ export interface ForeignMessage {
   readonly contract: ContractName
   /** Id that stays the same when the message is sent again. @defaultValue the broker's message id */
   readonly messageId?: string | undefined
+  /**
+   * The body may differ when the message is sent again, for example by a timestamp. Otherwise an inbox reports another
+   * body under a known id as a conflict. @defaultValue false
+   */
+  readonly bodyMayDiffer?: boolean | undefined
   /** Messages of one key are handled in order. @defaultValue key, group or session of the broker */
   readonly orderingKey?: string | undefined
   /** Id that all messages of one business conversation share. */
@@ -27,6 +33,10 @@ export interface ForeignMessage {
   readonly ignore?: boolean | undefined
   /** The payload, if the body is an envelope around it. @defaultValue the body */
   readonly body?: Uint8Array | string | undefined
+  /** The payload as JSON, for a contract whose serializer reads JSON, if `body` is not JSON. @defaultValue `body` */
+  readonly jsonBody?: string | undefined
+  /** Attributes of the envelope, added to the handler's headers. Reserved and existing names are skipped. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
 /**
@@ -44,16 +54,44 @@ const encoder = new TextEncoder()
  * @throws what `contractOf` throws, or a TypeError if it returns an invalid result.
  */
 export function recognize(message: InboundMessage, contractOf: ContractOf | undefined): InboundMessage {
-  if (contractOf === undefined || findHeader(message.headers, wireHeaders.contractName) !== undefined)
-    return message
-  const foreign = contractOf(message) ?? undefined
-  if (foreign === undefined) return message
-  const { contract, correlationId, traceparent, body } = checked(foreign)
+  return readForeign(message, contractOf, []).message
+}
+
+/** A delivered message after `contractOf` has read it. */
+export interface Recognized {
+  /** The message, with LiteBus headers if it was recognized. */
+  readonly message: InboundMessage
+  /** The result of `contractOf`. */
+  readonly foreign?: ForeignMessage
+  /** Whether it is a tombstone, or marked with `ignore`. */
+  readonly isIgnored: boolean
+}
+
+/** Like `recognize`. The registered contracts decide between `body` and `jsonBody`. */
+export function readForeign(
+  message: InboundMessage,
+  contractOf: ContractOf | undefined,
+  contracts: readonly Pick<MessageContract<unknown>, 'name' | 'serializer'>[],
+): Recognized {
+  if (findHeader(message.headers, wireHeaders.contractName) !== undefined)
+    return { message, isIgnored: false }
+  const foreign = contractOf?.(message) ?? undefined
+  // A tombstone marks its key as deleted, for log compaction.
+  if (foreign === undefined)
+    return { message, isIgnored: message.body.byteLength === 0 && message.orderingKey !== undefined }
+  const { contract, correlationId, traceparent, jsonBody } = checked(foreign)
+  const takesJson =
+    jsonBody !== undefined &&
+    !contracts.some(({ name, serializer }) => name === contract.name && !isJsonType(serializer?.contentType))
+  const body = takesJson ? jsonBody : foreign.body
   const messageId = idOf(foreign, 'messageId')
   const orderingKey = idOf(foreign, 'orderingKey')
   const recognized: Mutable<InboundMessage> = {
     ...message,
     headers: {
+      ...Object.fromEntries(
+        Object.entries(foreign.headers ?? {}).filter(([name]) => !isReservedHeader(name)),
+      ),
       ...message.headers,
       [wireHeaders.contractName]: contract.name,
       [wireHeaders.contractVersion]: String(contract.version),
@@ -64,7 +102,12 @@ export function recognize(message: InboundMessage, contractOf: ContractOf | unde
   if (messageId !== undefined) recognized.messageId = messageId
   if (orderingKey !== undefined) recognized.orderingKey = orderingKey
   if (body !== undefined) recognized.body = typeof body === 'string' ? encoder.encode(body) : body
-  return recognized
+  return { message: recognized, foreign, isIgnored: foreign.ignore === true }
+}
+
+/** Whether a media type is JSON, which is also the default. */
+export function isJsonType(mediaType: string | undefined): boolean {
+  return mediaType === undefined || /^[^;]*[/+]json\s*(?:;|$)/iu.test(mediaType)
 }
 
 /** Unchecked, an invalid result would look like a fault of the message, which would then be discarded. */
@@ -108,16 +151,36 @@ export function contractOfType(type: string, { contracts = {} }: ForeignContract
 /** The body as an object, with its text; undefined if it is not a JSON object. */
 export function jsonBodyOf({
   body,
-}: InboundMessage): { readonly text: string; readonly json: JsonObject } | undefined {
-  // Skip parsing unless the body starts with `{`.
-  const first = body.find((byte) => byte !== 32 && byte !== 9 && byte !== 10 && byte !== 13)
-  if (first !== 123) return undefined
+}: Pick<InboundMessage, 'body'>): { readonly text: string; readonly json: JsonObject } | undefined {
+  if (firstCharacterOf(body) !== '{') return undefined
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(body)
     return { text, json: JSON.parse(text) as JsonObject }
   } catch {
     return undefined
   }
+}
+
+/** The first byte after a byte order mark and white space; saves parsing a body of another kind. */
+export function firstCharacterOf(body: Uint8Array): string {
+  const text = body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body
+  return String.fromCharCode(
+    text.find((byte) => byte !== 32 && byte !== 9 && byte !== 10 && byte !== 13) ?? 0,
+  )
+}
+
+/** The members of an envelope as headers: text as it is, other values as JSON. */
+export function headersOf(
+  json: unknown,
+  prefix: string,
+  except: readonly string[] = [],
+): Record<string, string> {
+  if (typeof json !== 'object' || json === null) return {}
+  return Object.fromEntries(
+    Object.entries(json)
+      .filter(([name, value]) => value !== null && !except.includes(name))
+      .map(([name, value]) => [prefix + name, typeof value === 'string' ? value : JSON.stringify(value)]),
+  )
 }
 
 /** A parsed JSON object from an external publisher. */

@@ -155,7 +155,14 @@ function required<T>(value: T | undefined, name: string): T {
   if (value === undefined) {
     throw new InboxIngressError(
       `expected header ${name}, found none; publish with the LiteBus contract headers, or set contractOf to read messages of other senders`,
-      { deliveryFault: { part: 'headers', header: name, expected: 'a value', found: 0 } },
+      {
+        deliveryFault: {
+          part: 'headers',
+          header: name,
+          expected: 'a value, or a contractOf that recognizes the message',
+          found: 0,
+        },
+      },
     )
   }
   return value
