@@ -1,6 +1,6 @@
 -- The schema after all migrations, for reading and review. To install it, use migrate() or installationSql().
 -- Each inbox_* object has an equivalent outbox_* object, which is not listed.
--- Generated: run test/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1.
+-- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1.
 
 CREATE SEQUENCE litebus.dedup_generation START 1 CACHE 1;
 
@@ -113,6 +113,8 @@ CREATE UNLOGGED TABLE litebus.owner (
   session bigint NOT NULL,
   missed_at timestamp with time zone,
   owner text COLLATE "C" NOT NULL,
+  timeout interval,
+  server_started_at timestamp with time zone,
   PRIMARY KEY (owner, session)
 ) WITH (fillfactor=50);
 
@@ -404,7 +406,7 @@ begin
   return (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || '@';
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[])
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -429,6 +431,8 @@ declare
   v_exhausted bigint[];
   v_suspects text[];
   v_lost text[];
+  v_lane text;
+  v_seq bigint;
   v_ended bigint := 0;
   v_empty text[];
   v_last text;
@@ -444,8 +448,8 @@ begin
   end if;
   select p_policy <> 'skip' and exists (
     select 1 from "litebus"."inbox_dead" d where d.lane is not null and d.blocks) into v_letters;
-  v_gone := array(select o.owner from "litebus"."owner" o group by o.owner
-    having max(coalesce(o.missed_at, 'infinity')) <= clock_timestamp() - interval '5000 milliseconds');
+  v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
   with recursive k(lane, from_seq, seq, due_at, lease_expires_at, owner, losses, attempts, heads, n, is_last) as (
     select p_cursor collate "C", 0::bigint, 0::bigint, null::timestamptz, null::timestamptz,
       null::text collate "C", 0, 0, 1::bigint, 0::bigint, true
@@ -496,22 +500,32 @@ begin
     array_agg(c.lane) filter (where c.wanted and c.lease_expires_at <= case when c.owner = any (v_gone) then 'infinity' else v_now end)
   into v_walked, v_heads, v_last, v_empty, v_lanes, v_park, v_exhausted, v_suspects, v_lost from c;
   if v_lost is not null then
-    update "litebus"."inbox_queue" q set lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
+    v_gone := '{}';
+  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  end if;
+    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
+    -- backwards, up to the first that its owner has renewed or is settling.
+    foreach v_lane in array v_lost loop
+      for v_seq in
+        select r.seq from (
+          select q.seq, q.lease_expires_at from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_lane, 0) and q.lane <= v_lane
+          order by q.lane, q.seq limit greatest(p_per_key, 1000)) r
+        where r.lease_expires_at is not null order by r.seq desc
+      loop
+        update "litebus"."inbox_queue" q set owner = null, generation = null, lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
       first_failure_at = case when q.lease_expires_at is null then q.first_failure_at
         else coalesce(q.first_failure_at, v_now) end,
       failures = case when q.lease_expires_at is null then q.failures else case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
       't', (date_part('epoch', v_now) * 1000)::bigint) end
-    where q.seq = any (array(
-      select q.seq from "litebus"."inbox_queue" q
-      where q.seq = any (array(
-          select r.seq from unnest(v_lost) u(lane) cross join lateral (
-            select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (u.lane, 0) and q.lane <= u.lane
-            order by q.lane, q.seq limit greatest(p_per_key, 1000)) r))
-        and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
-      order by q.seq for update skip locked));
-    get diagnostics v_ended = row_count;
-    -- This update gave the transaction its id, so it must not lease as well; see pending_xid below.
+        where q.seq = (select q.seq from "litebus"."inbox_queue" q where q.seq = v_seq and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked);
+        exit when not found;
+        v_ended := v_ended + 1;
+      end loop;
+    end loop;
+    -- An update gave the transaction its id, so it must not lease as well; see pending_xid below.
     if v_ended > 0 then v_lanes := null; end if;
   end if;
 
@@ -544,7 +558,7 @@ begin
       -- Within this snapshot, a permanently failed message is either still leased or already a dead letter.
       where p_policy = 'skip' or not (select exists (select 1 from "litebus"."inbox_dead" d where d.lane is not null and d.blocks))
         or not exists (select 1 from "litebus"."inbox_dead" d where d.lane = u.lane and d.blocks offset 0)
-    ), pick as materialized (
+    ), candidate as materialized (
       select w.n, w.lane, w.marked or w.partial or w.asked as marks, r.seq, r.tid
       from w cross join lateral unnest(w.seqs, w.tids) with ordinality r(seq, tid, place)
       -- Lease a retried head alone: if it failed again, the rows behind it would have to be released.
@@ -560,14 +574,20 @@ begin
             select 1 from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (w.lane, 0) and q.lane <= w.lane and q.lease_expires_at > v_now offset 0)
         end
       order by w.n, r.seq limit p_limit
+    ), pick as materialized (
+      select c.* from (
+        select c.*, sum(coalesce((select octet_length(m.body) from "litebus"."inbox_message" m where m.seq = c.seq), 0)) over (order by c.n, c.seq rows between unbounded preceding and 1 preceding) as bytes
+        from candidate c) c
+      where (c.bytes >= p_max_bytes) is not true
     ), locked as materialized (
       select q.ctid as tid from "litebus"."inbox_queue" q
       where q.ctid = any (array(select pick.tid from pick))
         and q.lease_expires_at is null and q.losses <= v_trusted and (q.due_at is null or q.due_at <= v_now)
       for update skip locked
     ), cut as materialized (
-      -- If rows locked by others used up the limit, later lanes may have work: record where the search continues.
+      -- If rows locked by others used up a limit, later lanes may have work: record where the search continues.
       select p.n, min(p.seq) as seq, case when (select count(*) from pick) = p_limit
+          or (select count(*) from pick) < (select count(*) from candidate)
         then set_config('litebus.filled_by', (select max(f.lane collate "C") from pick f), true) end
       from pick p where p.tid not in (select l.tid from locked l)
       group by p.n
@@ -658,7 +678,7 @@ begin
   return next;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease_ready(p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[])
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_ready(p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -692,25 +712,33 @@ begin
   end if;
   select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
   return query with due as materialized (
-    select array(
-      select q.ctid from "litebus"."inbox_queue" q
-      where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
-        and q.lease_expires_at is null and q.losses <= v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts) and (v_unfiltered or exists (
+    select q.ctid as tid, q.seq from "litebus"."inbox_queue" q
+    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+      and q.lease_expires_at is null and q.losses <= v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
-      order by q.due_at limit p_due_limit for update skip locked) as tids
+    order by q.due_at limit p_due_limit for update skip locked
+  ), ready as (
+    select q.ctid as tid, q.seq from "litebus"."inbox_queue" q
+    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
+    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
   ), locked as materialized (
-    select d.tids || array(
-      select q.ctid from "litebus"."inbox_queue" q
-      where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and (v_unfiltered or exists (
-        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
-          and (p_tenants is null or f.tenant = any (p_tenants))
-          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
-      order by q.seq limit p_limit - cardinality(d.tids) for update skip locked) as tids
-    from due d
+    select array_agg(c.tid) filter (where (c.bytes >= p_max_bytes) is not true) as tids,
+      count(*) >= p_limit or coalesce(max(c.bytes) >= p_max_bytes, false) as is_full
+    from (
+      select c.tid, sum(coalesce((select octet_length(m.body) from "litebus"."inbox_message" m where m.seq = c.seq), 0)) over (rows between unbounded preceding and 1 preceding) as bytes
+      -- In a call that reserves part of its limit for ready rows, these also come first within the byte limit.
+      from (
+        select d.* from due d where p_due_limit >= p_limit
+        union all select r.* from ready r
+        union all select d.* from due d where p_due_limit < p_limit) c
+    ) c
   ), found as materialized (
-    select set_config('litebus.found', cardinality(k.tids)::text, true) as told from locked k
+    select set_config('litebus.is_full', k.is_full::text, true) as told from locked k
   ), l as (
     -- An array instead of a join, which would start a scan per row, each asking the file system for the table size.
     update "litebus"."inbox_queue" q
@@ -779,7 +807,7 @@ begin
   o_metadata := json_build_object(
     'generation', v_generation, 'sequence', v_sequence, 'parked', v_parked, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
     'suspect', (date_part('epoch', v_suspect) * 1000000)::bigint, 'dueTo', (date_part('epoch', v_due_to) * 1000000)::bigint, 'nextDue', (date_part('epoch', v_next) * 1000000)::bigint,
-    'xmin', v_xmin, 'lanes', v_lanes, 'full', current_setting('litebus.found')::bigint >= p_limit,
+    'xmin', v_xmin, 'lanes', v_lanes, 'full', current_setting('litebus.is_full')::boolean,
     'xid', case when p_marks then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text)::text;
   return next;
 end $function$;
@@ -917,9 +945,6 @@ begin
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
-  -- An owner that renews is alive even without its listening connection: its leases end only by expiry.
-  delete from "litebus"."owner" o where o.ctid = any (array(
-    select o.ctid from "litebus"."owner" o where o.owner = p_owner and o.missed_at is not null for update skip locked));
   with l as materialized (
     select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update skip locked
@@ -1084,8 +1109,11 @@ begin
   )
   update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
-  v_gone := array(select o.owner from "litebus"."owner" o group by o.owner
-    having max(coalesce(o.missed_at, 'infinity')) <= clock_timestamp() - interval '5000 milliseconds');
+  v_gone := '{}';
+  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  end if;
   -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
   if p_to = 0 then
     select q.seq - 1 into v_to from "litebus"."inbox_queue" q

@@ -145,6 +145,7 @@ export {
   type Lease,
   type FailureRecord,
   type LeasedEnvelope,
+  type LeaseGuard,
   type LeaseRequest,
   type LeaseBatch,
   type OpenCompletion,

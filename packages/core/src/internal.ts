@@ -5,4 +5,5 @@
 import './node-version.ts'
 
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
+export { bodyBytes } from './stores/body-bytes.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'

@@ -74,8 +74,7 @@ export async function dispatchInTransaction<TTransaction>({
     if (error instanceof RolledBack) return error.outcome
     if (progress.at === 'beginning' && ending.signal.aborted) return cancelled
     if (progress.at === 'work' || !isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
-    // The result of the commit is unknown, so no outcome may be written.
-    if (progress.at === 'commit') return { kind: 'persistFailed' }
+    if (progress.at === 'commit') return { kind: 'persistFailed', isAtomic: true }
     onNoTransaction(lease, error)
     return noTransaction
   } finally {

@@ -105,7 +105,7 @@ describe('a transactional handler', () => {
     expect([(await row(id))?.state, await effects(storage)]).toEqual(['leased', []])
   })
 
-  it('whose commit gets no response is not marked failed, and runs again after its lease expires', async () => {
+  it('whose commit gets no response runs again after the backoff, without waiting for its lease', async () => {
     const { clock, inbox, processor, row, storage } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
     let unknown = true
@@ -119,9 +119,9 @@ describe('a transactional handler', () => {
         throw new StoreUnavailableError('connection lost in commit')
       },
     }
-    const subject = processor([effectful(storage)], { store, leaseMs: 1000, heartbeatMs: 400 })
+    const subject = processor([effectful(storage)], { store, backoff: { initialDelayMs: 1000 } })
     expect(await subject.processPending()).toMatchObject({ persistFailed: 1, failed: 0, succeeded: 0 })
-    expect(await row(id)).toMatchObject({ state: 'leased', failures: [] })
+    expect(await row(id)).toMatchObject({ state: 'retryScheduled', failures: [{ code: 'COMMIT_FAILED' }] })
     unknown = false
     await clock.advance(1100)
     expect((await subject.processPending()).succeeded).toBe(1)

@@ -3,7 +3,7 @@ import type { LeasedEnvelope } from '@litebus/core/adapter'
 
 /** The context of one dispatch. */
 export interface DispatchContext {
-  /** Aborts when the lease is lost, the execution budget is used up, or the grace period of a stop ends. */
+  /** Aborts when the lease is or may be lost, the execution budget is used up, or the grace period of a stop ends. */
   readonly signal: AbortSignal
   /**
    * Aborts when the dispatch is abandoned because it did not end in time after `signal` aborted. The dispatcher should
@@ -34,6 +34,7 @@ export interface DispatchContext {
  * - `settled`: the dispatcher completed the message itself, in a transaction of the store.
  * - `leaseLost`: the dispatcher found that the lease is lost; nothing was written.
  * - `persistFailed`: the dispatch was done but its completion failed or is unknown; the lease is left to expire.
+ *   With `isAtomic`, the message is retried after the backoff while attempts are left.
  */
 export type DispatchOutcome =
   | { readonly kind: 'succeeded' }
@@ -53,7 +54,11 @@ export type DispatchOutcome =
   | { readonly kind: 'unavailable'; readonly delayMs: number }
   | { readonly kind: 'settled' }
   | { readonly kind: 'leaseLost' }
-  | { readonly kind: 'persistFailed' }
+  | {
+      readonly kind: 'persistFailed'
+      /** Work and completion were one transaction, so a fenced retry applies only if neither was committed. */
+      readonly isAtomic?: boolean
+    }
 
 /** Processes one message. A thrown error is classified and counts as a failure. */
 export interface Dispatcher {

@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
-import type { Lease, LeasedEnvelope } from '@litebus/core/adapter'
+import type { Lease, LeasedEnvelope, LeaseGuard } from '@litebus/core/adapter'
+import { bodyBytes } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
 /** What all rows of one processor share. */
@@ -14,6 +15,14 @@ export interface WorkTerms {
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
 }
 
+/** How long the leases of one batch can be trusted. */
+interface LeaseValidity {
+  /** Local expiry, by the monotonic clock. */
+  readonly deadline: number
+  /** Present if the store may end them earlier. */
+  readonly guard: LeaseGuard | undefined
+}
+
 /**
  * The local state of one row, from lease to settlement. A class, since there is one per message and getters on an
  * object literal would dominate its cost.
@@ -25,6 +34,10 @@ export class HeldWork {
   readonly pass: Pass
   /** Local expiry of the lease, by the monotonic clock. */
   deadline: number
+  /** Present if the store may end the lease before it expires. */
+  readonly guard: LeaseGuard | undefined
+  /** Size of the body. */
+  readonly bytes: number
   /** Current processing stage. */
   stage: 'queued' | 'running' | 'settling' | 'done' = 'queued'
   /** True while the lease counts as expired locally, whether or not another owner has the row. */
@@ -52,11 +65,13 @@ export class HeldWork {
   constructor(
     envelope: LeasedEnvelope,
     pass: Pass,
-    { deadline, terms }: { readonly deadline: number; readonly terms: WorkTerms },
+    { deadline, guard, terms }: LeaseValidity & { readonly terms: WorkTerms },
   ) {
     this.envelope = envelope
     this.pass = pass
     this.deadline = deadline
+    this.guard = guard
+    this.bytes = bodyBytes(envelope.message)
     this.#terms = terms
   }
 
@@ -87,9 +102,9 @@ export class HeldWork {
     return this.#terms.stopping
   }
 
-  /** Starts the execution budget. Returns false if the lease has expired or the dispatch was aborted. */
+  /** Starts the execution budget. Returns false if the lease cannot be trusted or the dispatch was aborted. */
   begin(nowMs: number = this.#terms.clock.monotonic()): boolean {
-    if (this.cancelled || this.deadline <= nowMs) return false
+    if (this.cancelled || this.deadline <= nowMs || this.guard?.isValid() === false) return false
     this.endsAt = nowMs + this.#terms.executionBudgetMs
     return true
   }
@@ -159,6 +174,8 @@ class WorkContext implements DispatchContext {
 export interface HeldLeases {
   /** How many are held. */
   readonly size: number
+  /** Total size of their bodies. */
+  readonly bytes: number
   /** Adds a row. */
   add(work: HeldWork): void
   /** Removes a row. */
@@ -173,11 +190,16 @@ export interface HeldLeases {
  */
 export function createHeldLeases(): HeldLeases {
   const held: HeldWork[] = []
+  let bytes = 0
   return {
     get size() {
       return held.length
     },
+    get bytes() {
+      return bytes
+    },
     add: (work) => {
+      bytes += work.bytes
       work.place = held.push(work) - 1
     },
     remove: (work) => {
@@ -186,6 +208,7 @@ export function createHeldLeases(): HeldLeases {
       held[work.place] = last
       last.place = work.place
       held.pop()
+      bytes -= work.bytes
     },
     all: () => [...held],
   }

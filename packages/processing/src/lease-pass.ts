@@ -4,7 +4,9 @@ import {
   type GivenUpMessage,
   type LeaseBatch,
   type LeasedEnvelope,
+  type LeaseGuard,
 } from '@litebus/core/adapter'
+import { hasLargeQueue } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
@@ -48,7 +50,13 @@ export interface LeasePassOptions<TTransaction> {
 /** Dead letters of one cause. */
 export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 
-/** Leases at most `limit` rows and queues them. */
+/** The limits of one lease call. */
+export interface BatchLimits {
+  readonly limit: number
+  readonly maxBytes: number
+}
+
+/** Leases one batch and queues its rows. */
 export async function leasePass<TTransaction>(
   {
     options,
@@ -62,7 +70,7 @@ export async function leasePass<TTransaction>(
     trouble,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
-  limit: number,
+  { limit, maxBytes }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, maxAttempts, onKeyDeadLetter, tenants, contracts } = options
   await heartbeat.renewExpired()
@@ -70,17 +78,20 @@ export async function leasePass<TTransaction>(
   const batch = await store.lease({
     owner,
     limit,
+    maxBytes,
     leaseMs,
     maxAttempts,
-    maxPerKey: demand.mostPerKey(queue.behind),
+    maxPerKey: hasLargeQueue(held, options.maxHeldBytes) ? 1 : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })
   const envelopes = withoutOwn(held, batch.envelopes, deadline)
   const pass = startPass(envelopes.length, batch.parked)
+  const { guard } = batch
+  if (guard !== undefined) abortOnRevocation(guard, pass, held)
   for (const envelope of envelopes) {
-    const work = new HeldWork(envelope, pass, { deadline, terms })
+    const work = new HeldWork(envelope, pass, { deadline, guard, terms })
     held.add(work)
     queue.push(work)
   }
@@ -103,6 +114,20 @@ export async function leasePass<TTransaction>(
   }
   onDeadLetters({ ...cause, count: batch.parked - parkedMessages.length })
   return { pass, batch }
+}
+
+/**
+ * Aborts the dispatches of a pass when its guard is revoked. Their leases are still renewed, so a handler that ignores its
+ * signal completes its message unless another process has taken it.
+ */
+function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases): void {
+  const abort = (): void => {
+    for (const work of held.all()) if (work.pass === pass && work.stage === 'running') work.abort()
+  }
+  revoked.addEventListener('abort', abort)
+  void pass.finished.then(() => {
+    revoked.removeEventListener('abort', abort)
+  })
 }
 
 /** Starts a pass over `leased` rows. */

@@ -40,6 +40,12 @@ export interface ProcessorTuning {
   readonly name?: string
   /** Maximum number of messages leased at once. @defaultValue 100 */
   readonly batchSize?: number
+  /**
+   * No further message is leased while the bodies of the leased ones add up to this many bytes. A larger message is still
+   * processed.
+   * @defaultValue 32 MiB
+   */
+  readonly maxHeldBytes?: number
   /** Maximum number of concurrent dispatches. @defaultValue 8 */
   readonly concurrency?: number
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
@@ -128,6 +134,8 @@ export interface ProcessorOptions<TTransaction> extends ProcessorTuning {
 export const processorDefaults = {
   /** Maximum number of messages leased at once. */
   batchSize: 100,
+  /** Limit on the total size of the leased bodies. */
+  maxHeldBytes: 33_554_432,
   /** Maximum number of concurrent dispatches. */
   concurrency: 8,
   /** Duration of a lease. */
@@ -166,6 +174,7 @@ const hooksShape: OptionShape<DispatchHooks> = {
 export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
   batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
+  maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(

@@ -1,6 +1,7 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { createGivenUpLog, isolateErrorListener, withinOr } from '@litebus/core/adapter'
 import { createBlockedKeysLog } from './blocked-keys.ts'
+import { nextBatchBytes } from './byte-limits.ts'
 import { createDemand } from './demand.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
 import { createExecutionWatch } from './execution-watch.ts'
@@ -13,7 +14,7 @@ import {
   type PassSummary,
 } from './held-work.ts'
 import { createLeaseCalls } from './lease-calls.ts'
-import { leasePass, startPass, type DeadLetters, type LeasedPass } from './lease-pass.ts'
+import { leasePass, startPass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
 import { createQueueGauges } from './queue-gauges.ts'
@@ -113,6 +114,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
   let awaitsRoom = false
   const hasRoom = (): boolean => {
+    if (held.bytes >= options.maxHeldBytes) return false
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
@@ -160,10 +162,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
-  const lease = async (limit: number): Promise<LeasedPass> => {
+  const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
     try {
       const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, trouble, onDeadLetters }
-      const leased = await leaseCalls.run(() => leasePass(parts, limit))
+      const leased = await leaseCalls.run(() => leasePass(parts, limits))
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
         demand.observe(summary.leased, clock.monotonic() - startedAt)
@@ -186,7 +188,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
    */
   const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
     for (let calls = 1; ; calls += 1) {
-      const leased = await lease(limit)
+      const leased = await lease({ limit, maxBytes: options.maxHeldBytes })
       const { more, envelopes, parked } = leased.batch
       const isSearching = more && envelopes.length === 0 && parked === 0
       if (!isSearching || calls === mostSearchCalls || !mayLeaseAgain()) return leased
@@ -250,7 +252,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       gauges.start()
       void retain(options, { trouble, signal: stopping.signal })
       loop = runLoop({
-        lease: () => lease(demand.limit(clock.monotonic())),
+        lease: () =>
+          lease({
+            limit: demand.limit(clock.monotonic()),
+            maxBytes: nextBatchBytes(held, options.maxHeldBytes),
+          }),
         hasRoom: () => {
           awaitsRoom = !hasRoom()
           return !awaitsRoom

@@ -163,6 +163,25 @@ export function createRunner(options: RunnerOptions): Runner {
       ...(correlationId === undefined ? {} : { correlationId }),
     })
   }
+  /** Handles a completion of unknown result. The last attempt is left to expire, which dead-letters it if it had failed. */
+  const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
+    giveBackRestOfKey(work, 0)
+    const { lease, attempt } = work.envelope
+    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || attempt >= options.maxAttempts) {
+      done(work, 'persistFailed')
+      return
+    }
+    work.stage = 'settling'
+    work.isReturning = true
+    const delayMs = backoffDelayMs(attempt, options.backoff, options.random)
+    settler.settle(
+      work,
+      { kind: 'retry', lease, delayMs, category: 'DEPENDENCY', code: 'COMMIT_FAILED' },
+      () => {
+        done(work, 'persistFailed')
+      },
+    )
+  }
   const conclude = (work: HeldWork, outcome: DispatchOutcome): void => {
     if (outcome.kind === 'settled') {
       timeouts?.succeeded()
@@ -178,8 +197,7 @@ export function createRunner(options: RunnerOptions): Runner {
     }
     const settlement = settlementOf(work.envelope, outcome, options)
     if (settlement.kind === 'none') {
-      giveBackRestOfKey(work, 0)
-      done(work, 'persistFailed')
+      unconfirmed(work, outcome)
       return
     }
     if (settlement.kind === 'release') {
@@ -372,7 +390,7 @@ async function ended(
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
-  } else if (cancelledByStop(work, outcome)) outcome = { kind: 'unavailable', delayMs: 0 }
+  } else if (wasInterrupted(work, outcome)) outcome = { kind: 'unavailable', delayMs: 0 }
   if (!isComplete(outcome)) await abandon(work, options)
   return outcome
 }
@@ -402,9 +420,11 @@ export async function afterSuccess(
   }
 }
 
-/** A dispatch cancelled by a stop is not a failure and uses no attempt. */
-function cancelledByStop(work: HeldWork, outcome: DispatchOutcome): boolean {
-  if (outcome.kind !== 'failed' || !work.context.stopping.aborted) return false
+/** A dispatch that was cancelled by a stop or by its lease guard is not a failure and uses no attempt. */
+function wasInterrupted(work: HeldWork, outcome: DispatchOutcome): boolean {
+  if (outcome.kind !== 'failed') return false
+  if (work.guard?.revoked.aborted === true) return true
+  if (!work.context.stopping.aborted) return false
   return work.cancelled || outcome.failure.category === 'CANCELLED'
 }
 

@@ -11,7 +11,7 @@ import {
 } from '@litebus/core/adapter'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import type { Lane } from './lane.ts'
-import { isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
+import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
 import { leasedLike } from './settle.ts'
 
 interface Pass {
@@ -19,6 +19,8 @@ interface Pass {
   readonly request: LeaseRequest
   readonly now: number
   readonly taken: Row[]
+  /** Size of the bodies taken. */
+  bytes: number
   readonly parked: ParkedMessage[]
 }
 
@@ -31,21 +33,21 @@ export function leaseOrdinary(
   request: LeaseRequest,
   { now, lanesFirst }: LeaseTime,
 ): SeparateLease {
-  const pass: Pass = { state, request, now, taken: [], parked: [] }
+  const pass: Pass = { state, request, now, taken: [], bytes: 0, parked: [] }
   endLostLeases(state, now)
   parkExhausted(pass)
   if (lanesFirst) takeLanes(pass)
   takeUnordered(pass)
   if (!lanesFirst) takeLanes(pass)
   const suspectsWaiting = findSuspect(pass) !== undefined
-  const full = pass.taken.length >= request.limit
+  const full = isFull(pass)
   const envelopes = pass.taken.map((row) => take(pass, row))
   return { batch: batchOf(pass, envelopes, full), suspectsWaiting }
 }
 
 /** Leases exactly one suspect, when there is one. */
 export function leaseSuspect(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
-  const pass: Pass = { state, request, now, taken: [], parked: [] }
+  const pass: Pass = { state, request, now, taken: [], bytes: 0, parked: [] }
   endLostLeases(state, now)
   parkExhausted(pass)
   const row = findSuspect(pass)
@@ -79,35 +81,54 @@ function take({ state, request, now }: Pass, row: Row): LeasedEnvelope {
   }
 }
 
-/** Requeues rows whose lease has expired. */
+/**
+ * Requeues rows whose lease has expired. A row of an ordering key that runs again must be followed by all later rows of
+ * its run, so these are fenced from the last one backwards, up to the first that its owner has renewed.
+ */
 function endLostLeases(state: AxisState, now: number): void {
-  const leased = [state.leased, ...[...state.lanes.values()].map((lane) => lane.leased)]
-  for (const rows of leased) {
-    for (const row of rows) {
-      if (row.lease === undefined || row.lease.expiresAt > now) continue
-      recordFailure(row, leaseExpired, now)
-      row.losses += 1
-      row.dueAt = row.lease.expiresAt
-      row.lostLease = row.lease
-      row.lease = undefined
-      rows.delete(row)
-      if (rows === state.leased) state.lost.add(row)
+  for (const row of state.leased) {
+    if (isHeld(row, now)) continue
+    row.lostLease = row.lease
+    endLease(state, row, now)
+    state.lost.add(row)
+  }
+  for (const lane of state.lanes.values()) {
+    for (const row of [...lane.leased].reverse()) {
+      if (isHeld(row, now)) break
+      endLease(state, row, now)
     }
   }
+}
+
+function endLease(state: AxisState, row: Row, now: number): void {
+  recordFailure(row, leaseExpired, now)
+  row.losses += 1
+  row.dueAt = dueAtOf(row)
+  row.lease = undefined
+  leasedLike(state, row).delete(row)
+}
+
+function isFull({ taken, bytes, request }: Pass): boolean {
+  return taken.length >= request.limit || bytes >= (request.maxBytes ?? Infinity)
+}
+
+function select(pass: Pass, row: Row): void {
+  pass.taken.push(row)
+  pass.bytes += row.message.body.byteLength
 }
 
 function takeUnordered(pass: Pass): void {
   const { state, request, now } = pass
   for (const row of state.lost) {
-    if (pass.taken.length >= request.limit) return
-    if (isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)) pass.taken.push(row)
+    if (isFull(pass)) return
+    if (isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)) select(pass, row)
   }
   const foreign: Row[] = []
   for (let row = state.due.first; row !== undefined && row.dueAt <= now; row = state.due.first) {
-    if (pass.taken.length >= request.limit) break
+    if (isFull(pass)) break
     state.due.pop()
     if (row.place !== 'queue' || row.lease !== undefined) continue
-    if (matches(request, row)) pass.taken.push(row)
+    if (matches(request, row)) select(pass, row)
     else foreign.push(row)
   }
   for (const row of foreign) state.due.push(row)
@@ -116,15 +137,15 @@ function takeUnordered(pass: Pass): void {
 function takeLanes(pass: Pass): void {
   const { state, request } = pass
   for (const lane of [...state.lanes.values()]) {
-    if (pass.taken.length >= request.limit) return
+    if (isFull(pass)) return
     if (!isOpen(pass, lane)) continue
     const before = pass.taken.length
     for (const row of lane.rows) {
       const size = pass.taken.length - before
       if (size >= (request.maxPerKey ?? leaseRequestDefaults.maxPerKey)) break
-      if (pass.taken.length >= request.limit) break
+      if (isFull(pass)) break
       if (!isDue(row, pass.now) || isSuspect(row, request.maxAttempts) || !matches(request, row)) break
-      pass.taken.push(row)
+      select(pass, row)
     }
     if (pass.taken.length > before) {
       state.lanes.delete(lane.id)

@@ -16,7 +16,7 @@ export interface Row {
   dueAt: number
   attempts: number
   lease: RowLease | undefined
-  /** A lost lease, kept until the row is leased again: its owner can still settle or renew it. */
+  /** The lost lease of a row without an ordering key: until the next lease, its owner can still settle or renew it. */
   lostLease: RowLease | undefined
   /** Consecutive lost leases. */
   losses: number

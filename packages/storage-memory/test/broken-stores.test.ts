@@ -11,6 +11,7 @@ import { memoryBinding } from './memory-fixture.ts'
 describeFaults({
   subject: 'store',
   faults: [...appendFaults, ...leaseFaults, ...laneFaults, ...otherFaults, ...goingOnFaults],
+  lacks: ['separateClock', 'earlyTakeover'],
   sound: storeConformance(memoryBinding),
   broken: (fault) =>
     storeConformance(

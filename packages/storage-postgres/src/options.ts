@@ -37,6 +37,13 @@ export interface PostgresStorageOptions {
    */
   readonly listen?: PostgresConnection | false
   /**
+   * How long this process may be disconnected before others take over its messages, in milliseconds; at least 1000. It
+   * aborts its handlers after 70 to 90 % of this time without contact to the database. A higher value lets handlers
+   * outlast longer outages, and delays recovery from a crash. Leases still expire after `leaseMs`.
+   * @defaultValue 10 000
+   */
+  readonly ownerTimeoutMs?: number
+  /**
    * Maximum continuous time that other messages wait for suspects (messages that may have crashed a process), in
    * milliseconds; they then get an equal time without suspects. A suspect waits up to half of this time for held
    * messages to finish, then runs alongside them.
@@ -94,6 +101,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
   tablePrefix: optional.nullable(identifier(optional.any(''), 30)),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   listen: optional.nullable(connectionRule),
+  ownerTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1000 })),
   suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
   statementTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),

@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import pg from 'pg'
-import { StoreUnavailableError, type Clock, type MessageStore, type Telemetry } from '@litebus/core'
+import {
+  StoreUnavailableError,
+  systemClock,
+  type Clock,
+  type MessageStore,
+  type Telemetry,
+} from '@litebus/core'
 import {
   absenceOf,
   createGivenUpLog,
@@ -86,7 +92,14 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     wakers.outbox.raise()
   }
   const gate = new SuspectGate({ patienceMs: resolved.suspectPatienceMs, onChange: raiseAll })
-  const ownerSession = new OwnerSession({ database: housekeeping.database, names, clock })
+  const ownerSession = new OwnerSession({
+    database: housekeeping.database,
+    names,
+    // Other processes measure the timeout in real time, whatever clock the application has injected.
+    clock: systemClock,
+    logger,
+    timeoutMs: resolved.ownerTimeoutMs,
+  })
   const listenTo = resolved.listen ?? resolved.connection ?? connectionOf(pool)
   const listener =
     listenTo === false || listenTo === undefined
@@ -102,12 +115,7 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
           apart: (work) => housekeeping.apart(work),
           clock,
           logger,
-          session: {
-            begin: (client) => ownerSession.begin(client),
-            end: () => {
-              ownerSession.end()
-            },
-          },
+          onDirect: (connection) => ownerSession.begin(connection),
           onWork(payload) {
             if (payload === 'inbox' || payload === 'outbox') wakers[payload].raise()
             else raiseAll()

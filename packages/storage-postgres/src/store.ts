@@ -54,7 +54,7 @@ export interface StoreParts {
   readonly gate: SuspectGate
   readonly signal: AxisSignal
   /** Shows other processes that the lease owners of this one are alive. */
-  readonly ownerSession: Pick<OwnerSession, 'leases'>
+  readonly ownerSession: Pick<OwnerSession, 'guard' | 'leases'>
   readonly lateCalls: LateCalls
   readonly schema: SchemaManager
   /** Rejects if this package does not support the schema; queries only until the check has passed. */
@@ -156,12 +156,12 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async lease(request) {
       await parts.ready(readSchema(context.database))
       signal.looking(request)
+      const guard = await parts.ownerSession.guard()
       const batch = await leaser.lease(request)
-      if (batch.envelopes.length > 0) {
-        parts.ownerSession.leases(request.owner)
-        signal.found()
-      }
-      return batch
+      if (batch.envelopes.length === 0) return batch
+      parts.ownerSession.leases(request.owner)
+      signal.found()
+      return { ...batch, guard }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.

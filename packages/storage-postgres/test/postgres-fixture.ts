@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import pg from 'pg'
 import type { CallersTransaction, DedupBinding, Scope, StoreBinding, StorePair } from '@litebus/conformance'
-import { systemClock, type Clock } from '@litebus/core'
+import { silentLogger, systemClock, type Clock } from '@litebus/core'
 import { postgres } from '../../../integration-tests/support/services/index.ts'
+import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
 
 const service = await postgres()
@@ -28,6 +29,7 @@ export async function dropSchema(schema: string, url: string = databaseUrl()): P
 
 /** What both suites need from a storage besides its stores. */
 interface Opened {
+  readonly schema: string
   readonly storage: PostgresStorage
   /** Another storage on the same schema, by the clock of another machine if one is given. */
   readonly open: (clock?: Clock) => PostgresStorage
@@ -63,6 +65,7 @@ async function openSchema(scope: Scope, { owner, worker = owner, grant }: Access
   const callers = new pg.Pool({ connectionString: worker, max: 12 })
   scope.defer(() => callers.end())
   return {
+    schema,
     storage,
     open,
     async begin() {
@@ -100,14 +103,34 @@ export const postgresBinding = (
   accessOf: () => Access = () => ({ owner: databaseUrl() }),
 ): StoreBinding => ({
   adapter,
-  capabilities,
+  capabilities: { ...capabilities, earlyTakeover: true, byteLimit: true },
   async open(scope) {
-    const { storage, open, ...rest } = await openSchema(scope, accessOf())
+    const { schema, storage, open, ...rest } = await openSchema(scope, accessOf())
     const pair = ({ inbox, outbox }: PostgresStorage): StorePair => ({ inbox, outbox })
     return {
       ...pair(storage),
       ...rest,
       another: () => Promise.resolve(pair(open())),
+      async disconnectable() {
+        const { hostname, port, href } = new URL(accessOf().owner)
+        const proxy = scope.use(await startTcpProxy({ host: hostname, port: Number(port || 5432) }))
+        const options = {
+          connection: proxy.through(href),
+          schema,
+          ownerTimeoutMs: 1000,
+          logger: silentLogger,
+        }
+        return {
+          ...pair(scope.use(postgresStorage(options))),
+          disconnect() {
+            proxy.refuse()
+            proxy.cut()
+          },
+          reconnect() {
+            proxy.accept()
+          },
+        }
+      },
       now: () => performance.now(),
       skewed: (offsetMs: number) => Promise.resolve(pair(open(skewedBy(offsetMs)))),
     }

@@ -60,7 +60,7 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
 
 await describeWithServices('of two workers with default settings', ['postgres'], ({ postgres }) => {
   const ways = [
-    { how: 'does not wait for the lease of a minute', over: {}, waitMs: 10_000 },
+    { how: 'does not wait for the lease of a minute', over: {}, waitMs: 15_000 },
     {
       how: 'waits for a lease of 3 s where nobody has a direct connection',
       over: { listens: false, tuning: { leaseMs: 3000 } },
@@ -120,7 +120,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
     const first = await start('first', { waits: true })
     await begun()
     const second = await start('second')
-    for (let losses = 0; losses < (isLong ? 30 : 9); losses += 1) {
+    for (let losses = 0; losses < (isLong ? 30 : 15); losses += 1) {
       await pool.query(
         `select pg_terminate_backend(pid) from pg_stat_activity
         where datname = current_database() and pid <> pg_backend_pid() and state = 'idle'`,
@@ -151,7 +151,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
       await start('second')
       if (how === 'frozen') first.freeze()
       else network.stall()
-      await delay(isLong ? 30_000 : 9000)
+      await delay(isLong ? 30_000 : 15_000)
       if (how === 'frozen') first.thaw()
       else network.resume()
       first.goOn()

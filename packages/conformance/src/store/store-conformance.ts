@@ -2,6 +2,7 @@ import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts
 import { administrationCases } from './cases/administration.ts'
 import { administrationInputCases } from './cases/administration-input.ts'
 import { appendCases } from './cases/append.ts'
+import { byteLimitCases } from './cases/byte-limit.ts'
 import { callersTransactionCases } from './cases/callers-transaction.ts'
 import { checkerCases } from './cases/checker.ts'
 import { clockSkewCases } from './cases/clock-skew.ts'
@@ -28,6 +29,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...appendCases,
     ...dedupCases,
     ...leaseCases(options),
+    ...byteLimitCases,
     ...fencingCases,
     ...renewalCases,
     ...suspectCases,

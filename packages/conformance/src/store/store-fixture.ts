@@ -32,6 +32,15 @@ export interface StoreFixture<TTransaction = unknown> extends StorePair<TTransac
   now(): number
   /** A second storage on the same data whose caller's clock is off by this much. Needed with `separateClock`. */
   skewed?(offsetMs: number): Promise<StorePair<TTransaction>>
+  /** A second storage on the same data whose network can be cut. Needed with `earlyTakeover`. */
+  disconnectable?(): Promise<
+    StorePair<TTransaction> & {
+      /** Resets all connections of this storage and refuses new ones. */
+      disconnect(): void
+      /** Accepts connections again. */
+      reconnect(): void
+    }
+  >
 }
 
 /** What a store declares about itself. */
@@ -40,6 +49,10 @@ export interface StoreCapabilities {
   readonly callersTransactions: boolean
   /** The clock that decides leases is not the caller's. */
   readonly separateClock: boolean
+  /** The store ends the leases of a disconnected owner before they expire; see `LeaseBatch.guard`. @defaultValue false */
+  readonly earlyTakeover?: boolean
+  /** Lease calls apply `maxBytes`. @defaultValue false */
+  readonly byteLimit?: boolean
 }
 
 /** How long the long-running cases run. */

@@ -49,6 +49,12 @@ export interface LeaseRequest {
   readonly owner: string
   /** Maximum number of messages to lease, 1 to 10 000. */
   readonly limit: number
+  /**
+   * The call takes no further message once the bodies that it has taken add up to this many bytes, so it can always take
+   * one. A store may ignore it.
+   * @defaultValue no limit
+   */
+  readonly maxBytes?: number
   /** Duration of the lease in milliseconds, by the clock of the store. */
   readonly leaseMs: number
   /** A row whose lease expired with this many attempts used is parked instead of leased. */
@@ -78,16 +84,26 @@ export interface ParkedMessage extends Failure {
   readonly contractName: string
 }
 
+/** Reports whether leases can be trusted, for a store that ends the leases of an unresponsive owner before they expire. */
+export interface LeaseGuard {
+  /** Whether the store is certain not to have ended the leases. While it is false, their work must not start. */
+  isValid(): boolean
+  /** Aborts when running work must stop, before the store can end the leases. The guard never becomes valid again. */
+  readonly revoked: AbortSignal
+}
+
 /** The result of one lease call. */
 export interface LeaseBatch {
   /** Leased messages; rows of one ordering key are in order. */
   readonly envelopes: readonly LeasedEnvelope[]
+  /** Required if the store may end these leases early. Batches may share one. @defaultValue they last for `leaseMs` */
+  readonly guard?: LeaseGuard
   /** Messages parked by this call because their attempts were used up by expired leases, or their key is parked. */
   readonly parked: number
   /** The parked messages that the store can identify. @defaultValue none */
   readonly parkedMessages?: readonly ParkedMessage[]
   /**
-   * True when due rows may be left, because the limit was reached or the store ended its search early: poll again
+   * True when due rows may be left, because a limit was reached or the store ended its search early: poll again
    * immediately, even if the batch is empty.
    */
   readonly more: boolean

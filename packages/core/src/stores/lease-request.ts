@@ -20,6 +20,7 @@ export const maxPerKeyRange: { readonly min: number; readonly max: number } = Ob
 const ranges: Partial<OptionShape<LeaseRequest>> = {
   owner: required.text,
   limit: required.integer({ min: 1, max: 10_000 }),
+  maxBytes: optional.integer(undefined, { min: 1 }),
   leaseMs: required.duration({ min: 1 }),
   maxAttempts: required.integer({ min: 1 }),
   maxPerKey: optional.integer(leaseRequestDefaults.maxPerKey, { ...maxPerKeyRange, or: null }),

@@ -15,12 +15,20 @@ export interface FaultySuite<B extends Broken> {
   readonly faults: readonly B[]
   /** The suite on a correct implementation. */
   readonly sound: BoundSuite
+  /** The capabilities that the memory store lacks. */
+  readonly lacks?: readonly string[]
   /** The suite on a faulty implementation. */
   readonly broken: (fault: B) => BoundSuite
 }
 
 /** Tests that every fault is detected by the cases listed for it, and that every case can fail. */
-export function describeFaults<B extends Broken>({ subject, faults, sound, broken }: FaultySuite<B>): void {
+export function describeFaults<B extends Broken>({
+  subject,
+  faults,
+  sound,
+  lacks = ['separateClock'],
+  broken,
+}: FaultySuite<B>): void {
   describe(`a ${subject} with one fault`, () => {
     it.each(faults.flatMap((fault) => fault.foundBy.map((title) => ({ name: fault.name, title, fault }))))(
       'that $name fails: $title',
@@ -40,7 +48,7 @@ export function describeFaults<B extends Broken>({ subject, faults, sound, broke
     })
 
     it('lists the cases that do not apply to the memory store', () => {
-      expect(new Set(sound.ruledOut.map(({ capability }) => capability))).toEqual(new Set(['separateClock']))
+      expect(new Set(sound.ruledOut.map(({ capability }) => capability))).toEqual(new Set(lacks))
     })
   })
 }

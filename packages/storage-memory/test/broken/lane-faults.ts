@@ -11,6 +11,24 @@ import {
 /** Stores that order wrongly. */
 export const laneFaults: readonly BrokenStore[] = [
   {
+    name: 'accepts a late success for the rows behind a head that was leased again',
+    damage: (store) => ({
+      async settle(outcomes) {
+        const results = [...(await store.settle(outcomes))]
+        for (const [index, { kind, lease }] of outcomes.entries()) {
+          if (index === 0 || kind !== 'succeeded' || results[index] === 'applied') continue
+          if ((await store.purge({ ids: [lease.id], states: ['retryScheduled'] })) > 0)
+            results[index] = 'applied'
+        }
+        return results
+      },
+    }),
+    foundBy: [
+      'fencing: refuses the whole run of a key once its first message is leased again',
+      'randomized checker: ends each key on its last message while one worker stalls beyond its lease',
+    ],
+  },
+  {
     name: 'leases the next rows of a key while earlier ones run',
     damage(store, shared) {
       const keys = notedMap<string>(shared, 'keys')

@@ -13,6 +13,14 @@ import {
 /** Stores that lease wrongly. */
 export const leaseFaults: readonly BrokenStore[] = [
   {
+    name: 'ignores maxBytes',
+    damage: changingRequests((request) => without(request, 'maxBytes')),
+    foundBy: [
+      'byte limit: ends a batch with the message that reaches maxBytes, and leaves the rest untouched',
+      'byte limit: applies to retries and new messages together, and reports that more are due',
+    ],
+  },
+  {
     name: 'ignores the limit',
     damage: changingRequests((request) =>
       request.limit > 0 && request.limit < 100 ? { ...request, limit: 100 } : request,

@@ -4,6 +4,7 @@ import type { DecodedLease } from './decode-leased.ts'
 import type { LaneWalk } from './lane-walk.ts'
 import { orNothing } from './or-nothing.ts'
 import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
+import { remainingRequest } from './remaining-request.ts'
 
 /** Limits of one call, in batches of lanes and in time; it then returns what it has leased. */
 const maxRounds = 8
@@ -45,12 +46,12 @@ export async function leaseLanes(
   let any = false
   let cameAround = false
   let nextDueInMs: number | undefined
-  for (let round = 0; round < (isBrief ? 1 : maxRounds) && envelopes.length < request.limit; round += 1) {
+  let wanted = request
+  for (let round = 0; round < (isBrief ? 1 : maxRounds); round += 1) {
     if (round > 0 && context.monotonic() - startedMs > maxWalkMs) break
-    const limit = request.limit - envelopes.length
-    const lanes = walk.lanesFor(limit, rounds)
+    const lanes = walk.lanesFor(wanted.limit, rounds)
     const { toMark } = walk
-    const portion = { request, cursor, toMark, limit, lanes }
+    const portion = { request: wanted, cursor, toMark, lanes }
     const part = await orNothing(leasePortion(context, portion), envelopes.length > 0)
     if (part === undefined) break
     const { header } = part
@@ -61,13 +62,15 @@ export async function leaseLanes(
     nextDueInMs = header.nextDue == null ? undefined : (header.nextDue - (header.now ?? 0)) / 1000
     walk.learn(rowsByLane(part.envelopes), { asked: toMark, nowMs: context.monotonic() })
     envelopes.push(...part.envelopes)
-    const isFull = part.envelopes.length >= limit
+    const remaining = remainingRequest(wanted, part.envelopes)
+    const isFull = remaining === undefined
     const { filledBy } = header
     const ended = !isFull && filledBy == null && (header.walked ?? 0) < lanes
     if (ended) walk.cameAround()
     cursor = isFull ? laneOf(part.envelopes.at(-1)) : ended ? '' : (filledBy ?? header.last ?? '')
     walk.cursor = cursor
     if (isFull) break
+    wanted = remaining
     cameAround = (wrapped && (ended || isAtOrPast(cursor, start))) || (ended && start === '')
     wrapped ||= ended
     if (cameAround) break
@@ -83,7 +86,6 @@ interface LanesPortion {
   readonly request: LeaseRequest
   readonly cursor: string
   readonly toMark: readonly string[]
-  readonly limit: number
   readonly lanes: number
 }
 
@@ -98,19 +100,20 @@ async function leasePortion(context: LeaseContext, portion: LanesPortion): Promi
 
 function callLanes(
   context: LeaseContext,
-  { request, cursor, toMark, limit, lanes }: LanesPortion,
+  { request, cursor, toMark, lanes }: LanesPortion,
 ): Promise<DecodedLease> {
   const values = [
     cursor,
     lanes,
     request.maxPerKey ?? leaseRequestDefaults.maxPerKey,
-    limit,
+    request.limit,
     request.owner,
     request.leaseMs,
     request.maxAttempts,
     request.onKeyDeadLetter ?? leaseRequestDefaults.onKeyDeadLetter,
     toMark,
     ...filterArguments(request),
+    request.maxBytes ?? null,
   ]
   return callLease(context, { name: 'lease_lanes', values, owner: request.owner, suspect: false })
 }

@@ -35,6 +35,7 @@ export async function leaseReady(
     request.lanes !== 'never',
     request.lanes === 'always',
     ...filterArguments(request),
+    request.maxBytes ?? null,
   ]
   const { owner } = request
   const leased = await callLease(context, { name: 'lease_ready', values, owner, suspect: false })

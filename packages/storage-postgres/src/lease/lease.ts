@@ -4,6 +4,7 @@ import { leaseLanes, type LeasedLanes } from './lease-lanes.ts'
 import { leaseReady, type LaneLook } from './lease-ready.ts'
 import { takeSuspect } from './lease-suspect.ts'
 import { orNothing } from './or-nothing.ts'
+import { remainingRequest } from './remaining-request.ts'
 import type { ScanState, ScanStates } from './scan-state.ts'
 import { sweepIntervalMs, sweepWhenDue } from './sweep.ts'
 
@@ -72,18 +73,18 @@ async function takeDue(leasing: Leasing, state: ScanState, request: LeaseRequest
   leasing.turn += 1
   const lanesFirst =
     leasing.lanesExist && leasing.turn % 2 === 0 && context.monotonic() >= state.walk.restUntilMs
-  const first = lanesFirst ? await takeLanes(leasing, request, 0) : undefined
+  const first = lanesFirst ? await takeLanes(leasing, request, []) : undefined
   const look = first === undefined && !leasing.lanesExist ? laneLook(leasing) : 'never'
-  const fromLanes = first?.envelopes.length ?? 0
+  const fromLanes = first?.envelopes ?? []
   const ready =
-    (await orNothing(takeReady(context, { state, request, look }, fromLanes), fromLanes > 0)) ?? none
+    (await orNothing(takeReady(context, { state, request, look }, fromLanes), fromLanes.length > 0)) ?? none
   if (ready.lanes !== undefined) sawLanes(leasing, ready.lanes)
-  const fromReady = ready.envelopes.length
+  const fromReady = ready.envelopes
   const lanes =
     first ??
     (ready.lanes === false
       ? none
-      : ((await orNothing(takeLanes(leasing, request, fromReady), fromReady > 0)) ?? none))
+      : ((await orNothing(takeLanes(leasing, request, fromReady), fromReady.length > 0)) ?? none))
   const envelopes =
     lanes.envelopes.length === 0
       ? ready.envelopes
@@ -96,7 +97,7 @@ async function takeDue(leasing: Leasing, state: ScanState, request: LeaseRequest
     batch: {
       envelopes,
       parked: ready.parked + lanes.parked,
-      more: envelopes.length >= request.limit || ready.more || lanes.more,
+      more: ready.more || lanes.more || remainingRequest(request, envelopes) === undefined,
       ...(waits.length === 0 ? {} : { nextDueInMs: Math.max(0, Math.min(...waits)) }),
     },
   }
@@ -140,11 +141,11 @@ async function takeReady(
     request,
     look,
   }: { readonly state: ScanState; readonly request: LeaseRequest; readonly look: LaneLook },
-  taken: number,
+  taken: readonly LeasedEnvelope[],
 ): Promise<Taken> {
-  if (taken >= request.limit) return none
-  const limit = request.limit - taken
-  const { envelopes, header, more } = await leaseReady(context, state, { ...request, limit, lanes: look })
+  const remaining = remainingRequest(request, taken)
+  if (remaining === undefined) return none
+  const { envelopes, header, more } = await leaseReady(context, state, { ...remaining, lanes: look })
   return {
     envelopes,
     lanes: header.lanes ?? undefined,
@@ -155,14 +156,19 @@ async function takeReady(
   }
 }
 
-async function takeLanes(leasing: Leasing, request: LeaseRequest, taken: number): Promise<LeasedLanes> {
-  if (taken >= request.limit) return none
+async function takeLanes(
+  leasing: Leasing,
+  request: LeaseRequest,
+  taken: readonly LeasedEnvelope[],
+): Promise<LeasedLanes> {
+  const remaining = remainingRequest(request, taken)
+  if (remaining === undefined) return none
   const { context } = leasing
   const { walk } = leasing.states.of(request)
   const startedMs = context.monotonic()
   const lanes = await leaseLanes(context, walk, {
-    request: { ...request, limit: request.limit - taken },
-    isBrief: taken > 0,
+    request: remaining,
+    isBrief: taken.length > 0,
   })
   sawLanes(leasing, lanes.any)
   const endedMs = context.monotonic()

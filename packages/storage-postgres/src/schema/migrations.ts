@@ -1,4 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
+import { dropFormerLeaseFunctions, ownerColumns } from './current/lease-changes.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -63,8 +64,11 @@ export const migrations: readonly Migration[] = [
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
     statements: (names) => [
-      ...currentFunctions(names, names.inbox),
-      ...currentFunctions(names, names.outbox),
+      ownerColumns(names),
+      ...[names.inbox, names.outbox].flatMap((axis) => [
+        ...currentFunctions(names, axis),
+        ...dropFormerLeaseFunctions(axis),
+      ]),
     ],
   },
 ]

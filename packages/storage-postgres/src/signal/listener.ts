@@ -1,15 +1,24 @@
 import { randomUUID } from 'node:crypto'
 import type { Clock, Logger } from '@litebus/core'
-import { inTime, untilAborted, type Timer } from '@litebus/core/adapter'
+import { errorFields, inTime, untilAborted, type Timer } from '@litebus/core/adapter'
 import { quote } from '../schema/names.ts'
 
 /** The connection of a listener: a `Client` of `pg`. */
 export interface ListenerClient {
   connect(): Promise<unknown>
-  query(text: string): Promise<unknown>
+  query(text: string, values?: unknown[]): Promise<unknown>
   end(): Promise<unknown>
   on(event: 'notification', listener: (message: { payload?: string | undefined }) => void): unknown
   on(event: 'error' | 'end', listener: (error?: unknown) => void): unknown
+}
+
+/** A listening connection with no pooler in transaction mode in between. */
+export interface DirectConnection {
+  readonly query: (text: string, values?: unknown[]) => Promise<unknown>
+  /** Aborts when the connection has ended. */
+  readonly ended: AbortSignal
+  /** Ends the connection; the listener opens another one. */
+  readonly drop: (error: unknown) => void
 }
 
 /** Options of a listener. */
@@ -25,13 +34,8 @@ export interface ListenerOptions {
    * transaction mode accepts LISTEN, and delivers notifications sent in the same transaction.
    */
   readonly notify: (payload: string) => Promise<unknown>
-  /** Callbacks for connections that are known to be direct, with no pooler in between. */
-  readonly session?: {
-    /** Starts a session on a new connection; rejects if that fails. */
-    readonly begin: (client: ListenerClient) => Promise<void>
-    /** Called when the connection has ended. */
-    readonly end: () => void
-  }
+  /** Called once for each connection that is known to be direct. If it rejects, the connection is replaced. */
+  readonly onDirect?: (connection: DirectConnection) => Promise<void>
   /** Called with the payload, and without one when notifications may have been missed. */
   readonly onWork: (payload: string | undefined) => void
 }
@@ -40,8 +44,6 @@ interface Connection {
   readonly client: ListenerClient
   /** Aborts when the connection is abandoned, which ends all waits on it. */
   readonly ended: AbortController
-  /** Whether a notification has arrived on it, which shows that no pooler shares it with other clients. */
-  isDirect: boolean
   /** Called with each test notification. */
   hear: (payload: string) => void
 }
@@ -53,6 +55,8 @@ const heartbeatMs = 15_000
 const answerMs = 5_000
 const firstRetryMs = 250
 const longestRetryMs = 30_000
+/** A direct connection carries the signs of life of its process, so it is replaced sooner. */
+const longestDirectRetryMs = 1000
 
 /**
  * Keeps one connection listening. Connections can die silently behind firewalls and poolers, so the listener notifies
@@ -64,6 +68,8 @@ export class Listener {
   #connection: Connection | undefined
   #timer: Timer | undefined
   #failures = 0
+  /** Whether the last test notification arrived. It holds for the next connection too, which so need not wait for the pool. */
+  #isDirect = false
 
   /** Does nothing before {@link Listener.start}. */
   constructor(options: ListenerOptions) {
@@ -102,8 +108,8 @@ export class Listener {
     const connection = this.#open()
     if (connection === undefined) return
     const { client } = connection
-    const onLost = (): void => {
-      if (this.#connection === connection) this.#lost()
+    const onLost = (error?: unknown): void => {
+      this.#drop(connection, error)
     }
     client.on('error', onLost)
     client.on('end', onLost)
@@ -114,9 +120,10 @@ export class Listener {
     try {
       await this.#answered(connection, client.connect())
       await this.#answered(connection, client.query(`listen ${quote(channel)}`))
+      if (this.#isDirect) await this.#announce(connection)
       await this.#check(connection)
-    } catch {
-      onLost()
+    } catch (error) {
+      onLost(error)
       return
     }
     if (this.#connection !== connection) return
@@ -133,13 +140,12 @@ export class Listener {
       const connection = {
         client: this.#options.open(),
         ended: new AbortController(),
-        isDirect: false,
         hear: () => undefined,
       }
       this.#connection = connection
       return connection
-    } catch {
-      this.#lost()
+    } catch (error) {
+      this.#lost(error)
       return undefined
     }
   }
@@ -167,21 +173,33 @@ export class Listener {
     try {
       await this.#answered(connection, heard)
     } catch (error) {
-      if (this.#connection === connection && this.#state !== 'degraded') {
+      if (this.#connection !== connection) throw error
+      this.#isDirect = false
+      if (this.#state !== 'degraded') {
         this.#options.logger.warn(
           'work signal: notifications do not arrive, as through a pooler in transaction mode; set listen to a direct connection',
         )
       }
       throw error
     }
-    if (!connection.isDirect) await this.#answered(connection, this.#beginSession(connection))
+    if (this.#isDirect) return
+    this.#isDirect = true
+    await this.#announce(connection)
   }
 
-  async #beginSession(connection: Connection): Promise<void> {
-    await this.#options.session?.begin(connection.client)
-    connection.isDirect = true
-    // The connection may have been abandoned meanwhile.
-    if (this.#connection !== connection) this.#options.session?.end()
+  async #announce(connection: Connection): Promise<void> {
+    const { onDirect, apart } = this.#options
+    if (onDirect === undefined) return
+    const direct: DirectConnection = {
+      query: (text, values) => apart(() => connection.client.query(text, values)),
+      ended: connection.ended.signal,
+      drop: (error) => {
+        apart(() => {
+          this.#drop(connection, error)
+        })
+      },
+    }
+    await this.#answered(connection, onDirect(direct))
   }
 
   #beat(connection: Connection): void {
@@ -190,8 +208,8 @@ export class Listener {
         () => {
           if (this.#connection === connection) this.#beat(connection)
         },
-        () => {
-          if (this.#connection === connection) this.#lost()
+        (error: unknown) => {
+          this.#drop(connection, error)
         },
       )
     })
@@ -202,18 +220,27 @@ export class Listener {
     const connection = this.#connection
     this.#connection = undefined
     connection?.ended.abort()
-    if (connection?.isDirect === true) this.#options.session?.end()
     await connection?.client.end().catch(() => undefined)
   }
 
-  #lost(): void {
+  #drop(connection: Connection, error: unknown): void {
+    if (this.#connection === connection) this.#lost(error)
+  }
+
+  #lost(error: unknown): void {
     this.#timer?.cancel()
     void this.#end()
     if (this.#state === 'closed') return
     if (this.#state !== 'degraded')
-      this.#options.logger.warn('work signal: connection lost, polling continues')
+      this.#options.logger.warn(
+        'work signal: connection lost, polling continues',
+        error === undefined ? {} : errorFields(error),
+      )
     this.#state = 'degraded'
-    const delayMs = Math.min(firstRetryMs * 2 ** this.#failures, longestRetryMs)
+    const delayMs = Math.min(
+      firstRetryMs * 2 ** this.#failures,
+      this.#isDirect ? longestDirectRetryMs : longestRetryMs,
+    )
     this.#failures += 1
     this.#timer = this.#options.clock.schedule(delayMs, () => {
       void this.#connect()

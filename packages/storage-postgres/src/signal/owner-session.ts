@@ -1,117 +1,248 @@
-import { randomBytes } from 'node:crypto'
-import type { Clock } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
+import { setMaxListeners } from 'node:events'
+import type { Clock, Logger } from '@litebus/core'
+import { untilAborted, type LeaseGuard, type Timer } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
-import type { ListenerClient } from './listener.ts'
+import type { DirectConnection } from './listener.ts'
+import { OwnerTable, type OwnerStatement } from './owner-table.ts'
 
-/** Delay before a failed write to the owner table is retried; well below `silentOwnerMs` in lost-leases.ts. */
-const retryMs = 500
+/** Options of an {@link OwnerSession}. */
+interface OwnerSessionOptions {
+  readonly database: Pick<Database, 'run'>
+  readonly names: Names
+  /** Must advance at the rate of the database's clock. */
+  readonly clock: Clock
+  readonly logger: Logger
+  /** How long the lock may be missing before other processes end the leases, in milliseconds. */
+  readonly timeoutMs: number
+}
 
-/**
- * Interval at which a process that has leased checks whether others have marked its lock as missing; well below
- * `silentOwnerMs` too.
- */
-const watchMs = 2000
+/** A connection that holds the advisory lock of a session. */
+interface LockedConnection extends DirectConnection {
+  readonly session: string
+  readonly backend: string
+  /** Whether the owners are registered under this session. From then on they are safe while the connection lasts. */
+  isRegistered: boolean
+  hasNewOwners: boolean
+  /** The sign of life in flight. */
+  pending: { readonly done: Promise<void>; ticks: number } | undefined
+}
 
+const ticksPerTimeout = 10
+/** A sign of life is trusted for this many ticks. That leaves one tick to notice its expiry, and one for handlers to end. */
+const trustedTicks = 8
+/** A connection that does not respond is replaced. Counted in ticks, so that a blocked event loop is no timeout. */
+const silentTicks = 3
+/** Limit on the signs of life that one lease call waits for. */
+const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
+const insufficientPrivilege = '42501'
+const backendColumn = 'pg_backend_pid()::text as backend'
 
 /**
- * Lets other processes detect a crash of this one. Its LISTEN connection holds an advisory lock, which PostgreSQL
- * releases when the connection closes; a table maps lease owners to that lock. A live process that loses the connection
- * deletes its rows from the table, so that its leases expire normally.
+ * Lets other processes detect a crash of this one, and stops this one before they can mistake it for dead.
+ *
+ * The listening connection holds an advisory lock, and the owner table maps lease owners to it. Other processes end an
+ * owner's leases after they have seen its lock missing for `timeoutMs`. A sign of life is either a response on the
+ * connection that holds the lock, or a new row in the table. Both prove that this period did not begin before the
+ * statement was sent, so leases are trusted for most of `timeoutMs` from then. After that no work starts. Running work is
+ * aborted too, unless the connection is still open, as after a blocked event loop: its next response proves that the lock
+ * was never missing.
  */
 export class OwnerSession {
-  readonly #database: Database
-  readonly #table: string
-  readonly #clock: Clock
+  readonly #options: OwnerSessionOptions
+  readonly #table: OwnerTable
+  readonly #tickMs: number
   readonly #owners = new Set<string>()
-  readonly #closing = new AbortController()
-  /** The lock that the connection holds. */
-  #session: string | undefined
-  /** Locks of closed connections that may still be listed in the table. */
-  #past: readonly string[] = []
-  #last: Promise<unknown> = Promise.resolve()
+  #connection: LockedConnection | undefined
+  #throughPool: Promise<void> | undefined
+  /** Infinite until the first registration is sent: the leases of an unregistered owner only expire. */
+  #trustedUntil = Infinity
+  #term = this.#newTerm()
+  #timer: Timer | undefined
+  #isClosed = false
 
   /** Does nothing before {@link OwnerSession.begin}. */
-  constructor(parts: { readonly database: Database; readonly names: Names; readonly clock: Clock }) {
-    this.#database = parts.database
-    this.#table = parts.names.owner
-    this.#clock = parts.clock
+  constructor(options: OwnerSessionOptions) {
+    this.#options = options
+    this.#table = new OwnerTable(options.names, options.timeoutMs)
+    this.#tickMs = options.timeoutMs / ticksPerTimeout
   }
 
-  /** Registers an owner that leases through this storage. */
+  /**
+   * The guard for the leases of a call that starts now. Sends a sign of life first if the last one is too old.
+   *
+   * @throws StoreUnavailableError if that fails.
+   */
+  async guard(): Promise<LeaseGuard> {
+    for (let sent = 0; sent < maxConfirmations && !this.#isTrusted() && !this.#isClosed; sent += 1) {
+      const connection = this.#connection
+      await (connection?.isRegistered === true ? this.#beat(connection) : this.#beatThroughPool())
+    }
+    return this.#term.guard
+  }
+
+  /** Adds an owner that leases through this storage. */
   leases(owner: string): void {
     if (this.#owners.has(owner)) return
     const [oldest] = this.#owners
     if (this.#owners.size >= rememberedOwners && oldest !== undefined) this.#owners.delete(oldest)
     this.#owners.add(owner)
-    if (this.#session !== undefined) this.#tell()
+    if (this.#connection === undefined) return
+    this.#connection.hasNewOwners = true
+    void this.#beat(this.#connection)
   }
 
-  /** Takes the advisory lock on a direct connection; rejects if that fails. */
-  async begin(client: Pick<ListenerClient, 'query'>): Promise<void> {
-    const session = String(randomBytes(8).readBigInt64BE())
-    await client.query(`select pg_advisory_lock(${session})`)
-    this.end()
-    this.#session = session
-    this.#tell()
-    void this.#watch(session)
+  /** Takes the advisory lock on a new connection; rejects if that fails. */
+  async begin(direct: DirectConnection): Promise<void> {
+    const session = this.#table.nextSession()
+    const result = await direct.query(
+      `select pg_advisory_lock($1::bigint), set_config('default_transaction_isolation', 'read committed', false), ${backendColumn}`,
+      [session],
+    )
+    if (direct.ended.aborted || this.#isClosed) return
+    const backend = backendOf(result)
+    this.#connection = {
+      ...direct,
+      session,
+      backend,
+      isRegistered: false,
+      hasNewOwners: false,
+      pending: undefined,
+    }
+    direct.ended.addEventListener('abort', () => {
+      this.#connection = undefined
+      this.#revokeIfExpired()
+    })
+    if (this.#timer === undefined) this.#scheduleTick()
+    if (this.#owners.size > 0) void this.#beat(this.#connection)
   }
 
-  /**
-   * Behind a firewall or a load balancer, the listener may notice a closed connection only with its next heartbeat,
-   * after others have taken this process for dead. So rows that they have marked as missed are deleted through the
-   * pool.
-   */
-  async #watch(session: string): Promise<void> {
-    const text = `delete from ${this.#table} where session = $1::bigint and missed_at is not null`
-    for (;;) {
-      await sleep(this.#clock, watchMs, this.#closing.signal)
-      if (this.#session !== session || this.#closing.signal.aborted) return
-      if (this.#owners.size > 0)
-        await this.#database.run('clear missed owners', text, [session]).catch(() => undefined)
+  /** Deletes this process's rows, so that leases which it still holds last until they expire. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#timer?.cancel()
+    if (this.#trustedUntil === Infinity) return
+    try {
+      await Promise.allSettled([this.#connection?.pending?.done, this.#throughPool])
+      await this.#options.database.run('deregister lease owners', ...this.#table.deregister())
+      this.#extendTrust(Infinity)
+    } catch {
+      // Other processes take this one for dead, and delete its rows a day later.
     }
   }
 
-  /** Called when the connection has ended; deletes its rows. */
-  end(): void {
-    if (this.#session === undefined) return
-    this.#past = [...this.#past, this.#session]
-    this.#session = undefined
-    this.#tell()
-  }
-
-  /** Deletes this process's rows from the table; call before the connection is closed. */
-  async close(): Promise<void> {
-    this.#closing.abort()
-    this.end()
-    await this.#last
-  }
-
-  /** Serializes the writes; each uses the state at the time it runs. */
-  #tell(): void {
-    this.#last = this.#last.then(async () => {
-      while (!(await this.#write()) && !this.#closing.signal.aborted) {
-        await sleep(this.#clock, retryMs, this.#closing.signal)
-      }
+  #scheduleTick(): void {
+    this.#timer = this.#options.clock.schedule(this.#tickMs, () => {
+      this.#scheduleTick()
+      if (this.#owners.size > 0) this.#tick()
     })
   }
 
-  async #write(): Promise<boolean> {
-    const [session, past, owners] = [this.#session, this.#past, [...this.#owners]]
-    if (session === undefined && past.length === 0) return true
-    const text = `with past as (
-        delete from ${this.#table} where session = any ($1::bigint[]) or missed_at < clock_timestamp() - interval '1 day'
-      ) insert into ${this.#table} (owner, session) select u.owner, $2::bigint from unnest($3::text[]) u(owner)
-      where $2::bigint is not null on conflict do nothing`
-    try {
-      await this.#database.run('register lease owners', text, [past, session ?? null, owners])
-    } catch {
-      return false
-    }
-    this.#past = this.#past.filter((one) => !past.includes(one))
-    return true
+  #tick(): void {
+    const connection = this.#connection
+    if (connection === undefined) {
+      if (this.#trustedUntil !== Infinity) this.#beatThroughPool().catch(() => undefined)
+    } else if (connection.pending === undefined) void this.#beat(connection)
+    else if (++connection.pending.ticks >= silentTicks) connection.drop(new DOMException('', 'TimeoutError'))
+    this.#revokeIfExpired()
   }
+
+  /** Sends a sign of life on the connection, which is dropped if that fails. */
+  #beat(connection: LockedConnection): Promise<void> {
+    connection.pending ??= {
+      ticks: 0,
+      done: untilAborted(this.#confirm(connection), connection.ended)
+        .catch(connection.drop)
+        .finally(() => {
+          connection.pending = undefined
+        }),
+    }
+    return connection.pending.done
+  }
+
+  async #confirm(connection: LockedConnection): Promise<void> {
+    if (!connection.isRegistered || connection.hasNewOwners) {
+      connection.hasNewOwners = false
+      // No rows precede the first registration, so the connection protects the leases from the start.
+      connection.isRegistered ||= this.#trustedUntil === Infinity
+      await this.#register(connection.session, (statement) =>
+        connection.query(...statement).catch((error: unknown) => {
+          // `listen` may name a role without privileges on the tables.
+          if (sqlStateOf(error) !== insufficientPrivilege) throw error
+          return this.#writeThroughPool(statement)
+        }),
+      )
+      connection.isRegistered ||= this.#isTrusted()
+      return
+    }
+    const sentAt = this.#options.clock.monotonic()
+    if (backendOf(await connection.query(`select ${backendColumn}`)) !== connection.backend) {
+      throw new Error('expected the session that holds the lock, found another one, as through a pooler')
+    }
+    if (!connection.ended.aborted) this.#extendTrust(sentAt)
+  }
+
+  /** The fallback while there is no listening connection: registers under a session that has no lock. */
+  #beatThroughPool(): Promise<void> {
+    return (this.#throughPool ??= this.#register(this.#table.nextSession(), (statement) =>
+      this.#writeThroughPool(statement),
+    ).finally(() => {
+      this.#throughPool = undefined
+    }))
+  }
+
+  #writeThroughPool(statement: OwnerStatement): Promise<unknown> {
+    return this.#options.database.run('register lease owners', ...statement)
+  }
+
+  async #register(session: string, write: (statement: OwnerStatement) => Promise<unknown>): Promise<void> {
+    const sentAt = this.#options.clock.monotonic()
+    // The statement may take effect even if its response is lost.
+    this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
+    const awaitsTakeovers = !this.#isTrusted()
+    const locked = this.#connection?.session
+    await write(this.#table.register({ owners: [...this.#owners], session, locked, awaitsTakeovers }))
+    // A new row says nothing about the time before it, so it cannot save leases whose trust has expired.
+    if (!this.#isTrusted()) {
+      if (this.#connection?.isRegistered === true) return
+      this.#revokeIfExpired()
+      if (!awaitsTakeovers) return
+    }
+    this.#extendTrust(sentAt)
+  }
+
+  #isTrusted(): boolean {
+    return this.#options.clock.monotonic() < this.#trustedUntil
+  }
+
+  #extendTrust(sentAt: number): void {
+    this.#trustedUntil = Math.max(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
+    if (this.#term.guard.revoked.aborted) this.#term = this.#newTerm()
+  }
+
+  #revokeIfExpired(): void {
+    if (this.#isTrusted() || this.#connection?.isRegistered === true) return
+    if (this.#term.guard.revoked.aborted || this.#isClosed) return
+    this.#options.logger.warn(
+      'no contact with PostgreSQL: running handlers are aborted, since other processes may take over their messages; raise ownerTimeoutMs to tolerate longer outages',
+      { ownerTimeoutMs: this.#options.timeoutMs },
+    )
+    this.#term.revocation.abort()
+  }
+
+  /** A term is a period in which no other process can have seen this one as dead. */
+  #newTerm(): { readonly guard: LeaseGuard; readonly revocation: AbortController } {
+    const revocation = new AbortController()
+    const revoked = revocation.signal
+    // Each unfinished batch adds a listener.
+    setMaxListeners(0, revoked)
+    return { revocation, guard: { revoked, isValid: () => !revoked.aborted && this.#isTrusted() } }
+  }
+}
+
+function backendOf(result: unknown): string {
+  return String((result as { readonly rows: readonly { readonly backend?: string }[] }).rows[0]?.backend)
 }

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { manualClock } from '@litebus/conformance'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
@@ -28,9 +27,10 @@ const owners = async (): Promise<readonly Owner[]> =>
   ).rows
 
 /** As if it had been gone for a while. */
-const missLongAgo = (owner: string): Promise<unknown> =>
+const missLongAgo = (owner: string, registration = `'10 s', pg_postmaster_start_time()`): Promise<unknown> =>
   pool.query(
-    `insert into "${schema}".owner (owner, session, missed_at) values ($1, 1, now() - interval '1 minute')`,
+    `insert into "${schema}".owner (owner, session, missed_at, timeout, server_started_at)
+    values ($1, 1, now() - interval '1 minute', ${registration})`,
     [owner],
   )
 
@@ -77,25 +77,36 @@ describe('an owner that is gone', () => {
     expect(new Set(late)).toEqual(new Set(['leaseLost']))
   })
 
-  it('regains its leases if it returns before another owner has taken them', async () => {
-    await storage.inbox.append(messagesOf(undefined, 1))
-    const [envelope] = (await storage.inbox.lease(request)).envelopes
+  it.each([
+    ['its own timeout has not passed', `'1 hour', pg_postmaster_start_time()`],
+    ['it registered before the server restarted', `'10 s', pg_postmaster_start_time() - interval '1 hour'`],
+    ['it is an older package, which trusts its leases until they expire', 'default, default'],
+  ])('keeps its leases if %s', async (_, registration) => {
+    await storage.inbox.append([...messagesOf(undefined, 1), ...messagesOf('kept', 1)])
+    expect((await storage.inbox.lease(request)).envelopes).toHaveLength(2)
+    const lost = [...messagesOf(undefined, 1), ...messagesOf('lost', 1)]
+    await storage.inbox.append(lost)
+    await storage.inbox.lease({ ...request, owner: 'dead' })
+    await missLongAgo('first', registration)
+    await missLongAgo('dead')
+    await using other = postgresStorage({ pool, schema, listen: false })
+    const taken = await leaseUntil(other, 2)
+    expect(new Set(taken.map(({ message }) => message.id))).toEqual(new Set(lost.map(({ id }) => id)))
+  })
+
+  it('keeps the head of a key while it is settling a later message of the run', async () => {
+    await storage.inbox.append(messagesOf('key', 3))
+    const held = (await storage.inbox.lease(request)).envelopes.map(({ lease }) => lease)
     await missLongAgo('first')
-    const lease = envelope?.lease
-    expect(lease && (await storage.inbox.renew([lease], hour))).toEqual(['renewed'])
-    expect(await owners()).toEqual([])
-    // Another worker finds the ended leases, so it would have found this one too.
-    const [over] = messagesOf(undefined, 1)
-    await storage.inbox.append(over === undefined ? [] : [over])
-    await eventually(
-      async () => {
-        const again = await storage.inbox.lease({ ...request, owner: 'second', leaseMs: 10 })
-        for (const { message } of again.envelopes) expect(message.id).toBe(over?.id)
-        expect(again.envelopes).toMatchObject([{ attempt: 2 }])
-      },
-      { expectation: 'a lease that is over', intervalMs: 10 },
-    )
-    expect(lease && (await storage.inbox.settle([{ kind: 'succeeded', lease }]))).toEqual(['applied'])
+    const settling = await pool.connect()
+    try {
+      await settling.query(`begin; select from "${schema}".inbox_queue where seq = 2 for update`)
+      expect((await storage.inbox.lease({ ...request, owner: 'second' })).envelopes).toEqual([])
+    } finally {
+      settling.release(true)
+    }
+    const results = await storage.inbox.settle(held.map((lease) => ({ kind: 'succeeded', lease })))
+    expect(results).toEqual(['applied', 'applied', 'leaseLost'])
   })
 })
 
@@ -123,29 +134,5 @@ describe('an owner with a direct connection', () => {
     await known(session)
     await listening.close()
     expect(await owners()).toEqual([])
-  })
-
-  it('is not presumed dead when its connection was closed without it noticing', async () => {
-    const clock = manualClock()
-    await using listening = postgresStorage({ pool, schema, listen: databaseUrl(), clock })
-    await storage.inbox.append(messagesOf(undefined, 1))
-    // It is idle when that happens: its next leases must not end immediately.
-    const { envelopes } = await listening.inbox.lease(request)
-    await listening.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
-    await eventually(
-      async () => {
-        expect(await owners()).toHaveLength(1)
-      },
-      { expectation: 'the owner to be known' },
-    )
-    // What a sweep does after the server has closed the connection behind a firewall.
-    await pool.query(`update "${schema}".owner set missed_at = now()`)
-    await clock.advance(2000)
-    await eventually(
-      async () => {
-        expect(await owners()).toEqual([])
-      },
-      { expectation: 'the owner to go by its leases' },
-    )
   })
 })

@@ -11,7 +11,8 @@ let closed = 0
 async function closeListeners(): Promise<void> {
   const { rowCount } = await client.query(
     `select pg_terminate_backend(pid) from pg_stat_activity
-    where datname = current_database() and query like 'select pg_advisory_lock(%'`,
+    where datname = current_database() and state = 'idle'
+      and pid in (select pid from pg_locks where locktype = 'advisory' and objsubid = 1)`,
   )
   closed += rowCount ?? 0
 }
@@ -27,7 +28,7 @@ afterAll(async () => {
 })
 
 // Longer than the lock of an owner may be missing.
-const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 10_000
+const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 15_000
 const suite = storeConformance(postgresBinding('postgres that closes listening connections'), { checkerMs })
 const cases = suite.cases.filter(({ title }) => title.startsWith('randomized checker: holds with few keys'))
 registerSuite({ ...suite, cases }, { describe, it })

@@ -14,7 +14,8 @@ const queue = `"${schema}".inbox_queue`
 const from = '6310'
 const held = `update ${queue} set owner = 'worker', generation = 1, lease_expires_at = now() + interval '1 h'
   where seq between ${from} + 1 and ${from} + 10`
-const gone = `insert into "${schema}".owner (owner, session, missed_at) values ('worker', 1, now() - interval '1 min')`
+const gone = `insert into "${schema}".owner (owner, session, missed_at, timeout, server_started_at)
+  values ('worker', 1, now() - interval '1 min', '10 s', pg_postmaster_start_time())`
 const leases = `array(select generate_series(${from} + 1, ${from} + 10)), array_fill(1::bigint, '{10}'), 'worker'`
 
 /** Calls that affect ten rows, each after a setup that is not counted. */

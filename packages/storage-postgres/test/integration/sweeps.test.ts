@@ -79,7 +79,7 @@ describe('sweeps', () => {
     await pool.query(`insert into "${schema}".owner (owner, session, missed_at)
       select 'gone-' || n, n, now() - interval '1 hour' from generate_series(1, 100) n`)
     const results: unknown = await pool.query(`select "${schema}".inbox_sweep(0, 0, 0, 0, 0, null, null);
-      select count(*)::integer as locks from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()`)
+      select count(*)::integer as locks from pg_locks where locktype = 'advisory' and objsubid = 1 and pid = pg_backend_pid()`)
     expect(results).toMatchObject([{}, { rows: [{ locks: 0 }] }])
   })
 

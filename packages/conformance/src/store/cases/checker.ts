@@ -2,6 +2,8 @@ import type { StoreSuiteOptions } from '../store-fixture.ts'
 import type { StoreCase } from '../support.ts'
 import { runChecker, type CheckerPlan } from '../checker/run-checker.ts'
 
+const interrupted = { keys: 5, workers: 3, producers: 4, handlingMs: 5, backlog: 300, deaths: false }
+
 const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan, 'durationMs' | 'seed'> }[] =
   [
     {
@@ -24,6 +26,14 @@ const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan,
       title: 'holds while workers die and leases expire',
       plan: { keys: 5, workers: 4, producers: 4, leaseMs: 400, handlingMs: 5, backlog: 300, deaths: true },
     },
+    {
+      title: 'ends each key on its last message while one worker stalls beyond its lease',
+      plan: { ...interrupted, leaseMs: 400, interruption: 'stall' },
+    },
+    {
+      title: 'ends each key on its last message while one worker is cut off, with the default lease',
+      plan: { ...interrupted, leaseMs: 60_000, interruption: 'disconnect' },
+    },
   ]
 
 /**
@@ -35,7 +45,13 @@ export function checkerCases(options: StoreSuiteOptions): readonly StoreCase[] {
   return plans.map(({ title, plan }) => ({
     concern: 'randomized checker',
     title,
-    needs: { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
+    needs:
+      plan.interruption === 'disconnect'
+        ? {
+            capability: 'earlyTakeover',
+            met: ({ earlyTakeover, callersTransactions }) => earlyTakeover === true && callersTransactions,
+          }
+        : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
     timeoutMs: durationMs + 60_000,
     run: (fixture) => runChecker(fixture, { ...plan, durationMs, seed: options.seed ?? Date.now() }),
   }))

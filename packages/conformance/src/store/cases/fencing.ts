@@ -3,6 +3,7 @@ import {
   aMessage,
   aRequest,
   deadLettered,
+  idsOf,
   leaseAll,
   leaseSoon,
   messages,
@@ -63,6 +64,32 @@ export const fencingCases: readonly StoreCase[] = [
       }
       await inbox.release([first.lease])
       deepStrictEqual(await inbox.settle(succeeded([second])), ['applied'])
+    },
+  },
+  {
+    concern,
+    title: 'refuses the whole run of a key once its first message is leased again',
+    async run(fixture) {
+      const { inbox } = fixture
+      const other = (await fixture.another()).inbox
+      await inbox.append(messages(3, () => ({ orderingKey: 'account' })))
+      const former = (await leaseSoon(fixture, inbox, { leaseMs: 60 })).envelopes
+      const takeOver = async () =>
+        (await leaseSoon(fixture, other, { owner: 'worker-2', maxPerKey: 1 })).envelopes
+      let taken = await takeOver()
+      deepStrictEqual(
+        await inbox.renew(
+          former.map(({ lease }) => lease),
+          60_000,
+        ),
+        ['lost', 'lost', 'lost'],
+      )
+      deepStrictEqual(await inbox.settle(succeeded(former)), ['leaseLost', 'leaseLost', 'leaseLost'])
+      for (const id of idsOf(former.slice(1))) {
+        await other.settle(succeeded(taken))
+        taken = await takeOver()
+        deepStrictEqual(idsOf(taken), [id])
+      }
     },
   },
   {

@@ -1,3 +1,5 @@
+import type { LeaseGuard } from '@litebus/core/adapter'
+
 /** What the checker knows of one message. */
 export interface Entry {
   readonly id: string
@@ -7,6 +9,8 @@ export interface Entry {
   /** Tick after the commit; infinite while it is open. */
   committedAt: number
   state: 'open' | 'committed' | 'rolledBack' | 'done'
+  /** Tick at which its latest successful handler run began. */
+  effectAt?: number
 }
 
 /** A run of one key in one worker. */
@@ -15,19 +19,27 @@ export interface Run {
   readonly key: string
   /** Real time after which others may have the key. */
   readonly expiresAtMs: number
+  /** Others may also have the key while this is not valid. */
+  readonly guard: LeaseGuard | undefined
+}
+
+function isTrusted({ expiresAtMs, guard }: Run, nowMs: number): boolean {
+  return nowMs < expiresAtMs && guard?.isValid() !== false
 }
 
 /** Observes every event and collects invariant violations. */
 export class Ledger {
   readonly faults: string[] = []
   readonly entries: Map<string, Entry> = new Map<string, Entry>()
+  /** Ids of the messages that were handled, but whose success the store has not accepted yet. */
+  readonly unsettled: Set<string> = new Set<string>()
   /** Handler runs. */
   handled = 0
   /** Handler runs of messages that had been handled before. */
   duplicates = 0
   readonly #byKey = new Map<string, Set<Entry>>()
   readonly #runs = new Map<string, Set<Run>>()
-  readonly #leasedUntil = new Map<string, number>()
+  readonly #lastRuns = new Map<string, Run>()
   #tick = 0
 
   /** A producer begins to write a message. */
@@ -54,11 +66,11 @@ export class Ledger {
   /** A worker begins a run. */
   runStarted(run: Run, nowMs: number): void {
     // The response arrived after the lease expired: the run is not handled, and another worker may have the key.
-    if (run.expiresAtMs <= nowMs) return
+    if (!isTrusted(run, nowMs)) return
     const runs = this.#runs.get(run.key) ?? new Set<Run>()
     this.#runs.set(run.key, runs)
     for (const other of runs) {
-      if (other.expiresAtMs <= nowMs) runs.delete(other)
+      if (!isTrusted(other, nowMs)) runs.delete(other)
       else {
         const left = [run, other].map(({ expiresAtMs }) => `${(expiresAtMs - nowMs).toFixed(0)} ms`)
         this.#fault(
@@ -75,10 +87,10 @@ export class Ledger {
   }
 
   /** A worker handles a message; it may come again once its lease has expired. */
-  handling(id: string, { expiresAtMs }: Run, nowMs: number): void {
+  handling(id: string, run: Run, nowMs: number): void {
     this.handled += 1
-    const leasedUntil = this.#leasedUntil.get(id) ?? Infinity
-    this.#leasedUntil.set(id, expiresAtMs)
+    const lastRun = this.#lastRuns.get(id)
+    this.#lastRuns.set(id, run)
     const entry = this.entries.get(id)
     if (entry === undefined) {
       this.#fault(`message ${id} was never written`)
@@ -87,7 +99,8 @@ export class Ledger {
     if (entry.state === 'rolledBack') this.#fault(`message ${id} was rolled back but was still leased`)
     if (entry.state === 'done') {
       this.duplicates += 1
-      if (nowMs < leasedUntil) this.#fault(`message ${id} was leased again before its lease expired`)
+      if (lastRun !== undefined && isTrusted(lastRun, nowMs))
+        this.#fault(`message ${id} was leased again before its lease expired`)
       return
     }
     for (const earlier of this.#byKey.get(entry.key) ?? []) {
@@ -96,6 +109,31 @@ export class Ledger {
           `key ${entry.key}: ${id} was handled before ${earlier.id}, which was committed before the write of ${id} began`,
         )
         return
+      }
+    }
+  }
+
+  /** The handler that starts now will succeed. */
+  takingEffect(id: string): void {
+    const entry = this.entries.get(id)
+    if (entry !== undefined) entry.effectAt = ++this.#tick
+    this.unsettled.add(id)
+  }
+
+  /** Whether a message was handled in another run after this one. */
+  isTakenOver(id: string, run: Run): boolean {
+    return this.#lastRuns.get(id) !== run
+  }
+
+  /** Checks that the last effects of each key are in order: a repeated message is followed by the later ones. */
+  checkLastEffects(): void {
+    const handled = [...this.entries.values()].filter(({ effectAt }) => effectAt !== undefined)
+    const newest = new Map<string, Entry>()
+    for (const entry of handled.sort((a, b) => (a.effectAt ?? 0) - (b.effectAt ?? 0))) {
+      const before = newest.get(entry.key)
+      if (before === undefined || before.startedAt < entry.startedAt) newest.set(entry.key, entry)
+      else if (entry.committedAt < before.startedAt) {
+        this.#fault(`key ${entry.key}: the last effect of ${entry.id} follows that of the later ${before.id}`)
       }
     }
   }
@@ -110,7 +148,7 @@ export class Ledger {
 
   /** A worker gave it back for another attempt: it may come at once, also where it had been handled before. */
   retried(id: string): void {
-    this.#leasedUntil.set(id, Number.NEGATIVE_INFINITY)
+    this.#lastRuns.delete(id)
   }
 
   /** Messages that have yet to be handled. */

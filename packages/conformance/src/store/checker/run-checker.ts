@@ -1,9 +1,9 @@
-import { AssertionError } from 'node:assert/strict'
+import { AssertionError, ok } from 'node:assert/strict'
 import type { MessageStore, StatusCounts } from '@litebus/core'
-import type { LeasedEnvelope, SettleOutcome } from '@litebus/core/adapter'
+import type { LeasedEnvelope, LeaseGuard, SettleOutcome } from '@litebus/core/adapter'
 import type { StoreFixture } from '../store-fixture.ts'
-import { aMessage, aRequest } from '../support.ts'
-import { Ledger, type Entry } from './ledger.ts'
+import { aMessage, aRequest, eventually } from '../support.ts'
+import { Ledger, type Entry, type Run } from './ledger.ts'
 import { seededRandom } from './random.ts'
 
 /** What one run of the checker does. */
@@ -21,6 +21,11 @@ export interface CheckerPlan {
   readonly handlingMs: number
   /** Workers abandon what they hold, so that leases expire. */
   readonly deaths: boolean
+  /**
+   * The first worker reports some runs only after another worker has taken them over: it has stalled beyond its lease, or
+   * was disconnected. The last effects of each key are then checked too.
+   */
+  readonly interruption?: 'stall' | 'disconnect'
   readonly durationMs: number
   readonly seed: number
 }
@@ -30,6 +35,10 @@ interface Checker {
   readonly plan: CheckerPlan
   readonly ledger: Ledger
   readonly random: (below: number) => number
+  /** The storage of the worker that is disconnected, if any. */
+  readonly network: Awaited<ReturnType<NonNullable<StoreFixture['disconnectable']>>> | undefined
+  /** True once the first worker has run long enough to be interrupted, until the time is up. */
+  readonly isInterrupting: () => boolean
   /** False once the time is up. */
   readonly isProducing: () => boolean
 }
@@ -37,7 +46,12 @@ interface Checker {
 /** Drives producers and workers against a store, and fails on any invariant violation. */
 export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Promise<void> {
   let producing = true
+  let passedMs = 0
+  const network = plan.interruption === 'disconnect' ? await fixture.disconnectable?.() : undefined
+  ok(plan.interruption !== 'disconnect' || network, 'expected a fixture with disconnectable()')
   const checker: Checker = {
+    network,
+    isInterrupting: () => plan.interruption !== undefined && producing && passedMs >= plan.durationMs / 10,
     fixture,
     plan,
     ledger: new Ledger(),
@@ -46,7 +60,7 @@ export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Prom
   }
   const stores = await Promise.all(
     Array.from({ length: plan.workers }, async (_, index) =>
-      index === 0 ? fixture.outbox : (await fixture.another()).outbox,
+      index === 0 ? (network ?? fixture).outbox : (await fixture.another()).outbox,
     ),
   )
   const producers = Array.from({ length: plan.producers }, () => produce(checker))
@@ -54,7 +68,7 @@ export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Prom
   const ended = Promise.allSettled([...producers, ...workers])
   // Also bounded by real time: timers on a busy machine fire late, which adds up to minutes.
   const endsAtMs = performance.now() + plan.durationMs
-  for (let passedMs = 0; passedMs < plan.durationMs && performance.now() < endsAtMs; passedMs += 10) {
+  for (; passedMs < plan.durationMs && performance.now() < endsAtMs; passedMs += 10) {
     if (checker.ledger.faults.length > 0) break
     await fixture.pass(10)
   }
@@ -71,6 +85,7 @@ function ledgerIsClean({ ledger }: Checker): boolean {
 }
 
 function report({ ledger, plan }: Checker, counts: StatusCounts): void {
+  if (plan.interruption !== undefined) ledger.checkLastEffects()
   const faults = [...ledger.faults]
   if (ledger.outstanding > 0) faults.push(`${String(ledger.outstanding)} messages were never handled`)
   if (counts.awaiting + counts.leased + counts.retryScheduled > 0) faults.push('rows are left in the queue')
@@ -104,18 +119,49 @@ async function produce(checker: Checker): Promise<void> {
 
 async function work(checker: Checker, store: MessageStore, owner: string): Promise<void> {
   const { fixture, ledger, random, plan } = checker
-  for (let idle = 0; checker.isProducing() || (ledger.outstanding > 0 && idle < 2000);) {
+  for (
+    let idle = 0;
+    checker.isProducing() || (ledger.outstanding + ledger.unsettled.size > 0 && idle < 2000);
+  ) {
     const startedMs = fixture.now()
-    const { envelopes } = await store.lease(
-      aRequest({ owner, limit: 50, leaseMs: plan.leaseMs, maxAttempts: 1_000_000, maxPerKey: 1 + random(4) }),
+    const { envelopes, guard } = await store.lease(
+      aRequest({ owner, leaseMs: plan.leaseMs, maxAttempts: 1_000_000, ...limitsOf(checker, owner) }),
     )
     idle = envelopes.length === 0 ? idle + 1 : 0
     if (envelopes.length === 0) await fixture.pass(2)
     const dies = plan.deaths && random(10) === 0
+    const keyRuns = runsOf(envelopes).map(([key, run]) => ({ owner, key, run, dies, startedMs, guard }))
+    const isDue = owner === 'w0' && checker.isInterrupting()
+    const interrupted = isDue ? keyRuns.find(({ run }) => run.length > 1) : undefined
     await Promise.all(
-      runsOf(envelopes).map(([key, run]) => handleRun(checker, store, { owner, key, run, dies, startedMs })),
+      keyRuns.filter((one) => one !== interrupted).map((one) => handleRun(checker, store, one)),
     )
+    if (interrupted !== undefined) await handleRun(checker, store, { ...interrupted, isInterrupted: true })
   }
+}
+
+/** With interruptions, the first worker takes long runs, and the others take over only their first message. */
+function limitsOf(
+  { plan, random }: Checker,
+  owner: string,
+): { readonly limit: number; readonly maxPerKey: number } {
+  if (plan.interruption === undefined) return { limit: 50, maxPerKey: 1 + random(4) }
+  return owner === 'w0' ? { limit: 50, maxPerKey: 4 } : { limit: 2, maxPerKey: 1 }
+}
+
+/** Holds a run until another worker has repeated its first message, for at most ten seconds. */
+async function interrupt({ fixture, ledger, network }: Checker, run: Run, firstId: string): Promise<void> {
+  network?.disconnect()
+  const untilMs = fixture.now() + 10_000
+  while (!ledger.isTakenOver(firstId, run) && fixture.now() < untilMs) await fixture.pass(1)
+  if (network === undefined) return
+  network.reconnect()
+  await eventually(fixture, 'the worker has reconnected', () =>
+    network.outbox.probe().then(
+      () => true,
+      () => false,
+    ),
+  )
 }
 
 function runsOf(envelopes: readonly LeasedEnvelope[]): (readonly [string, readonly LeasedEnvelope[]])[] {
@@ -135,22 +181,26 @@ interface KeyRun {
   readonly run: readonly LeasedEnvelope[]
   readonly dies: boolean
   readonly startedMs: number
+  readonly guard: LeaseGuard | undefined
+  readonly isInterrupted?: boolean
 }
 
 async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun): Promise<void> {
   const { fixture, ledger, random, plan } = checker
-  const { owner, key, run, dies, startedMs } = keyRun
-  const mine = { worker: owner, key, expiresAtMs: startedMs + plan.leaseMs }
+  const { owner, key, run, dies, startedMs, guard } = keyRun
+  const mine = { worker: owner, key, expiresAtMs: startedMs + plan.leaseMs, guard }
   ledger.runStarted(mine, fixture.now())
   const outcomes: SettleOutcome[] = []
   const deadline = startedMs + plan.leaseMs * 0.8
   let failed: LeasedEnvelope | undefined
   for (const envelope of run) {
-    if (fixture.now() > deadline) break
+    if (fixture.now() > deadline || guard?.isValid() === false) break
     ledger.handling(envelope.message.id, mine, fixture.now())
     if (dies) break
+    const fails = keyRun.isInterrupted !== true && random(6) === 0
+    if (!fails) ledger.takingEffect(envelope.message.id)
     if (random(2) === 0) await fixture.pass(random(plan.handlingMs))
-    if (random(6) === 0) {
+    if (fails) {
       failed = envelope
       ledger.retried(envelope.message.id)
       break
@@ -159,6 +209,8 @@ async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun):
     outcomes.push({ kind: 'succeeded', lease: envelope.lease })
   }
   if (dies) return
+  const [first] = outcomes
+  if (keyRun.isInterrupted === true && first !== undefined) await interrupt(checker, mine, first.lease.id)
   if (failed !== undefined) {
     outcomes.push({ kind: 'retry', lease: failed.lease, delayMs: random(20), category: 'UNKNOWN', code: 'R' })
   }
@@ -166,5 +218,9 @@ async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun):
   const rest = run.slice(outcomes.length).map((envelope) => envelope.lease)
   // Release the later messages first: once the failed one is due again, the whole run may be leased at once.
   if (rest.length > 0) await store.release(rest)
-  if (outcomes.length > 0) await store.settle(outcomes)
+  if (outcomes.length === 0) return
+  const results = await store.settle(outcomes)
+  outcomes.forEach(({ kind, lease }, index) => {
+    if (kind === 'succeeded' && results[index] === 'applied') ledger.unsettled.delete(lease.id)
+  })
 }

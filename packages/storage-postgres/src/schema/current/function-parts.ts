@@ -98,3 +98,11 @@ export const hasLane = '(lane is null) is false'
  * for later than a time that it does not know, and would rather sort the whole queue than use the index.
  */
 export const comesLater = `q.due_at > v_now and q.due_at < 'infinity'`
+
+/** The size of a message's body. It is read from the TOAST pointer, so a large body is not loaded. */
+export function bodyBytesOf(names: AxisNames, seq: string): string {
+  return `coalesce((select octet_length(m.body) from ${names.message} m where m.seq = ${seq}), 0)`
+}
+
+/** Window frame of the rows before the current one. */
+export const earlierRows = 'rows between unbounded preceding and 1 preceding'

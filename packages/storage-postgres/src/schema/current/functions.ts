@@ -25,6 +25,6 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     settleSucceededFunction(axis),
     settleFailedFunction(axis),
     releaseFunction(axis),
-    renewFunction(names, axis),
+    renewFunction(axis),
   ]
 }

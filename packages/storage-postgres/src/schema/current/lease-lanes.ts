@@ -1,6 +1,8 @@
 import type { AxisNames, Names } from '../names.ts'
 import {
+  bodyBytesOf,
   comesLater,
+  earlierRows,
   failureRecord,
   filterOf,
   hasLane,
@@ -14,7 +16,15 @@ import {
   rowsOfLane,
   withFailure,
 } from './function-parts.ts'
-import { endLostLease, goneOwners, isExhausted, isOver, parkExhausted, trustedLosses } from './lost-leases.ts'
+import {
+  endLostLease,
+  goneOwners,
+  isExhausted,
+  isOver,
+  lockGoneOwners,
+  parkExhausted,
+  trustedLosses,
+} from './lost-leases.ts'
 import { walkLanes } from './walk-lanes.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
@@ -32,8 +42,8 @@ const longestRun = 1000
  * Leases rows of ordering keys, in steps that each see what committed before them, because no single statement is
  * safe: workers with different snapshots lock different heads of one key.
  *
- * 1. Scan the head rows of the next lanes after a cursor. If a lease is over, end the leases of its run; the next call
- *    leases those rows.
+ * 1. Scan the head rows of the next lanes after a cursor. If a lease is over, end and fence the leases of its run; the
+ *    next call leases those rows.
  * 2. Take one mutex per lane, without waiting.
  * 3. With a fresh snapshot, read each lane's first rows from its position, up to the first that is not due. Drop lanes
  *    with a run in flight or a blocking dead letter, whatever step 1 saw. If the rows read cover the whole lane, they
@@ -55,7 +65,8 @@ export function leaseLanesFunction(shared: Names, names: AxisNames): string {
   const sequence = names.generation.replaceAll("'", "''")
   return `create or replace function ${names.fn('lease_lanes')}(
   p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision,
-  p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[]
+  p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[],
+  p_max_bytes bigint default null
 ) returns table (${leasedColumns})
 ${leasingSettings} set enable_hashjoin = off ${onePlan}
 as $litebus$
@@ -73,6 +84,8 @@ declare
   v_exhausted bigint[];
   v_suspects text[];
   v_lost text[];
+  v_lane text;
+  v_seq bigint;
   v_ended bigint := 0;
   v_empty text[];
   v_last text;
@@ -88,17 +101,23 @@ begin
   v_gone := ${goneOwners(shared)};
   ${walkLanes(names)}
   if v_lost is not null then
-    update ${names.queue} q set ${endLostLease}
-    where q.seq = any (array(
-      select q.seq from ${names.queue} q
-      where q.seq = any (array(
-          select r.seq from unnest(v_lost) u(lane) cross join lateral (
-            select q.seq from ${names.queue} q where ${rowsOfLane('u.lane', '0')}
-            order by q.lane, q.seq limit greatest(p_per_key, ${String(longestRun)})) r))
-        and ${isOver()}
-      order by q.seq for update skip locked));
-    get diagnostics v_ended = row_count;
-    -- This update gave the transaction its id, so it must not lease as well; see pending_xid below.
+    ${lockGoneOwners(shared)}
+    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
+    -- backwards, up to the first that its owner has renewed or is settling.
+    foreach v_lane in array v_lost loop
+      for v_seq in
+        select r.seq from (
+          select q.seq, q.lease_expires_at from ${names.queue} q where ${rowsOfLane('v_lane', '0')}
+          order by q.lane, q.seq limit greatest(p_per_key, ${String(longestRun)})) r
+        where r.lease_expires_at is not null order by r.seq desc
+      loop
+        update ${names.queue} q set owner = null, generation = null, ${endLostLease}
+        where q.seq = (select q.seq from ${names.queue} q where q.seq = v_seq and ${isOver()} for update skip locked);
+        exit when not found;
+        v_ended := v_ended + 1;
+      end loop;
+    end loop;
+    -- An update gave the transaction its id, so it must not lease as well; see pending_xid below.
     if v_ended > 0 then v_lanes := null; end if;
   end if;
 
@@ -128,7 +147,7 @@ begin
       -- Within this snapshot, a permanently failed message is either still leased or already a dead letter.
       where p_policy = 'skip' or not (select exists (select 1 from ${names.dead} d where d.lane is not null and d.blocks))
         or not exists (select 1 from ${names.dead} d where d.lane = u.lane and d.blocks ${rowByRow})
-    ), pick as materialized (
+    ), candidate as materialized (
       select w.n, w.lane, w.marked or w.partial or w.asked as marks, r.seq, r.tid
       from w cross join lateral unnest(w.seqs, w.tids) with ordinality r(seq, tid, place)
       -- Lease a retried head alone: if it failed again, the rows behind it would have to be released.
@@ -144,14 +163,20 @@ begin
             select 1 from ${names.queue} q where ${rowsOfLane('w.lane', '0')} and q.lease_expires_at > v_now ${rowByRow})
         end
       order by w.n, r.seq limit p_limit
+    ), pick as materialized (
+      select c.* from (
+        select c.*, sum(${bodyBytesOf(names, 'c.seq')}) over (order by c.n, c.seq ${earlierRows}) as bytes
+        from candidate c) c
+      where (c.bytes >= p_max_bytes) is not true
     ), locked as materialized (
       select q.ctid as tid from ${names.queue} q
       where q.ctid = any (array(select pick.tid from pick))
         and q.lease_expires_at is null and q.losses <= v_trusted and (q.due_at is null or q.due_at <= v_now)
       for update skip locked
     ), cut as materialized (
-      -- If rows locked by others used up the limit, later lanes may have work: record where the search continues.
+      -- If rows locked by others used up a limit, later lanes may have work: record where the search continues.
       select p.n, min(p.seq) as seq, case when (select count(*) from pick) = p_limit
+          or (select count(*) from pick) < (select count(*) from candidate)
         then set_config('litebus.filled_by', (select max(f.lane collate "C") from pick f), true) end
       from pick p where p.tid not in (select l.tid from locked l)
       group by p.n

@@ -1,6 +1,8 @@
 import type { AxisNames } from '../names.ts'
 import {
+  bodyBytesOf,
   comesLater,
+  earlierRows,
   filterOf,
   fromMicros,
   isolationGuard,
@@ -29,7 +31,8 @@ export function leaseReadyFunction(names: AxisNames): string {
   order by q.due_at limit 1;`
   return `create or replace function ${names.fn('lease_ready')}(
   p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision,
-  p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[]
+  p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[],
+  p_max_bytes bigint default null
 ) returns table (${leasedColumns})
 ${leasingSettings} set enable_hashjoin = off set enable_sort = off ${onePlan}
 as $litebus$
@@ -52,19 +55,27 @@ begin
   ${isolationGuard}
   select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
   return query with due as materialized (
-    select array(
-      select q.ctid from ${names.queue} q
-      where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
-        and ${isOrdinary} and ${filterOf(names)}
-      order by q.due_at limit p_due_limit for update skip locked) as tids
+    select q.ctid as tid, q.seq from ${names.queue} q
+    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+      and ${isOrdinary} and ${filterOf(names)}
+    order by q.due_at limit p_due_limit for update skip locked
+  ), ready as (
+    select q.ctid as tid, q.seq from ${names.queue} q
+    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
+    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
   ), locked as materialized (
-    select d.tids || array(
-      select q.ctid from ${names.queue} q
-      where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
-      order by q.seq limit p_limit - cardinality(d.tids) for update skip locked) as tids
-    from due d
+    select array_agg(c.tid) filter (where (c.bytes >= p_max_bytes) is not true) as tids,
+      count(*) >= p_limit or coalesce(max(c.bytes) >= p_max_bytes, false) as is_full
+    from (
+      select c.tid, sum(${bodyBytesOf(names, 'c.seq')}) over (${earlierRows}) as bytes
+      -- In a call that reserves part of its limit for ready rows, these also come first within the byte limit.
+      from (
+        select d.* from due d where p_due_limit >= p_limit
+        union all select r.* from ready r
+        union all select d.* from due d where p_due_limit < p_limit) c
+    ) c
   ), found as materialized (
-    select set_config('litebus.found', cardinality(k.tids)::text, true) as told from locked k
+    select set_config('litebus.is_full', k.is_full::text, true) as told from locked k
   ), l as (
     -- An array instead of a join, which would start a scan per row, each asking the file system for the table size.
     update ${names.queue} q
@@ -104,7 +115,7 @@ begin
   o_metadata := json_build_object(
     'generation', v_generation, 'sequence', v_sequence, 'parked', v_parked, 'now', ${micros('v_now')},
     'suspect', ${micros('v_suspect')}, 'dueTo', ${micros('v_due_to')}, 'nextDue', ${micros('v_next')},
-    'xmin', v_xmin, 'lanes', v_lanes, 'full', current_setting('litebus.found')::bigint >= p_limit,
+    'xmin', v_xmin, 'lanes', v_lanes, 'full', current_setting('litebus.is_full')::boolean,
     'xid', case when p_marks then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text)::text;
   return next;
 end $litebus$`

@@ -2,15 +2,29 @@ import type { AxisNames, Names } from '../names.ts'
 import { failureRecord, withFailure } from './function-parts.ts'
 
 /**
- * How long an owner's session lock may be missing before its leases end, in milliseconds. A live owner has reconnected
- * or deregistered well before that.
+ * The dead owners, as `text[]`: the locks of all their sessions have been missing for their timeout. Rows from an earlier
+ * run of the server do not count, since a restart releases the locks of live owners too. Neither do rows written by
+ * packages of schema version 2, which trust a lease until it expires.
  */
-const silentOwnerMs = 5000
+export function goneOwners({ owner }: Names): string {
+  return `array(select o.owner from ${owner} o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp())`
+}
 
-/** Dead owners, for `v_gone text[]`: the locks of all their sessions have been missing for at least `silentOwnerMs`. */
-export function goneOwners({ owner }: Pick<Names, 'owner'>): string {
-  return `array(select o.owner from ${owner} o group by o.owner
-    having max(coalesce(o.missed_at, 'infinity')) <= clock_timestamp() - interval '${String(silentOwnerMs)} milliseconds')`
+/**
+ * Arguments of the advisory lock that transactions share while they end the leases of dead owners. An owner that returns
+ * takes it exclusively, so that no transaction which saw it as dead can end its new leases.
+ */
+export function takeoverLock({ inbox }: Names): string {
+  return `${String(inbox.laneLockClass)}, -1`
+}
+
+/** Statement that sets `v_gone` to the owners whose leases this transaction may end. */
+export function lockGoneOwners(names: Names): string {
+  return `v_gone := '{}';
+  if pg_try_advisory_xact_lock_shared(${takeoverLock(names)}) then
+    v_gone := ${goneOwners(names)};
+  end if;`
 }
 
 /** True for leased rows of an alias whose lease is over: it has expired, or its owner is gone. */
@@ -19,8 +33,8 @@ export function isOver(alias = 'q'): string {
 }
 
 /**
- * Makes a row `q` available again after its lease has lapsed, and counts the loss. Owner and generation are kept, so
- * the owner can still settle or renew until the row is leased again. Rows that are not leased are unchanged.
+ * Makes a row `q` available again after its lease has lapsed, and counts the loss. Unless owner and generation are
+ * cleared too, the owner can still settle or renew until the row is leased again. Rows that are not leased are unchanged.
  */
 export const endLostLease: string = `lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
       first_failure_at = case when q.lease_expires_at is null then q.first_failure_at

@@ -1,4 +1,4 @@
-import type { AxisNames, Names } from '../names.ts'
+import type { AxisNames } from '../names.ts'
 import { failureRecord, isolationGuard, leasingSettings, onePlan, withFailure } from './function-parts.ts'
 
 /**
@@ -104,10 +104,10 @@ end $litebus$`
 
 /**
  * Extends leases. Locked rows are skipped, not waited for: a handler whose transaction holds its row must not stall the
- * renewal of the others. An ended lease is restored if the row has not been leased since. Returns one letter per lease:
- * renewed, skipped or lost.
+ * renewal of the others. An ended lease of a row without an ordering key is restored if the row has not been leased
+ * since. Returns one letter per lease: renewed, skipped or lost.
  */
-export function renewFunction({ owner }: Names, names: AxisNames): string {
+export function renewFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('renew')}(
   p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision
 ) returns text
@@ -118,9 +118,6 @@ declare
   v_renewed bigint[];
 begin
   ${isolationGuard}
-  -- An owner that renews is alive even without its listening connection: its leases end only by expiry.
-  delete from ${owner} o where o.ctid = any (array(
-    select o.ctid from ${owner} o where o.owner = p_owner and o.missed_at is not null for update skip locked));
   with l as materialized (
     ${fencedRows(names)} skip locked
   ), r as (

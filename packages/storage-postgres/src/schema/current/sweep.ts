@@ -1,6 +1,6 @@
 import type { AxisNames, Names } from '../names.ts'
 import { filterOf, fromMicros, isolationGuard, leasingSettings, micros } from './function-parts.ts'
-import { endLostLease, goneOwners, isOver } from './lost-leases.ts'
+import { endLostLease, isOver, lockGoneOwners } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */
 const portion = 1000
@@ -14,7 +14,8 @@ const portion = 1000
  * - `p_start`: where the next scan starts. Waiting rows up to it were committed late.
  * - `p_due_from`, `p_due_to`: the low-water mark and the scan start of delayed rows, as due times in microseconds.
  */
-export function sweepFunction({ owner }: Names, names: AxisNames): string {
+export function sweepFunction(shared: Names, names: AxisNames): string {
+  const { owner } = shared
   const searched = 'q.lane is null and q.due_at is not null and q.due_at >= v_due_from'
   return `create or replace function ${names.fn('sweep')}(
   p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[]
@@ -48,7 +49,7 @@ begin
   )
   update ${owner} o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
-  v_gone := ${goneOwners({ owner })};
+  ${lockGoneOwners(shared)}
   -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
   if p_to = 0 then
     select q.seq - 1 into v_to from ${names.queue} q

@@ -1,14 +1,14 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { postgresStorage } from '../src/index.ts'
-import { databaseUrl, dropSchema } from './postgres-fixture.ts'
+import { postgresStorage } from '../../src/index.ts'
+import { databaseUrl, dropSchema } from '../postgres-fixture.ts'
 
-const file = new URL('../schema.sql', import.meta.url)
+const file = new URL('../../schema.sql', import.meta.url)
 
 const header = `-- The schema after all migrations, for reading and review. To install it, use migrate() or installationSql().
 -- Each inbox_* object has an equivalent outbox_* object, which is not listed.
--- Generated: run test/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1.`
+-- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1.`
 
 const definitions = `
 with relation as (select * from pg_class where relnamespace = 'litebus'::regnamespace), object as (

@@ -1,0 +1,66 @@
+import { randomBytes } from 'node:crypto'
+import { takeoverLock } from '../schema/current/lost-leases.ts'
+import type { Names } from '../schema/names.ts'
+
+/** The text and values of a statement. */
+export type OwnerStatement = readonly [text: string, values: unknown[]]
+
+/** One write to the owner table. */
+interface Registration {
+  readonly owners: readonly string[]
+  readonly session: string
+  /** The session whose lock this process holds, if any. Its rows are kept. */
+  readonly locked: string | undefined
+  /** Whether to wait for transactions that may have seen these owners as dead. */
+  readonly awaitsTakeovers: boolean
+}
+
+/**
+ * Builds one process's statements on the owner table. Its sessions are numbered consecutively and a registration deletes
+ * only earlier ones, so a statement that arrives late cannot undo a newer one.
+ */
+export class OwnerTable {
+  readonly #names: Names
+  readonly #timeoutMs: number
+  readonly #first = randomBytes(8).readBigInt64BE() / 2n
+  #last = this.#first
+
+  /** `timeoutMs`: how long the lock of a session may be missing. */
+  constructor(names: Names, timeoutMs: number) {
+    this.#names = names
+    this.#timeoutMs = timeoutMs
+  }
+
+  /** A new session number, which is also the key of its advisory lock. */
+  nextSession(): string {
+    this.#last += 1n
+    return String(this.#last)
+  }
+
+  /** Registers owners under a session. Also deletes rows that have been dead for a day. */
+  register({ owners, session, locked, awaitsTakeovers }: Registration): OwnerStatement {
+    const { owner } = this.#names
+    return [
+      `with past as (
+        delete from ${owner} where ctid = any (array(
+          select ctid from ${owner}
+          where (session >= $1::bigint and session < $2::bigint and session is distinct from $3::bigint)
+            or missed_at + coalesce(timeout, '0') < clock_timestamp() - interval '1 day'
+          for update skip locked))
+      ) insert into ${owner} (owner, session, timeout, server_started_at)
+      select u.owner, $2::bigint, $4::double precision * interval '1 millisecond', pg_postmaster_start_time()
+      from unnest($5::text[]) u(owner)
+      where case when $6::boolean then pg_advisory_xact_lock(${takeoverLock(this.#names)})::text = '' else true end
+      on conflict do nothing`,
+      [String(this.#first), session, locked ?? null, this.#timeoutMs, owners, awaitsTakeovers],
+    ]
+  }
+
+  /** Deletes all rows of this process. */
+  deregister(): OwnerStatement {
+    return [
+      `delete from ${this.#names.owner} where session between $1::bigint and $2::bigint`,
+      [String(this.#first), String(this.#last)],
+    ]
+  }
+}
