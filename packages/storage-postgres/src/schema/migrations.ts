@@ -1,5 +1,6 @@
 import { currentFunctions } from './current/functions.ts'
 import { dropFormerLeaseFunctions, ownerColumns } from './current/lease-changes.ts'
+import { instanceTable } from './current/instance-table.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -63,12 +64,15 @@ export const migrations: readonly Migration[] = [
     version: 3,
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
+    relations: 'instance',
     statements: (names) => [
       ownerColumns(names),
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...currentFunctions(names, axis),
         ...dropFormerLeaseFunctions(axis),
       ]),
+      instanceTable(names),
+      grantLike(names.sleeper, names.instance),
     ],
   },
 ]
