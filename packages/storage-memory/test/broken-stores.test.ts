@@ -16,6 +16,6 @@ describeFaults({
   broken: (fault) =>
     storeConformance(
       { ...memoryBinding, open: async (scope) => damaged(await memoryBinding.open(scope), fault) },
-      { checkerMs: 1000 },
+      { checkerMs: 1000, seed: 7919 },
     ),
 })

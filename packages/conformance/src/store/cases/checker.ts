@@ -2,7 +2,7 @@ import type { StoreSuiteOptions } from '../store-fixture.ts'
 import type { StoreCase } from '../support.ts'
 import { runChecker, type CheckerPlan } from '../checker/run-checker.ts'
 
-const interrupted = { keys: 5, workers: 3, producers: 4, handlingMs: 5, backlog: 300, deaths: false }
+const interrupted = { keys: 5, workers: 3, producers: 8, handlingMs: 5, backlog: 300, deaths: false }
 
 const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan, 'durationMs' | 'seed'> }[] =
   [
