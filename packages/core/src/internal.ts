@@ -4,6 +4,7 @@
  */
 import './node-version.ts'
 
+export { inFreshContext } from './handlers/fresh-context.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'

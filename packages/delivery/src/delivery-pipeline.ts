@@ -18,6 +18,7 @@ import {
   type OptionShape,
   type ReturnOptions,
 } from '@litebus/core/adapter'
+import { inFreshContext } from '@litebus/core/internal'
 import { nameOf } from './admission.ts'
 import { createDeliveryLanes } from './delivery-lanes.ts'
 import { createDeliveryRecorder, type RecordedDelivery } from './delivery-recorder.ts'
@@ -227,10 +228,10 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     delivery: Delivery,
     recorded: RecordedDelivery | undefined,
   ): Promise<SettlementTerminal> => {
-    const handle: DeliveryPipelineOptions['handle'] =
-      recorded === undefined
-        ? options.handle
-        : (taken, takenMs) => recorded.run(() => options.handle(taken, takenMs))
+    const handle: DeliveryPipelineOptions['handle'] = (taken, takenMs) => {
+      const work = (): Promise<SettlementTerminal> => options.handle(taken, takenMs)
+      return inFreshContext(recorded === undefined ? work : () => recorded.run(work))
+    }
     const takenAtMs = clock.monotonic()
     const key = laneOf(delivery)
     if (key === undefined) return handle(delivery, takenAtMs)

@@ -8,6 +8,7 @@ import {
   isFailure,
   type SettleOutcome,
 } from '@litebus/core/adapter'
+import { inFreshContext } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, DispatchOutcome, HookFailurePolicy } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
@@ -246,7 +247,9 @@ export function createRunner(options: RunnerOptions): Runner {
       running += 1
       work.stage = 'running'
       work.startedAt = now
-      run(work)
+      inFreshContext(() => {
+        run(work)
+      })
     } else {
       overdueShare.leave(work.envelope.message.id, false)
       giveBackRestOfKey(work, 0)
@@ -286,7 +289,7 @@ export function createRunner(options: RunnerOptions): Runner {
       work.giveUp()
       options.trouble.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)
-      void abandon(work, options)
+      void inFreshContext(() => abandon(work, options))
     },
   }
 }

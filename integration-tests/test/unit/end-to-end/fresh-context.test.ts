@@ -1,0 +1,28 @@
+import { execFileSync } from 'node:child_process'
+import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
+import { expect, it } from '@jest/globals'
+
+const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
+const source = new URL('../../../../packages/core/src/handlers/fresh-context.ts', import.meta.url)
+
+const program = `
+const scope = new (require('node:async_hooks').AsyncLocalStorage)()
+scope.run('request', async () => {
+  const { inFreshContext } = await import(${JSON.stringify(source.href)})
+  const handle = (id) => inFreshContext(async () => {
+    const inherited = scope.getStore() ?? 'none'
+    scope.enterWith(id)
+    await new Promise(setImmediate)
+    return inherited + ' ' + scope.getStore()
+  })
+  console.log([...(await Promise.all(['a', 'b'].map(handle))), scope.getStore()].join(', '))
+})`
+
+it.each([
+  ['this version of Node', process.execPath],
+  ['Node 22', node22],
+])('a fresh async context is empty on %s, even if a request imported the package', (_, node) => {
+  const output = execFileSync(node, ['--experimental-strip-types', '--no-warnings', '--eval', program])
+  expect(output.toString().trim()).toBe('none a, none b, request')
+})
