@@ -6,6 +6,7 @@ import './node-version.ts'
 
 export { inFreshContext } from './handlers/fresh-context.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
+export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'
 export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'

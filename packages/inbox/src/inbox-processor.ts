@@ -11,7 +11,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { ignoredNames, ignoreRule } from '@litebus/core/internal'
+import { ignoredNames, ignoreRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import {
   createProcessor,
   processorStoreRule,
@@ -66,6 +66,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   // The processor checks the ranges of its own options.
   const faults = rangeFaults('', { store: options.store, ignore, unknownContractWaitMs }, ownRules)
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
+  warnOfUndefinedProcessorFilters('inbox processor', given)
   const registry = createHandlerRegistry(handlers)
   const handled = new Set(handlers.map(({ contract }) => contract.name))
   const unknown = options.contracts?.filter((name) => !handled.has(name)) ?? []

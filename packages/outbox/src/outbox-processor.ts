@@ -12,6 +12,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import {
   createProcessor,
   processorStoreRule,
@@ -111,6 +112,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     )
   }
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
+  warnOfUndefinedProcessorFilters('outbox processor', given)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
   return createProcessor({

@@ -29,6 +29,7 @@ import {
   type OptionShape,
   type PortRule,
 } from '@litebus/core/adapter'
+import { warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
 
 /** Options that every processor takes. */
@@ -158,7 +159,7 @@ export const processorDefaults = {
 Object.freeze(processorDefaults)
 
 const filterRule = optional.checked(
-  optional.kind('filter?', undefined),
+  optional.kind('list?', undefined),
   (checks, name, names: readonly string[]) => {
     checks.texts(name, names)
   },
@@ -268,6 +269,7 @@ export function resolveProcessorOptions<TTransaction>(
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
   )
   if (checks.faults.length > 0) throw new OptionsError('processor', checks.faults)
+  warnOfUndefinedProcessorFilters('processor', given)
   const logger = isolateLogger(resolved.logger)
   const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
   return Object.freeze({

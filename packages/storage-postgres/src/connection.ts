@@ -9,13 +9,18 @@ const places = ['connectionString', 'host', 'port', 'database', 'user']
 const others =
   /^(?:password|ssl|sslnegotiation|options|types|stream|binary|replication|max|min|maxUses|maxLifetimeSeconds|keepAlive\w*|allowExitOnIdle|Client|Promise|client_encoding|\w*application_name|\w+_timeout|\w+Millis|enableChannelBinding)$/u
 
-/** Validates a connection option. Without a target, `pg` would connect to whatever server runs on this machine. */
+/** Whether a value has the type of a connection option. */
+export function isConnection(value: unknown): boolean {
+  return typeof value === 'string' || (typeof value === 'object' && value !== null && !Array.isArray(value))
+}
+
+/** Why a connection option names no server, if so. `pg` then uses the `PG…` variables, or the local machine. */
 export function connectionFault(option: string, connection: unknown): string | undefined {
   const expected = `expected ${option} to be a connection string or an object with ${places.join(', ')}`
   if (typeof connection === 'string') {
     return connection.trim() === '' ? `${expected}, found blank text` : undefined
   }
-  if (typeof connection !== 'object' || connection === null || Array.isArray(connection)) {
+  if (!isConnection(connection)) {
     return `${expected}, found ${connection === null ? 'null' : typeof connection}`
   }
   const config = connection as Readonly<Record<string, unknown>>

@@ -9,7 +9,7 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, type PostgresConnection } from './connection.ts'
+import { connectionFault, isConnection, type PostgresConnection } from './connection.ts'
 import type { PostgresPool } from './database/postgres-client.ts'
 import { identifierFault } from './schema/names.ts'
 
@@ -90,7 +90,8 @@ function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
 }
 
 const connectionRule = optional.checked(optional.any(undefined), (checks, name, connection: unknown) => {
-  const fault = connection === false ? undefined : connectionFault(name, connection)
+  const fault =
+    connection === false || isConnection(connection) ? undefined : connectionFault(name, connection)
   if (fault !== undefined) checks.faults.push(fault)
 })
 
@@ -128,9 +129,18 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
   )
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
+  const logger = isolateLogger(resolved.logger)
+  for (const name of ['connection', 'listen'] as const) {
+    const reason = isConnection(resolved[name]) ? connectionFault(name, resolved[name]) : undefined
+    if (reason !== undefined) {
+      logger.warn('a connection names no server: the PG environment variables or localhost are used', {
+        reason,
+      })
+    }
+  }
   return {
     ...resolved,
-    logger: isolateLogger(resolved.logger),
+    logger,
     telemetry: isolateTelemetry(resolved.telemetry),
   }
 }

@@ -168,12 +168,12 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
     async requeue(filter, requeueOptions) {
-      const result = await requeue(administration, readRequeue(filter, requeueOptions))
+      const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
       signal.raise()
       return result
     },
     async purge(filter, purgeOptions) {
-      const purged = await purge(administration, readPurge(filter, purgeOptions))
+      const purged = await purge(administration, readPurge(filter, purgeOptions, options.logger))
       signal.raise()
       return purged
     },

@@ -1,19 +1,30 @@
 import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
+import { silentLogger } from '@litebus/core'
 import { clientConfig, connectionOf } from '../src/connection.ts'
 import { postgresStorage } from '../src/index.ts'
 
 describe('the connection of a storage', () => {
   it.each<readonly [string, unknown]>([
     ['blank text', ''],
-    ['a number', 5432],
     ['a misspelt name', { conectionString: 'postgres://db' }],
     ['a variable that is not set', { connectionString: undefined }],
     ['an empty variable', { host: '', max: 5 }],
-  ])('is refused when it is %s, instead of defaulting to localhost', (_, connection) => {
+  ])('causes a warning if it is %s', (_, connection) => {
     for (const options of [{ connection }, { connection: 'postgres://127.0.0.1/a', listen: connection }]) {
-      expect(() => postgresStorage(options as never)).toThrow(/connection string or an object with/)
+      const warnings: string[] = []
+      postgresStorage({
+        ...(options as object),
+        logger: { ...silentLogger, warn: (text) => warnings.push(text) },
+      })
+      expect(warnings).toEqual([expect.stringContaining('names no server')])
     }
+  })
+
+  it('is refused if it is a number', () => {
+    expect(() => postgresStorage({ connection: 5432 as never })).toThrow(
+      /connection string or an object with/,
+    )
   })
 
   it.each<object>([{}, { max: 5, statement_timeout: 1000 }, { host: '127.0.0.1', anything: 1 }])(

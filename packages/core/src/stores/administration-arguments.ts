@@ -4,6 +4,8 @@ import { messageStates } from '../messages/message-state.ts'
 import { definedOptions } from '../options/defined-options.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, rangeFaults, resolveGroup } from '../options/read-options.ts'
+import { warnOfUndefinedFilters } from '../options/undefined-filters.ts'
+import type { Logger } from '../ports/logger.ts'
 import type { MessageFilter, MessageQuery, RetentionRequest } from '../ports/message-query.ts'
 import { isStorableText, storeLimits } from '../messages/storable.ts'
 
@@ -74,16 +76,6 @@ export function readMessageFilter(filter: MessageFilter): MessageFilter {
 }
 
 /**
- * Lists the fields given as `undefined`. When messages are deleted, moved or handled, an accidentally missing value
- * must not widen the filter to all messages.
- */
-function missingValues(given: object): string[] {
-  return Object.entries(given)
-    .filter(([, value]) => value === undefined)
-    .map(([name]) => `expected ${name} to have a value, found undefined; leave it out where there is none`)
-}
-
-/**
  * Validates a query and applies its defaults.
  *
  * @throws ArgumentError that names every fault.
@@ -99,23 +91,25 @@ export function readMessageQuery(query: MessageQuery): ResolvedMessageQuery {
 }
 
 /**
- * Validates the arguments of `requeue` and applies their defaults.
+ * Validates the arguments of `requeue` and applies their defaults. Warns of filters that are `undefined`.
  *
  * @throws ArgumentError that names every fault.
  */
 export function readRequeue(
   filter: MessageFilter,
   options: { readonly limit?: number } = {},
+  logger?: Logger,
 ): { readonly filter: MessageFilter; readonly limit: number } {
   refuseNoObject('requeue', options)
   const read = readMessageFilter(filter)
   const resolved = resolveGroup('', options, requeueShape)
-  refuse('requeue', [...missingValues(filter), ...missingValues(options), ...resolved.faults])
+  refuse('requeue', resolved.faults)
+  warnOfUndefinedFilters('requeue', filter, logger)
   return { filter: read, limit: resolved.options.limit }
 }
 
 /**
- * Validates the arguments of `purge` and applies their defaults.
+ * Validates the arguments of `purge` and applies their defaults. Warns of filters that are `undefined`.
  *
  * @throws ArgumentError that names every fault.
  * @throws InvalidOperationError if the filter is empty and `all` is not `true`.
@@ -123,11 +117,12 @@ export function readRequeue(
 export function readPurge(
   filter: MessageFilter,
   options: { readonly all?: boolean; readonly limit?: number } = {},
+  logger?: Logger,
 ): { readonly filter: MessageFilter; readonly limit: number } {
   refuseNoObject('purge', options)
   const read = readMessageFilter(filter)
   const resolved = resolveGroup('', options, purgeShape)
-  refuse('purge', [...missingValues(filter), ...missingValues(options), ...resolved.faults])
+  refuse('purge', resolved.faults)
   // Untyped code may pass any truthy value.
   const { all, limit }: { readonly all: unknown; readonly limit: number } = resolved.options
   if (Object.keys(read).length === 0 && all !== true) {
@@ -135,6 +130,7 @@ export function readPurge(
       'expected a filter or { all: true }: this purge would delete every message',
     )
   }
+  warnOfUndefinedFilters('purge', 'limit' in options ? { ...filter, limit: options.limit } : filter, logger)
   return { filter: read, limit }
 }
 

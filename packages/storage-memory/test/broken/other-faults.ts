@@ -1,7 +1,6 @@
 import type { MessageRecord } from '@litebus/core'
 import type { SettleOutcome } from '@litebus/core/adapter'
 import { uuidV7 } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
 import { without, type BrokenStore, type Store } from './broken-store.ts'
 
 /** Stores that settle or administer wrongly. */
@@ -129,11 +128,13 @@ export const otherFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'treats an undefined filter value as matching everything',
+    name: 'takes an undefined filter value for a restriction',
     damage: (store) => ({
-      purge: (filter, options) => store.purge(definedOptions(filter), definedOptions(options ?? {})),
+      purge: (filter, options) => store.purge(filter, { all: Object.keys(filter).length > 0, ...options }),
     }),
-    foundBy: ['administration: requeues and purges nothing if a filter value is undefined'],
+    foundBy: [
+      'administration: treats an undefined filter value as omitted, and does not purge everything for it',
+    ],
   },
   {
     name: 'finds only lower-case ids',

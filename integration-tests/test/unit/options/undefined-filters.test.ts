@@ -1,0 +1,48 @@
+import { describe, expect, it } from '@jest/globals'
+import { defineContract, defineHandler, silentLogger, uuidV7, type Logger } from '@litebus/core'
+import { readPurge, readRequeue } from '@litebus/core/adapter'
+import { createInboxProcessor } from '@litebus/inbox'
+import { createOutboxProcessor } from '@litebus/outbox'
+import { createProcessor } from '@litebus/processing'
+import { memoryStorage } from '@litebus/storage-memory'
+
+const unset: object = { tenants: undefined, contracts: undefined }
+const dispatcher = { dispatch: () => ({ kind: 'succeeded' }) as const }
+const handlers = [
+  defineHandler({ contract: defineContract({ name: 'a', version: 1 }), handle: () => undefined }),
+]
+
+function recording(): { readonly logger: Logger; readonly warnings: unknown[] } {
+  const warnings: unknown[] = []
+  return { warnings, logger: { ...silentLogger, warn: (_, fields) => warnings.push(fields) } }
+}
+
+describe('filters that are undefined', () => {
+  it.each(['processor', 'inbox processor', 'outbox processor'])(
+    'let the %s take all messages, with one warning',
+    async (subject) => {
+      const { logger, warnings } = recording()
+      const store = memoryStorage()[subject === 'inbox processor' ? 'inbox' : 'outbox']
+      await store.append([
+        { id: uuidV7(), contractName: 'a', contractVersion: 1, tenantId: 't', body: Buffer.from('{}') },
+      ])
+      const options = { ...unset, store, logger }
+      const create = subject === 'processor' ? createProcessor : createOutboxProcessor
+      await using processor =
+        store.axis === 'inbox'
+          ? createInboxProcessor({ ...options, handlers })
+          : create({ ...options, dispatcher })
+      expect(await processor.processPending()).toMatchObject({ succeeded: 1 })
+      expect(warnings).toEqual([{ subject, filters: 'tenants, contracts' }])
+    },
+  )
+
+  it.each([
+    ['purge', readPurge],
+    ['requeue', readRequeue],
+  ] as const)('are left out of a %s, with a warning', (subject, read) => {
+    const { logger, warnings } = recording()
+    expect(read({ ...unset, states: ['parked'] }, {}, logger).filter).toStrictEqual({ states: ['parked'] })
+    expect(warnings).toEqual([{ subject, filters: 'tenants, contracts' }])
+  })
+})
