@@ -90,7 +90,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   program
     .command('migrate')
     .description('bring the schema to the version of this program')
-    .option('--sql', 'print the SQL and change nothing')
+    .option('--sql', 'print the SQL and change nothing; without a database, for a new installation')
     .action(({ sql = false }: { sql?: boolean }) =>
       act(globals(), (settings, json) => migrate(settings, terminal, { json, sql })),
     )

@@ -21,19 +21,20 @@ function stoppedClock() {
 /** A started listener whose clients come from `open`. */
 async function arrange(open: () => ListenerClient, notify: (payload: string) => Promise<unknown> = never) {
   const { clock, timers } = stoppedClock()
+  const warnings: unknown[] = []
   const onWork = (): void => undefined
   const listener = new Listener({
     open,
     channel: 'work',
     clock,
-    logger: silentLogger,
+    logger: { ...silentLogger, warn: (_, fields) => warnings.push(fields) },
     notify,
     onWork,
     apart: (work) => work(),
   })
   listener.start()
   await new Promise(setImmediate)
-  return { listener, timers }
+  return { listener, timers, warnings }
 }
 
 describe('the listener of the work signal', () => {
@@ -87,6 +88,18 @@ describe('the listener of the work signal', () => {
     for (const ring of [...timers]) ring()
     await new Promise(setImmediate)
     expect(opened).toBe(2)
+    await listener.close()
+  })
+
+  it('logs the code of the error that keeps it from connecting', async () => {
+    const connect = () => Promise.reject(Object.assign(new Error('wrong password'), { code: '28P01' }))
+    const { listener, warnings } = await arrange(() => ({
+      connect,
+      query: never,
+      end: never,
+      on: () => undefined,
+    }))
+    expect(warnings).toEqual([{ error: '28P01' }])
     await listener.close()
   })
 

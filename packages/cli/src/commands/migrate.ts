@@ -8,6 +8,14 @@ export async function migrate(
   terminal: Terminal,
   { json, sql }: { readonly json: boolean; readonly sql: boolean },
 ): Promise<void> {
+  if (sql && settings.database === undefined) {
+    // A storage connects on first use, so this placeholder is never contacted.
+    await using offline = openStorage({ ...settings, database: 'postgres://' })
+    terminal.out(
+      `-- No database was given: this script is for a new installation.\n${offline.schema.installationSql()}`,
+    )
+    return
+  }
   await using storage = openStorage(settings)
   if (sql) {
     terminal.out(await storage.schema.sql())

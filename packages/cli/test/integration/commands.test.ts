@@ -150,6 +150,8 @@ describe('litebus', () => {
     expect([missing.code, missing.err]).toEqual([1, expect.stringContaining('migrate first')])
     const { out: sql } = await litebus([...own.options, 'migrate', '--sql'])
     expect(sql).toContain('create table')
+    const offline = await litebus(['--schema', 'billing', 'migrate', '--sql'])
+    expect([offline.code, offline.out]).toEqual([0, expect.stringContaining('create table "billing"')])
     expect(await litebus([...own.options, 'migrate'])).toMatchObject({
       code: 0,
       out: expect.stringContaining('from version 0') as unknown,

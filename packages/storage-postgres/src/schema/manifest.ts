@@ -1,6 +1,6 @@
 import type { Run } from '../database/database.ts'
 import type { Migration } from './migrations.ts'
-import type { Names } from './names.ts'
+import { literal, type Names } from './names.ts'
 
 /**
  * Reads the definition of every object that the given migrations created from the catalog, by name. The result is
@@ -11,15 +11,26 @@ export async function readManifest(
   names: Names,
   migrations: readonly Pick<Migration, 'relations' | 'functions'>[],
 ): Promise<ReadonlyMap<string, string>> {
+  const rows = await run(manifestSql, manifestArguments(names, migrations))
+  return new Map(rows.map(([name, definition]) => [String(name), String(definition)]))
+}
+
+/** The statement that stores the manifest of the last of these migrations. It has no parameters, so it can be printed. */
+export function storeManifestSql(names: Names, migrations: readonly Migration[]): string {
+  const values = manifestArguments(names, migrations)
+  const query = manifestSql.replace(/\$(\d)/gu, (_, position) => literal(values[Number(position) - 1] ?? ''))
+  return `update ${names.migration} set manifest = (
+select pg_catalog.json_object_agg(m.name, m.definition)::text from (${query}) m(name, definition)
+) where version = ${String(migrations.at(-1)?.version)}`
+}
+
+function manifestArguments(
+  names: Names,
+  migrations: readonly Pick<Migration, 'relations' | 'functions'>[],
+): readonly string[] {
   const patternOf = (kind: 'relations' | 'functions'): string =>
     `^(${migrations.flatMap((migration) => migration[kind] ?? []).join('|')})$`
-  const rows = await run(manifestSql, [
-    names.schemaName,
-    names.prefix,
-    patternOf('relations'),
-    patternOf('functions'),
-  ])
-  return new Map(rows.map(([name, definition]) => [String(name), String(definition)]))
+  return [names.schemaName, names.prefix, patternOf('relations'), patternOf('functions')]
 }
 
 /** Lists every difference between the stored manifest and the current one. */

@@ -23,6 +23,8 @@ export interface Migration {
   readonly relations?: string
   /** The same for the functions it creates. */
   readonly functions?: string
+  /** A `table.column` that it adds, without prefix. Identifies the version of a schema restored without its rows. */
+  readonly marker?: string
   /** The statements for an installation. */
   readonly statements: (names: Names) => readonly string[]
 }
@@ -31,6 +33,7 @@ export interface Migration {
 export const migrations: readonly Migration[] = [
   {
     version: 1,
+    marker: 'outbox_lane.pending_xid',
     name: 'tables and functions of inbox and outbox',
     relations:
       '(inbox|outbox)_(message|queue|done|dead|lane|sequence|generation|sought)|sleeper|migration|dedup|dedup_generation',
@@ -46,6 +49,7 @@ export const migrations: readonly Migration[] = [
   },
   {
     version: 2,
+    marker: 'outbox_queue.losses',
     name: 'lost leases, owners that are gone, texts of errors, and what redrives did',
     relations: 'owner|redrive',
     functions: '(inbox|outbox)_check_server',
@@ -62,6 +66,7 @@ export const migrations: readonly Migration[] = [
   },
   {
     version: 3,
+    marker: 'owner.server_started_at',
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
     relations: 'instance',

@@ -7,7 +7,7 @@ import {
   type SchemaInfo,
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
-import { compareManifests, readManifest } from './manifest.ts'
+import { compareManifests, readManifest, storeManifestSql } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
 import { migrations as released, type Migration } from './migrations.ts'
 import { literal, type Names } from './names.ts'
@@ -85,8 +85,10 @@ export function createSchemaManager(
         const found = await readInstalled(run, names)
         if (found.oldest > expected)
           throw new StoreUnavailableError(String(versionFault(found, expected, names)))
-        if (found.version === 0) refuseForeign(await readManifest(run, names, migrations), names)
-        for (const text of statementsFrom(migrations, found.version, names)) await run(text, [])
+        const restored = found.version === 0 ? await restoredVersion(run, names, migrations) : 0
+        if (found.version + restored === 0) refuseForeign(await readManifest(run, names, migrations), names)
+        for (const text of statementsFrom(migrations, { recorded: found.version, restored }, names))
+          await run(text, [])
         await keepManifests(run, names, migrations)
         await repairSequences(run, names)
         return { installed: Math.max(found.version, expected), expected }
@@ -112,10 +114,18 @@ export function createSchemaManager(
     },
     async sql() {
       const { version } = await readInstalled(read, names)
-      return script(statementsFrom(migrations, version, names))
+      const restored = version === 0 ? await restoredVersion(read, names, migrations) : 0
+      return script(statementsFrom(migrations, { recorded: version, restored }, names))
     },
-    installationSql: () => script(statementsFrom(migrations, 0, names)),
+    installationSql: () => script(statementsFrom(migrations, { recorded: 0, restored: 0 }, names)),
   }
+}
+
+/** The version of a schema whose migration table is empty, as after restoring `pg_dump --schema-only`; otherwise 0. */
+async function restoredVersion(run: Run, names: Names, migrations: readonly Migration[]): Promise<number> {
+  const found = await readManifest(run, names, migrations)
+  const has = (column = ''): boolean => found.has(`column ${names.prefix}${column}`)
+  return has('migration.manifest') ? (migrations.findLast(({ marker }) => has(marker))?.version ?? 0) : 0
 }
 
 function refuseForeign(found: ReadonlyMap<string, string>, names: Names): void {
@@ -130,15 +140,16 @@ function refuseForeign(found: ReadonlyMap<string, string>, names: Names): void {
   }
 }
 
+/** Migrations up to `restored` are only recorded, since their objects exist. */
 function statementsFrom(
   migrations: readonly Migration[],
-  installed: number,
+  { recorded, restored }: { readonly recorded: number; readonly restored: number },
   names: Names,
 ): readonly string[] {
-  const pending = migrations.filter((migration) => migration.version > installed)
+  const pending = migrations.filter((migration) => migration.version > recorded)
   if (pending.length === 0) return []
   const first =
-    installed > 0
+    recorded + restored > 0
       ? []
       : [
           // A role that may not create schemas can still use one that is there.
@@ -154,24 +165,22 @@ end $litebus$`,
   manifest text
 )`,
         ]
-  return [...first, ...pending.flatMap((migration) => statementsOf(migrations, migration, names))]
+  return [
+    ...first,
+    ...pending.flatMap((migration) => [
+      ...(migration.version > restored ? migration.statements(names) : []),
+      recordSql(migrations, migration, names),
+    ]),
+    // One manifest per version, since each package validates only the objects that it knows.
+    ...migrations.map((_, index) => storeManifestSql(names, migrations.slice(0, index + 1))),
+  ]
 }
 
-function statementsOf(
-  migrations: readonly Migration[],
-  migration: Migration,
-  names: Names,
-): readonly string[] {
-  const { version, name } = migration
-  const own = migration.statements(names)
-  const recorded = `${String(version)}, ${literal(name)}`
-  if (version === 1) return [...own, `insert into ${names.migration} (version, name) values (${recorded})`]
-  return [
-    ...own,
-    // The manifests that older packages validate against are stale too; migrate() rewrites them.
-    `update ${names.migration} set manifest = null`,
-    `insert into ${names.migration} (version, name, oldest) values (${recorded}, ${String(oldestFor(migrations, version))})`,
-  ]
+function recordSql(migrations: readonly Migration[], { version, name }: Migration, names: Names): string {
+  const values = `${String(version)}, ${literal(name)}`
+  return version === 1
+    ? `insert into ${names.migration} (version, name) values (${values})`
+    : `insert into ${names.migration} (version, name, oldest) values (${values}, ${String(oldestFor(migrations, version))})`
 }
 
 /** The oldest version whose package can work with the schema of a version: the last one that was not additive. */
@@ -182,19 +191,14 @@ function oldestFor(migrations: readonly Migration[], version: number): number {
   return breaking.at(-1)?.version ?? version
 }
 
-/** Stores a manifest per version, since each package version validates only the objects it knows. */
+/** Stores the manifests that are missing, as after a script that was applied only in part. */
 async function keepManifests(run: Run, names: Names, migrations: readonly Migration[]): Promise<void> {
   for (const [index, migration] of migrations.entries()) {
     const [missing] = await run(
       `select 1::text from ${names.migration} where version = $1::integer and manifest is null`,
       [String(migration.version)],
     )
-    if (missing === undefined) continue
-    const manifest = await readManifest(run, names, migrations.slice(0, index + 1))
-    await run(`update ${names.migration} set manifest = $1 where version = $2::integer`, [
-      JSON.stringify(Object.fromEntries(manifest)),
-      String(migration.version),
-    ])
+    if (missing !== undefined) await run(storeManifestSql(names, migrations.slice(0, index + 1)), [])
   }
 }
 

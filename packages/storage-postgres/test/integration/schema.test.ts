@@ -131,12 +131,24 @@ describe('the schema manager', () => {
     ])
   })
 
+  it.each([1, 2, 3])(
+    'migrates a schema of version %i that was restored without its rows',
+    async (version) => {
+      const { schema, storage } = open(undefined, 'p_')
+      const parts = storage.schema.installationSql().split(/^insert into \S+"p_migration".*$/mu)
+      await sql(parts.slice(0, version).join(''))
+      expect(await storage.schema.version()).toMatchObject({ installed: 0 })
+      await (version === 2 ? sql(await storage.schema.sql()) : storage.schema.migrate())
+      expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
+      await storage.inbox.append([message])
+      expect((await open(schema, 'p_').storage.inbox.lease(request)).envelopes).toHaveLength(1)
+    },
+  )
+
   it('prints what it would run, and accepts what was run by hand', async () => {
     const { schema, storage } = open()
     await sql(await storage.schema.sql())
     expect(await storage.schema.sql()).toBe('')
-    expect((await storage.schema.validate()).valid).toBe(false)
-    await storage.schema.migrate()
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     expect(storage.schema.installationSql()).toContain(schema)
   })
