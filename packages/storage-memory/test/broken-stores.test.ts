@@ -11,10 +11,11 @@ import { memoryBinding } from './memory-fixture.ts'
 describeFaults({
   subject: 'store',
   faults: [...appendFaults, ...leaseFaults, ...laneFaults, ...otherFaults, ...goingOnFaults],
+  lacks: ['separateClock', 'earlyTakeover'],
   sound: storeConformance(memoryBinding),
   broken: (fault) =>
     storeConformance(
       { ...memoryBinding, open: async (scope) => damaged(await memoryBinding.open(scope), fault) },
-      { checkerMs: 1000 },
+      { checkerMs: 1000, seed: 7919 },
     ),
 })

@@ -9,7 +9,7 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, type PostgresConnection } from './connection.ts'
+import { connectionFault, isConnection, type PostgresConnection } from './connection.ts'
 import type { PostgresPool } from './database/postgres-client.ts'
 import { identifierFault } from './schema/names.ts'
 
@@ -36,6 +36,13 @@ export interface PostgresStorageOptions {
    * @defaultValue `connection`, or the connection settings of `pool`
    */
   readonly listen?: PostgresConnection | false
+  /**
+   * How long this process may be disconnected before others take over its messages, in milliseconds; at least 1000. It
+   * aborts its handlers after 70 to 90 % of this time without contact to the database. A higher value lets handlers
+   * outlast longer outages, and delays recovery from a crash. Leases still expire after `leaseMs`.
+   * @defaultValue 10 000
+   */
+  readonly ownerTimeoutMs?: number
   /**
    * Maximum continuous time that other messages wait for suspects (messages that may have crashed a process), in
    * milliseconds; they then get an equal time without suspects. A suspect waits up to half of this time for held
@@ -83,7 +90,8 @@ function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
 }
 
 const connectionRule = optional.checked(optional.any(undefined), (checks, name, connection: unknown) => {
-  const fault = connection === false ? undefined : connectionFault(name, connection)
+  const fault =
+    connection === false || isConnection(connection) ? undefined : connectionFault(name, connection)
   if (fault !== undefined) checks.faults.push(fault)
 })
 
@@ -94,6 +102,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
   tablePrefix: optional.nullable(identifier(optional.any(''), 30)),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   listen: optional.nullable(connectionRule),
+  ownerTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1000 })),
   suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
   statementTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
@@ -120,9 +129,18 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
   )
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
+  const logger = isolateLogger(resolved.logger)
+  for (const name of ['connection', 'listen'] as const) {
+    const reason = isConnection(resolved[name]) ? connectionFault(name, resolved[name]) : undefined
+    if (reason !== undefined) {
+      logger.warn('a connection names no server: the PG environment variables or localhost are used', {
+        reason,
+      })
+    }
+  }
   return {
     ...resolved,
-    logger: isolateLogger(resolved.logger),
+    logger,
     telemetry: isolateTelemetry(resolved.telemetry),
   }
 }

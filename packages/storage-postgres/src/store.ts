@@ -54,7 +54,7 @@ export interface StoreParts {
   readonly gate: SuspectGate
   readonly signal: AxisSignal
   /** Shows other processes that the lease owners of this one are alive. */
-  readonly ownerSession: Pick<OwnerSession, 'leases'>
+  readonly ownerSession: Pick<OwnerSession, 'guard' | 'leases'>
   readonly lateCalls: LateCalls
   readonly schema: SchemaManager
   /** Rejects if this package does not support the schema; queries only until the check has passed. */
@@ -156,24 +156,24 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async lease(request) {
       await parts.ready(readSchema(context.database))
       signal.looking(request)
+      const guard = await parts.ownerSession.guard()
       const batch = await leaser.lease(request)
-      if (batch.envelopes.length > 0) {
-        parts.ownerSession.leases(request.owner)
-        signal.found()
-      }
-      return batch
+      if (batch.envelopes.length === 0) return batch
+      parts.ownerSession.leases(request.owner)
+      signal.found()
+      return { ...batch, guard }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
     async requeue(filter, requeueOptions) {
-      const result = await requeue(administration, readRequeue(filter, requeueOptions))
+      const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
       signal.raise()
       return result
     },
     async purge(filter, purgeOptions) {
-      const purged = await purge(administration, readPurge(filter, purgeOptions))
+      const purged = await purge(administration, readPurge(filter, purgeOptions, options.logger))
       signal.raise()
       return purged
     },
