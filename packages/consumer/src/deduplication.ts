@@ -1,7 +1,6 @@
 import { idOfDelivery, isLiteBusError, StoreUnavailableError } from '@litebus/core'
 import {
   errorFields,
-  inTime,
   sleep,
   transportInstruments,
   type DedupClaim,
@@ -10,6 +9,7 @@ import {
   type HandlerRegistry,
 } from '@litebus/core/adapter'
 import { answerMs, type StoreOutage } from '@litebus/delivery'
+import { withTimeout } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { ResolvedDedup } from './dedup-options.ts'
 import { runHandler, type HandlerOutcome, type HandlerRun, type InTransaction } from './run-handler.ts'
@@ -48,7 +48,7 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
   const claimBudgetMs = Math.min(answerMs, leaseMs - options.executionBudgetMs)
 
   const answered = <T>(call: Promise<T>, limitMs: number): Promise<T> =>
-    inTime(call, { clock, limitMs, onLate: unanswered })
+    withTimeout(call, { clock, limitMs, onLate: unanswered })
 
   /** Releases a claim; otherwise duplicates would wait until its lease expires. */
   const release = async ({ key, generation }: DedupHold): Promise<void> => {

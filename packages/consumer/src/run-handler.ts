@@ -13,12 +13,12 @@ import {
   failureOfResult,
   isNewerVersion,
   sleep,
-  withinOr,
   type DecodedMessage,
   type Delivery,
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
@@ -101,7 +101,7 @@ export async function runHandler(
   if (outcome === timedOut) {
     abort()
     // Wait for the aborted handler, or it would run concurrently with its own retry and the next message of its key.
-    const ended = await withinOr(handled, { clock, limitMs: abortWaitMs, otherwise: undefined })
+    const ended = await withTimeoutOr(handled, { clock, limitMs: abortWaitMs }, undefined)
     if (ended?.kind === 'succeeded') outcome = ended
     if (ended === undefined) {
       logger.error('a handler ignored its abort signal: it keeps running alongside the next deliveries', {

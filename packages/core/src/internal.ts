@@ -5,4 +5,11 @@
 import './node-version.ts'
 
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
+export {
+  createPublishCall,
+  PendingPublish,
+  type PublishCall,
+  type PublishCallOptions,
+} from './publishing/publish-call.ts'
+export { collectOutcomes } from './publishing/publish-in-key-order.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'

@@ -15,7 +15,6 @@ import {
   publishFailures,
   readOptions,
   sleep,
-  within,
   hopHeaders,
   transportInstruments,
   recordedPublisher,
@@ -24,6 +23,7 @@ import {
   type OutboundMessage,
   type PublishOutcome,
 } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { createGivingUp } from './giving-up.ts'
 import { untilProbed, type Intake } from './intake.ts'
 
@@ -171,7 +171,10 @@ export function createHandoff(given: HandoffOptions): Handoff {
     forcing.addEventListener('abort', abort, { once: true })
     try {
       const publishing = publisher.publish([copy], { signal: controller.signal })
-      const [outcome] = await within(clock, options.publishTimeoutMs + afterAbortMs, publishing)
+      const [outcome] = await withTimeout(publishing, {
+        clock,
+        limitMs: options.publishTimeoutMs + afterAbortMs,
+      })
       return outcome ?? unanswered
     } catch {
       return unanswered

@@ -12,16 +12,15 @@ import {
 import {
   absenceOf,
   errorFields,
-  inTime,
   reportMissingBroker,
   sleep,
-  within,
   backoffDelayMs,
   type Delivery,
   type StopReport,
   type Subscription,
   type SubscribeOptions,
 } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { recordedConsumer } from './recorded-consumer.ts'
 
 /** Why intake is paused. */
@@ -116,7 +115,7 @@ export function createIntake(options: IntakeOptions): Intake {
       void subscribing.then((late) => late.stop({ budgetMs: 0 })).catch(() => undefined)
       return new TransportUnavailableError(`expected ${source} to be subscribed to in time`)
     }
-    return inTime(subscribing, { clock, limitMs: subscribeMs, onLate })
+    return withTimeout(subscribing, { clock, limitMs: subscribeMs, onLate })
   }
   const subscribe = async (): Promise<Subscribed> => {
     const { promise, resolve } = Promise.withResolvers<undefined>()
@@ -150,7 +149,8 @@ export function createIntake(options: IntakeOptions): Intake {
     // A suspension requested while subscribing also missed this subscription: end it, or the suspension's condition
     // would never run.
     if (conditions.size > 0) end()
-    if (reasons.size > 0) await quietly('pause', () => within(clock, answerMs, made.pause()))
+    if (reasons.size > 0)
+      await quietly('pause', () => withTimeout(made.pause(), { clock, limitMs: answerMs }))
     return { ended: promise }
   }
   /** Only logs a failed call: the subscription is then lost or ended, which it reports separately. */
@@ -189,11 +189,10 @@ export function createIntake(options: IntakeOptions): Intake {
       await quietly('stop', () =>
         ending === undefined
           ? undefined
-          : within(
+          : withTimeout(ending.stop({ budgetMs: options.suspendBudgetMs }), {
               clock,
-              options.suspendBudgetMs + answerMs,
-              ending.stop({ budgetMs: options.suspendBudgetMs }),
-            ),
+              limitMs: options.suspendBudgetMs + answerMs,
+            }),
       )
       subscription = undefined
     }
@@ -330,7 +329,7 @@ export async function untilProbed(
   for (let attempt = 1; !signal.aborted; attempt++) {
     await sleep(clock, backoffDelayMs(attempt, waits, random), signal)
     try {
-      await within(clock, answerMs, Promise.resolve(probe()))
+      await withTimeout(Promise.resolve(probe()), { clock, limitMs: answerMs })
       return true
     } catch {
       // Still unavailable; the start of the outage was already logged.

@@ -1,11 +1,6 @@
 import type { Clock, Failure, Logger, Transport } from '@litebus/core'
-import {
-  within,
-  type BoundedLines,
-  type Delivery,
-  type GivenUpLog,
-  type OutboundMessage,
-} from '@litebus/core/adapter'
+import type { BoundedLines, Delivery, GivenUpLog, OutboundMessage } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { messageIdOf } from './admission.ts'
 import type { Attempt } from './attempt.ts'
 import type { Handoff } from './handoff.ts'
@@ -74,7 +69,10 @@ export function createQueueEnd(options: QueueEndOptions): QueueEnd {
     })
     try {
       const published = transport.publisher.publish([copy], { signal: late.signal })
-      const [outcome] = await within(clock, options.publishTimeoutMs + afterAbortMs, published)
+      const [outcome] = await withTimeout(published, {
+        clock,
+        limitMs: options.publishTimeoutMs + afterAbortMs,
+      })
       return outcome?.status === 'confirmed'
     } catch {
       return false

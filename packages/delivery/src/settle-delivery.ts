@@ -2,13 +2,13 @@ import type { Clock } from '@litebus/core'
 import {
   hopHeaders,
   sleep,
-  withinOr,
   createCommonLimit,
   type Delivery,
   type OutboundMessage,
   type ReturnOptions,
   type SettlementResult,
 } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { Handoff, HandoffResult } from './handoff.ts'
 import type { LaneEvents } from './lanes.ts'
 import type { SettlementTerminal } from './ledger.ts'
@@ -192,8 +192,8 @@ async function untilSent(
   const deadline = clock.monotonic() + budgetMs
   for (let waitMs = firstRepeatMs; ; waitMs *= 2) {
     // A call that times out may still reach the broker, so its result is `unknown`.
-    const left = { clock, limitMs: deadline - clock.monotonic(), otherwise: 'unknown' } as const
-    const result = await withinOr(settle(), left)
+    const left = { clock, limitMs: deadline - clock.monotonic() }
+    const result = await withTimeoutOr(settle(), left, 'unknown')
     if (result === 'notSent') onNotSent?.()
     if (result !== 'notSent' || clock.monotonic() + waitMs >= deadline) return result
     await sleep(clock, waitMs)

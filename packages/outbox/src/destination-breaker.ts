@@ -1,14 +1,7 @@
-import type { Clock } from '@litebus/core'
-import { backoffDelayMs, withinOr } from '@litebus/core/adapter'
-import {
-  circuitBreaker,
-  CircuitState,
-  ConsecutiveBreaker,
-  handleAll,
-  type IBackoff,
-  type IHalfOpenAfterBackoffContext,
-} from 'cockatiel'
+import { backoffDelayMs } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
+import { createCircuit, type CircuitOptions } from './circuit.ts'
 
 /**
  * A circuit breaker for one destination: holds messages back while the broker fails, and detects recovery with a single
@@ -32,111 +25,78 @@ export interface DestinationBreaker {
   /** Records a confirmed publish, which resets the failure count. */
   succeeded(generation: number): void
   /** Records a broker failure; returns the delay in milliseconds before the message is retried. */
-  failed(generation: number): Promise<number>
+  failed(generation: number): number
 }
 
 /** Options of {@link createDestinationBreaker}. */
-export interface DestinationBreakerOptions extends ResolvedBreakerOptions {
+export interface DestinationBreakerOptions extends ResolvedBreakerOptions, CircuitOptions {
   /** Resolves when the destination can be used. */
   readonly probe: () => Promise<void>
   /** Called when the breaker opens or closes. */
   readonly onChange: (open: boolean) => void
-  /** Time source. */
-  readonly clock: Clock
-  /** Random number source, uniform in [0, 1). */
-  readonly random: () => number
 }
 
-type Backoff = IBackoff<IHalfOpenAfterBackoffContext>
-
 /** How long messages wait for a probe. After that they are released, since other destinations need their slots. */
-const probePatienceMs = 1000
+const probeWaitMs = 1000
 
 /** Starts closed. */
 export function createDestinationBreaker(options: DestinationBreakerOptions): DestinationBreaker {
   const { clock, random, waits } = options
-  const counter = new ConsecutiveBreaker(options.failureThreshold)
+  const circuit = createCircuit(options)
   let generation = 1
-  let isOpen = false
-  let probeAt = 0
+  let failures = 0
   let asking: Promise<boolean> | undefined
   /** Whether the probe that is under way was answered in time. */
   let probing: Promise<boolean> | undefined
 
-  // Cockatiel times its open state by the wall clock, which can jump. So it is given a duration that has always
-  // elapsed, and `probeAt` enforces the wait by the monotonic clock.
-  const backoff: Backoff = {
-    duration: Number.NEGATIVE_INFINITY,
-    next({ attempt }) {
-      probeAt = clock.monotonic() + backoffDelayMs(attempt, waits, random)
-      return backoff
-    },
-  }
-  const policy = circuitBreaker(handleAll, { breaker: counter, halfOpenAfter: backoff })
-  policy.onStateChange((state) => {
-    if (state === CircuitState.HalfOpen) return
-    if (isOpen === (state === CircuitState.Open)) return
-    isOpen = !isOpen
+  const record = (succeeded: boolean): void => {
+    const wasOpen = circuit.open
+    failures = succeeded ? 0 : failures + 1
+    if (succeeded) circuit.close()
+    else if (failures >= options.failureThreshold) circuit.trip()
+    if (circuit.open === wasOpen) return
     generation += 1
-    options.onChange(isOpen)
-  })
-
-  /** Returns true if the work did not throw; cockatiel counts the failures. */
-  const execute = (work: () => Promise<void>): Promise<boolean> =>
-    policy.execute(work).then(
-      () => true,
-      () => false,
-    )
-  /** Concurrent callers share one probe. */
-  const ask = (question: () => Promise<boolean>): Promise<boolean> =>
-    (asking ??= question().finally(() => {
-      asking = undefined
-    }))
-  /** A function, so that TypeScript does not narrow a value that changes across awaits. */
-  const isBroken = (): boolean => isOpen
-  const leftMs = (): number => Math.max(0, Math.ceil(probeAt - clock.monotonic()))
-  const waitMs = async (): Promise<number> => {
-    if (!isOpen) return 0
-    if (leftMs() > 0) return leftMs()
-    if (!(await (probing ??= probe()))) return probePatienceMs
-    return isBroken() ? Math.max(1, leftMs()) : 0
+    options.onChange(circuit.open)
   }
-  const probe = (): Promise<boolean> => {
-    const answered = ask(() => execute(options.probe)).then(() => {
-      probing = undefined
-      return true
-    })
-    return withinOr(answered, { clock, limitMs: probePatienceMs, otherwise: false })
+  /** Concurrent callers share one probe. Its result counts only if the circuit was open when it began. */
+  const ask = (): Promise<boolean> => {
+    const counts = circuit.open
+    const ended = (reachable: boolean) => (): boolean => {
+      asking = probing = undefined
+      if (counts) record(reachable)
+      return reachable
+    }
+    return (asking ??= Promise.resolve().then(options.probe).then(ended(true), ended(false)))
+  }
+  const openForMs = (): number => (circuit.open ? Math.max(1, circuit.dueInMs()) : 0)
+  const waitMs = async (): Promise<number> => {
+    if (!circuit.open || circuit.dueInMs() > 0) return openForMs()
+    probing ??= withTimeoutOr(
+      ask().then(() => true),
+      { clock, limitMs: probeWaitMs },
+      false,
+    )
+    return (await probing) ? openForMs() : probeWaitMs
   }
 
   return {
     get admitting() {
-      return isOpen ? undefined : generation
+      return circuit.open ? undefined : generation
     },
     get open() {
-      return isOpen
+      return circuit.open
     },
     get failureCount() {
-      return counter.state
+      return failures
     },
     waitMs,
-    async reachable() {
-      if (isOpen) return (await waitMs()) === 0
-      return ask(() =>
-        options.probe().then(
-          () => true,
-          () => false,
-        ),
-      )
-    },
+    reachable: async () => (circuit.open ? (await waitMs()) === 0 : ask()),
     succeeded(admitted) {
-      // There is rarely a failure count to reset, so avoid calling cockatiel for every message.
-      if (admitted === generation && counter.state > 0) void execute(() => Promise.resolve())
+      if (admitted === generation) failures = 0
     },
-    async failed(admitted) {
-      if (admitted === generation) await execute(() => Promise.reject(new Error('the broker failed')))
-      if (isBroken()) return Math.max(1, leftMs())
-      return Math.ceil(backoffDelayMs(Math.max(1, counter.state), waits, random))
+    failed(admitted) {
+      if (admitted === generation) record(false)
+      return circuit.open ? openForMs() : Math.ceil(backoffDelayMs(Math.max(1, failures), waits, random))
     },
   }
 }

@@ -98,7 +98,7 @@ function sound(outcome: PublishOutcome | undefined, signal: AbortSignal): Publis
   if (outcome.status === 'confirmed') return outcome
   const failure: unknown = outcome.failure
   const isOutcome = unconfirmed.has(outcome.status) && typeof failure === 'object' && failure !== null
-  return isOutcome ? inTime(outcome, signal) : unanswered
+  return isOutcome ? cancelledAsTimeout(outcome, signal) : unanswered
 }
 
 const unconfirmed: ReadonlySet<unknown> = new Set<PublishOutcome['status']>([
@@ -108,7 +108,7 @@ const unconfirmed: ReadonlySet<unknown> = new Set<PublishOutcome['status']>([
 ])
 
 /** Reports a cancellation as a timeout: only the deadline cancels a publish here, so the broker was too slow. */
-function inTime(
+function cancelledAsTimeout(
   outcome: Exclude<PublishOutcome, { readonly status: 'confirmed' }>,
   signal: AbortSignal,
 ): PublishOutcome {

@@ -22,10 +22,10 @@ import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/proc
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import type { DestinationBreaker } from './destination-breaker.ts'
 import { createDestinationBreakers } from './destination-breakers.ts'
+import { createKeyedMutex } from './keyed-mutex.ts'
 import { createPublishBatcher } from './publish-batcher.ts'
-import { createRefusingPlaces } from './refusing-places.ts'
+import { createRouteBreakers } from './route-breakers.ts'
 import { routeOf, type RoutingOptions } from './route.ts'
-import { createTurns } from './turns.ts'
 
 /** Options of {@link createTransportDispatcher}. */
 export interface TransportDispatcherOptions extends RoutingOptions {
@@ -54,7 +54,7 @@ export interface TransportDispatcherOptions extends RoutingOptions {
 /** Dispatches leased messages to a broker and waits for its confirmation of each. */
 export function createTransportDispatcher(options: TransportDispatcherOptions): Dispatcher {
   const { transport, clock, random, logger, publishTimeoutMs } = options
-  const places = createRefusingPlaces({ waits: options.breaker.waits, clock, random, logger })
+  const routes = createRouteBreakers({ waits: options.breaker.waits, clock, random, logger })
   const absence = absenceOf(transport, options)
   const breakers = createDestinationBreakers({
     ...options.breaker,
@@ -63,7 +63,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     clock,
     random,
     telemetry: options.telemetry,
-    refusing: () => places.destinations(),
+    refusing: () => routes.destinations(),
     onChange: (destination, open) => {
       if (open) {
         const level = absence.isReported() ? 'info' : 'warn'
@@ -75,7 +75,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     },
   })
   const givenUp = createGivenUpLog({ ...options, scope: 'LiteBus.Outbox' })
-  const inTurn = createTurns()
+  const exclusively = createKeyedMutex()
   const batcher = createPublishBatcher<Waiting>({
     publisher: recordedPublisher(transport.publisher, { ...options, system: transport.system }),
     maxBatch: options.maxBatch,
@@ -90,9 +90,9 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       return { signal: controller.signal, cancel: timer.cancel }
     },
   })
-  const unavailable = async ({ breaker, admitted }: Sent): Promise<DispatchOutcome> => ({
+  const unavailable = ({ breaker, admitted }: Sent): DispatchOutcome => ({
     kind: 'unavailable',
-    delayMs: await breaker.failed(admitted),
+    delayMs: breaker.failed(admitted),
   })
   /**
    * Handles an ambiguous publish. If the broker is reachable, the message may be the cause: publish it once more,
@@ -101,18 +101,18 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   const onceMore = async (sent: Sent): Promise<DispatchOutcome> => {
     const { message, breaker } = sent
     if (!(await breaker.reachable())) return unavailable(sent)
-    return inTurn(message.destination, async () => {
+    return exclusively(message.destination, async () => {
       if (!sent.context.begin()) return notBegun
-      const silentForMs = places.waitMs(message)
+      const silentForMs = routes.waitMs(message)
       if (silentForMs > 0) return { kind: 'unavailable', delayMs: silentForMs }
       const admitted = breaker.admitting
       if (admitted === undefined) return { kind: 'unavailable', delayMs: await breaker.waitMs() }
       const outcome = await batcher.publishAlone(message)
       if (outcome.status !== 'ambiguous')
         return outcomeOf(outcome, { message, breaker, context: sent.context, admitted })
-      await breaker.failed(admitted)
+      breaker.failed(admitted)
       // A lost connection suggests a fault of the message; a timeout suggests a fault of its destination.
-      if (outcome.failure.category === 'TIMEOUT') places.silent(message, outcome.failure)
+      if (outcome.failure.category === 'TIMEOUT') routes.silent(message, outcome.failure)
       return failed(outcome.failure)
     })
   }
@@ -120,10 +120,10 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     switch (outcome.status) {
       case 'confirmed':
         sent.breaker.succeeded(sent.admitted)
-        places.taken(sent.message)
+        routes.taken(sent.message)
         return succeeded
       case 'rejected': {
-        const delayMs = places.refused(sent.message, outcome.failure)
+        const delayMs = routes.refused(sent.message, outcome.failure)
         return delayMs === undefined ? failed(outcome.failure) : { kind: 'unavailable', delayMs }
       }
       case 'unavailable': {
@@ -176,7 +176,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     } catch (error) {
       return Promise.resolve(withoutRoute(envelope, error))
     }
-    const refusedForMs = places.waitMs(message)
+    const refusedForMs = routes.waitMs(message)
     if (refusedForMs > 0) return Promise.resolve({ kind: 'unavailable', delayMs: refusedForMs })
     const breaker = breakers.of(message.destination)
     const admitted = breaker.admitting

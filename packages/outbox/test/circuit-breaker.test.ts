@@ -46,7 +46,7 @@ describe('the circuit breakers of an outbox', () => {
     expect([read('open'), read('failure_count')]).toEqual([0, 2])
     await all.clock.advance(2000)
     await subject.processPending()
-    expect([read('open'), read('failure_count')]).toEqual([1, 4])
+    expect([read('open'), read('failure_count')]).toEqual([1, 3])
     failing = false
     await all.clock.advance(2000)
     expect(await subject.processPending()).toMatchObject({ succeeded: 2 })

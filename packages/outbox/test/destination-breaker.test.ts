@@ -10,7 +10,7 @@ interface Arranged {
   readonly changes: boolean[]
   readonly probes: PromiseWithResolvers<undefined>[]
   /** Records failures until the breaker opens; returns the generation from before it opened. */
-  readonly break: () => Promise<number>
+  readonly break: () => number
   /** Lets the next probe end. */
   readonly answer: (reachable: boolean) => Promise<void>
 }
@@ -35,9 +35,9 @@ function arrange(failureThreshold = 3): Arranged {
     clock,
     changes,
     probes,
-    async break() {
+    break() {
       const admitted = breaker.admitting ?? 0
-      for (let time = 0; time < failureThreshold; time++) await breaker.failed(admitted)
+      for (let time = 0; time < failureThreshold; time++) breaker.failed(admitted)
       return admitted
     },
     async answer(reachable) {
@@ -50,13 +50,13 @@ function arrange(failureThreshold = 3): Arranged {
 }
 
 describe('the breaker of a destination', () => {
-  it('opens at the threshold of consecutive failures, and not before', async () => {
+  it('opens at the threshold of consecutive failures, and not before', () => {
     const { breaker, changes } = arrange()
     const first = breaker.admitting ?? 0
-    expect(await breaker.failed(first)).toBe(500)
-    expect(await breaker.failed(first)).toBe(1000)
+    expect(breaker.failed(first)).toBe(500)
+    expect(breaker.failed(first)).toBe(1000)
     expect([breaker.open, breaker.failureCount]).toEqual([false, 2])
-    expect(await breaker.failed(first)).toBe(500)
+    expect(breaker.failed(first)).toBe(500)
     expect([breaker.open, breaker.failureCount, breaker.admitting]).toEqual([true, 3, undefined])
     expect(changes).toEqual([true])
   })
@@ -64,19 +64,19 @@ describe('the breaker of a destination', () => {
   it('resets the failure count after a success', async () => {
     const { breaker, clock } = arrange()
     const first = breaker.admitting ?? 0
-    await breaker.failed(first)
-    await breaker.failed(first)
+    breaker.failed(first)
+    breaker.failed(first)
     breaker.succeeded(first)
     await clock.advance(0)
     expect(breaker.failureCount).toBe(0)
-    await breaker.failed(first)
+    breaker.failed(first)
     expect(breaker.open).toBe(false)
   })
 
   it('sends one probe, however many messages wait, and closes when it succeeds', async () => {
     const arranged = arrange()
     const { breaker, clock, changes, probes } = arranged
-    await arranged.break()
+    arranged.break()
     expect(await breaker.waitMs()).toBe(500)
     await clock.advance(499)
     expect(await breaker.waitMs()).toBe(1)
@@ -93,7 +93,7 @@ describe('the breaker of a destination', () => {
   it('waits twice as long after each probe that fails, up to the limit', async () => {
     const arranged = arrange()
     const { breaker, clock, probes } = arranged
-    await arranged.break()
+    arranged.break()
     const waits: number[] = []
     for (let time = 0; time < 7; time++) {
       waits.push(await breaker.waitMs())
@@ -110,7 +110,7 @@ describe('the breaker of a destination', () => {
   it('stays open after an outcome of an older generation', async () => {
     const arranged = arrange()
     const { breaker, clock } = arranged
-    const old = await arranged.break()
+    const old = arranged.break()
     breaker.succeeded(old)
     await clock.advance(0)
     expect(breaker.open).toBe(true)
@@ -118,7 +118,7 @@ describe('the breaker of a destination', () => {
     const asked = breaker.waitMs()
     await clock.advance(0)
     breaker.succeeded(old)
-    await breaker.failed(old)
+    breaker.failed(old)
     await clock.advance(0)
     expect(breaker.open).toBe(true)
     await arranged.answer(false)
@@ -129,16 +129,16 @@ describe('the breaker of a destination', () => {
   it('does not let outcomes of an older generation affect the probe or the failure count', async () => {
     const arranged = arrange()
     const { breaker, clock, changes } = arranged
-    const old = await arranged.break()
+    const old = arranged.break()
     await clock.advance(500)
     const asked = breaker.waitMs()
     await clock.advance(0)
-    for (let time = 0; time < 5; time++) await breaker.failed(old)
+    for (let time = 0; time < 5; time++) breaker.failed(old)
     await arranged.answer(true)
     expect(await asked).toBe(0)
-    for (let time = 0; time < 5; time++) await breaker.failed(old)
+    for (let time = 0; time < 5; time++) breaker.failed(old)
     expect([breaker.open, breaker.failureCount]).toEqual([false, 0])
-    await breaker.failed(breaker.admitting ?? 0)
+    breaker.failed(breaker.admitting ?? 0)
     breaker.succeeded(old)
     await clock.advance(0)
     expect(breaker.failureCount).toBe(1)
@@ -157,7 +157,7 @@ describe('the breaker of a destination', () => {
   it('keeps its probe schedule when the wall clock jumps', async () => {
     const arranged = arrange()
     const { breaker, clock } = arranged
-    await arranged.break()
+    arranged.break()
     const jumping = Date.now.bind(Date)
     Date.now = () => jumping() - 3_600_000
     try {

@@ -46,7 +46,7 @@ describe('a destination that rejects every message', () => {
       // The first batch, and then at most one message every 7.5 s.
       expect(calls).toBeLessThan(90 + 520)
       const told = logged.filter(({ message }) => message.startsWith('destination refuses'))
-      expect(told[0]?.fields).toEqual({ destination: 'orders', code: failure.code })
+      expect(told[0]?.fields).toEqual({ destination: 'orders', code: failure.code, count: 1 })
       expect(told.length).toBeLessThanOrEqual(60)
       refuses = false
       await clock.advance(60_000)

@@ -1,4 +1,5 @@
-import { answerTo, boundCalls, unpatched, type AnswerLimits } from '@litebus/core/adapter'
+import { boundCalls, unpatched } from '@litebus/core/adapter'
+import { withTimeout, type Timeout } from '@litebus/core/internal'
 import type { AmqpDriverChannel, AmqpDriverConnection } from './driver.ts'
 
 /** A connection whose promises all settle. */
@@ -20,14 +21,10 @@ const questions = [
 ] as const
 
 /** Wraps a connection with a timeout on each call; closes use `closeMs`. */
-export function boundDriver(
-  driver: AmqpDriverConnection,
-  limits: AnswerLimits,
-  closeMs: number,
-): BoundConnection {
+export function boundDriver(driver: AmqpDriverConnection, limits: Timeout, closeMs: number): BoundConnection {
   const closing = { ...limits, limitMs: closeMs }
   const bound = (channel: AmqpDriverChannel): AmqpDriverChannel => ({
-    ...boundCalls(channel, questions, limits),
+    ...boundCalls(channel, questions, { ...limits, lost: limits.signal }),
     on: (event, listener) => channel.on(event, listener),
     ack(message, allUpTo) {
       channel.ack(message, allUpTo)
@@ -42,7 +39,7 @@ export function boundDriver(
             channel.reject?.(message, requeue)
           },
         }),
-    close: () => answerTo(channel.close(), closing),
+    close: () => withTimeout(channel.close(), closing),
   })
   const { connection } = driver as { readonly connection?: unknown }
   const boundConnection: BoundConnection & { readonly connection: unknown } = {
@@ -50,18 +47,18 @@ export function boundDriver(
     connection,
     on: (event, listener) => driver.on(event, listener),
     async createChannel({ recorded = false } = {}) {
-      const channel = await answerTo(driver.createChannel(), limits, closeUnheard)
+      const channel = await withTimeout(driver.createChannel(), limits, closeUnheard)
       if (!recorded) return bound(channel)
       return {
         ...bound(channel),
-        consume: (...given) => answerTo(unpatched(channel, 'consume')(...given), limits),
+        consume: (...given) => withTimeout(unpatched(channel, 'consume')(...given), limits),
       }
     },
     async createConfirmChannel() {
-      const channel = await answerTo(driver.createConfirmChannel(), limits, closeUnheard)
+      const channel = await withTimeout(driver.createConfirmChannel(), limits, closeUnheard)
       return { ...bound(channel), publish: (...given) => channel.publish(...given) }
     },
-    close: () => answerTo(driver.close(), closing),
+    close: () => withTimeout(driver.close(), closing),
   }
   return boundConnection
 }

@@ -1,11 +1,5 @@
-import {
-  absenceOf,
-  answerTo,
-  backoffDelayMs,
-  brokerUnavailable,
-  sleep,
-  whenAborted,
-} from '@litebus/core/adapter'
+import { absenceOf, backoffDelayMs, brokerUnavailable, sleep, whenAborted } from '@litebus/core/adapter'
+import { createLogThrottle, withTimeout } from '@litebus/core/internal'
 import { boundDriver, type BoundConnection } from './bounded-driver.ts'
 import { ConnectionLossError } from './connection-loss.ts'
 import type { AmqpDriverConnection } from './driver.ts'
@@ -100,26 +94,26 @@ export function createAmqpConnection(
       logger.info('the broker unblocked this connection', { role })
       changed()
     })
-    const limits = { clock, limitMs: options.connectTimeoutMs, lost: lost.signal }
+    const limits = { clock, limitMs: options.connectTimeoutMs, signal: lost.signal }
     return { driver: boundDriver(driver, limits, options.closeTimeoutMs), lost: lost.signal, abandon }
   }
 
   const open = async (): Promise<Watched> => {
-    const limits = { clock, limitMs: options.connectTimeoutMs, lost: over.signal }
+    const limits = { clock, limitMs: options.connectTimeoutMs, signal: over.signal }
     const attempt = new AbortController()
     const dialling = dial(options, role, attempt.signal)
-    const driver = await answerTo(dialling, limits, destroySocket).catch((error: unknown) => {
+    const driver = await withTimeout(dialling, limits, destroySocket).catch((error: unknown) => {
       attempt.abort()
       throw error
     })
     const opened = watch(driver)
     try {
       // A connection that closed before listeners were attached emits no event; opening a channel detects that.
-      await answerTo(
+      await withTimeout(
         onScratchChannel(opened.driver, () => Promise.resolve()),
         limits,
       )
-      await answerTo(prepare(opened.driver), limits)
+      await withTimeout(prepare(opened.driver), limits)
     } catch (error) {
       void driver.close().catch(() => undefined)
       opened.abandon()
@@ -131,8 +125,7 @@ export function createAmqpConnection(
   const pause = (attempt: number): Promise<void> =>
     sleep(clock, backoffDelayMs(attempt, options.reconnect, options.random), over.signal)
 
-  /** The last logged failure, so that the same reason is not logged on every attempt. */
-  let told: { readonly reason: string; readonly atMs: number } | undefined
+  let throttle = createLogThrottle(clock, repeatMs)
 
   const run = async (): Promise<void> => {
     for (let attempt = 1; !over.signal.aborted; attempt += 1) {
@@ -147,7 +140,7 @@ export function createAmqpConnection(
         current = opened
         logger.info('the AMQP connection is open', { role })
         absence.end()
-        told = undefined
+        throttle = createLogThrottle(clock, repeatMs)
         changed()
         await whenAborted(opened.lost)
         current = undefined
@@ -161,11 +154,9 @@ export function createAmqpConnection(
         if (isOver()) return
         const reason = safeText(error, secrets)
         failure = brokerUnavailable('the broker cannot be reached', reason, error)
-        const isDue = reason !== told?.reason || clock.monotonic() - told.atMs >= repeatMs
-        if (isDue && absence.isNews(failure)) {
-          logger.warn('the AMQP connection cannot be opened; trying again', { role, attempt, reason })
-          told = { reason, atMs: clock.monotonic() }
-        }
+        const count = throttle(reason)
+        if (count > 0 && absence.isNews(failure))
+          logger.warn('the AMQP connection cannot be opened; trying again', { role, attempt, reason, count })
         changed()
         await pause(attempt)
       }

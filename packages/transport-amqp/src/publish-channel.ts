@@ -1,4 +1,5 @@
 import { publishFailures, type OutboundMessage, type PublishOutcome } from '@litebus/core/adapter'
+import { PendingPublish } from '@litebus/core/internal'
 import type { OpenConnection } from './connection.ts'
 import type { AmqpDriverMessage } from './driver.ts'
 import { gatherWrites } from './gather-writes.ts'
@@ -10,16 +11,30 @@ import { closeQuietly } from './scratch-channel.ts'
 import { readServerClose, type ServerClose } from './server-close.ts'
 import { frameMaxOf } from './socket.ts'
 
-/** A pending publish and the callback for its outcome. */
-export interface OutstandingPublish extends PublishIdentity {
-  /** The message. */
-  readonly message: OutboundMessage
-  /** Progress of the publish; `done` once it has an outcome. */
-  state: 'waiting' | 'sent' | 'done'
-  /** Receives the outcome; later calls change nothing. */
-  settle(outcome: PublishOutcome): void
+/** A pending publish with its route. */
+export class OutstandingPublish extends PendingPublish<OutboundMessage> implements PublishIdentity {
+  readonly exchange: string
+  readonly routingKey: string
+  readonly messageId: string = this.message.messageId
+  readonly body: Uint8Array = this.message.body
   /** Runs work in the caller's async context, so that client instrumentation attributes it to the right trace. */
   readonly within: <T>(work: () => T) => T
+
+  constructor(
+    message: OutboundMessage,
+    answer: (outcome: PublishOutcome) => void,
+    { target, within }: { readonly target: string; readonly within: OutstandingPublish['within'] },
+  ) {
+    super(message, answer)
+    this.within = within
+    // Without a routing key the destination is a queue, which the default exchange reaches by its name.
+    this.exchange = message.routingKey === undefined ? '' : target
+    this.routingKey = message.routingKey ?? target
+  }
+
+  get headers(): PublishIdentity['headers'] {
+    return { ...this.message.headers, ...this.message.typedHeaders }
+  }
 }
 
 /** One generation of the confirm channel. Every publish sent on it gets an outcome, at the latest when it closes. */

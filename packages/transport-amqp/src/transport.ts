@@ -1,12 +1,11 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
 import {
-  answerIfAny,
-  answerTo,
   brokerUnavailable,
   createTransportConsumer,
   shareAbsence,
   transportInstruments,
 } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
 import type { AmqpDriverConnection } from './driver.ts'
@@ -66,7 +65,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   const shut = async (): Promise<void> => {
     await consumer.close()
     if (publishing.current !== undefined)
-      await answerIfAny(publisher.idle(), { clock, limitMs: options.closeTimeoutMs })
+      await withTimeoutOr(publisher.idle(), { clock, limitMs: options.closeTimeoutMs }, undefined)
     await Promise.all([publishing.close(), consuming.close()])
     for (const unregister of gauges) unregister()
   }
@@ -93,8 +92,8 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
         const problem = topology.problemOf(names)
         if (problem !== undefined) throw problem
         const limits = { clock, limitMs: options.connectTimeoutMs }
-        if (names.length === 0) await answerTo(probeDestination(driver, undefined), limits)
-        for (asked of names) await answerTo(probeDestination(driver, asked), limits)
+        if (names.length === 0) await withTimeout(probeDestination(driver, undefined), limits)
+        for (asked of names) await withTimeout(probeDestination(driver, asked), limits)
         await deadLetters.lookAgain(driver, queueOf(options.topology, destination))
       } catch (error) {
         if (isLiteBusError(error)) throw error

@@ -1,5 +1,6 @@
 import { ServiceBusClient, ServiceBusError } from '@azure/service-bus'
-import { answerIfAny, answerTo, transportClosed } from '@litebus/core/adapter'
+import { transportClosed } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import type { ResolvedServiceBusOptions } from './options.ts'
 import { watchConnection } from './sdk-internals.ts'
 
@@ -45,7 +46,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
     const opened: ClientGeneration = {
       client,
       lost: lost.signal,
-      answerTo: (call) => answerTo(call, { clock, limitMs: answerTimeoutMs, lost: lost.signal, onLate }),
+      answerTo: (call) => withTimeout(call, { clock, limitMs: answerTimeoutMs, signal: lost.signal, onLate }),
       end() {
         if (lost.signal.aborted) return
         if (generation === opened) generation = undefined
@@ -72,7 +73,11 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
       generation = undefined
       if (last === undefined) return
       // `close()` never settles if the connection is lost meanwhile.
-      await answerIfAny(last.client.close(), { clock, limitMs: answerTimeoutMs, lost: last.lost })
+      await withTimeoutOr(
+        last.client.close(),
+        { clock, limitMs: answerTimeoutMs, signal: last.lost },
+        undefined,
+      )
       last.end()
     },
   }

@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
-import { answerTo, createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
+import { createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { codeOf } from './errors.ts'
 
 /** A lock of a message or session that is held. */
@@ -62,7 +63,7 @@ export function createLockKeeper(clock: Clock): LockKeeper {
     try {
       // A late answer still counts, but the next attempt does not wait for it.
       const renewal = state.lock.renew().then(() => (state.renewedAt = Math.max(state.renewedAt, askedAt)))
-      await answerTo(renewal, { clock, limitMs: state.durationMs * answerWithin })
+      await withTimeout(renewal, { clock, limitMs: state.durationMs * answerWithin })
     } catch (error) {
       // Other errors may be transient: retry until the lock expires.
       if (['MessageLockLost', 'SessionLockLost'].includes(codeOf(error) ?? '')) lose(state)

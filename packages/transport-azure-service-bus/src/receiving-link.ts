@@ -8,12 +8,12 @@ import type {
 import type { Clock } from '@litebus/core'
 import {
   createLinkedList,
-  answerIfAny,
   type LinkedList,
   type ListEntry,
   type SettlementResult,
   type Timer,
 } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
 import { drainCredit, forgetSettlements, isLinkOpen, withAttachHandlers } from './sdk-internals.ts'
@@ -314,9 +314,11 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
         return retiring
       }
       const draining = drainCredit(receiver) ?? subscription.close()
-      return (retiring = answerIfAny(draining, { clock, limitMs: drainLimitMs, lost: over.signal }).then(
-        drained,
-      ))
+      return (retiring = withTimeoutOr(
+        draining,
+        { clock, limitMs: drainLimitMs, signal: over.signal },
+        undefined,
+      ).then(drained))
     },
     end,
   }

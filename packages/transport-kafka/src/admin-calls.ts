@@ -1,4 +1,4 @@
-import { answerTo, type AnswerLimits } from '@litebus/core/adapter'
+import { withTimeout, type Timeout } from '@litebus/core/internal'
 
 /** An admin client. */
 interface Administrator {
@@ -23,7 +23,7 @@ export interface AdminCallsSetup<Admin> {
   /** True if the error is a broker response, so a retry on another connection would fail the same way. */
   readonly isAnswer: (error: unknown) => boolean
   /** Timeout for connecting and for each call. */
-  readonly limits: AnswerLimits
+  readonly limits: Timeout
 }
 
 /** Connects on the first call. */
@@ -38,7 +38,7 @@ export function createAdminCalls<Admin extends Administrator>({
   const open = async (): Promise<Admin> => {
     const admin = make()
     try {
-      await answerTo(admin.connect(), limits, () => admin.disconnect())
+      await withTimeout(admin.connect(), limits, () => admin.disconnect())
     } catch (error) {
       void admin.disconnect().catch(() => undefined)
       throw error
@@ -58,7 +58,7 @@ export function createAdminCalls<Admin extends Administrator>({
         let admin: Admin | undefined
         try {
           admin = await used
-          return await answerTo(use(admin), limits)
+          return await withTimeout(use(admin), limits)
         } catch (error) {
           // An error response leaves the connection usable, and other calls may be waiting on it.
           if (admin !== undefined && isAnswer(error)) throw error

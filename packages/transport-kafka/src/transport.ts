@@ -1,5 +1,6 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { answerIfAny, brokerUnavailable, transportClosed } from '@litebus/core/adapter'
+import { brokerUnavailable, transportClosed } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { boundDriver } from './bounded-driver.ts'
 import { kafkaCapabilities } from './capabilities.ts'
 import { createKafkaConsumer } from './consuming/consumer.ts'
@@ -29,8 +30,8 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
 
   const shut = async (): Promise<void> => {
     await consumer.close()
-    await answerIfAny(publisher.close(), { clock, limitMs: options.closeTimeoutMs })
-    await answerIfAny(driver.close(), { clock, limitMs: options.closeTimeoutMs })
+    await withTimeoutOr(publisher.close(), { clock, limitMs: options.closeTimeoutMs }, undefined)
+    await withTimeoutOr(driver.close(), { clock, limitMs: options.closeTimeoutMs }, undefined)
   }
   const close = (): Promise<void> => (closing ??= shut())
 

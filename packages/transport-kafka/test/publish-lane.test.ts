@@ -2,7 +2,8 @@ import { describe, expect, it } from '@jest/globals'
 import type { PublishOutcome } from '@litebus/core/adapter'
 import { WriteFailures, type ProducedRecord } from '../src/driver.ts'
 import { ProducerUnavailable } from '../src/publishing/producers.ts'
-import { createPublishLane, type KeyChain, type OutstandingPublish } from '../src/publishing/publish-lane.ts'
+import { OutstandingPublish, type KeyChain } from '../src/publishing/key-chains.ts'
+import { createPublishBatcher } from '../src/publishing/publish-batcher.ts'
 
 interface Write {
   readonly values: readonly string[]
@@ -14,7 +15,7 @@ function arrange({ maxPartitionBytes = 1000, maxRequestBytes = 10_000, refused =
   const writes: Write[] = []
   const failures: unknown[] = []
   const outcomes: Record<string, PublishOutcome> = {}
-  const lane = createPublishLane({
+  const lane = createPublishBatcher({
     write: (records) =>
       new Promise((resolve, reject) => {
         writes.push({
@@ -45,18 +46,7 @@ function arrange({ maxPartitionBytes = 1000, maxRequestBytes = 10_000, refused =
       value: Buffer.from(name),
       headers: {},
     }
-    const publish: OutstandingPublish = {
-      record,
-      bytes,
-      chain,
-      state: 'waiting',
-      settle(outcome) {
-        if (this.state === 'done') return
-        this.state = 'done'
-        if (outcome.status !== 'confirmed' && chain !== undefined) chain.broken = true
-        outcomes[name] = outcome
-      },
-    }
+    const publish = new OutstandingPublish(record, (outcome) => (outcomes[name] = outcome), { bytes, chain })
     lane.add(publish)
     return publish
   }

@@ -1,13 +1,14 @@
 import type { Failure } from '@litebus/core'
 import {
-  hasMessageShape,
   publishFailures,
   publishInKeyOrder,
+  publishRefusal,
   untilAborted,
   type OutboundMessage,
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
+import { createPublishCall, PendingPublish } from '@litebus/core/internal'
 import type { MemoryQueue } from './broker/memory-queue.ts'
 import { queueDefaults } from './broker/topology.ts'
 import type { MemoryConnection } from './connection.ts'
@@ -34,23 +35,14 @@ export function createMemoryPublisher(
   /** The last admission per destination, so that a publish waiting for capacity is not overtaken. */
   const tails = new Map<string, Promise<unknown>>()
 
-  const locallyRefused = (message: OutboundMessage): PublishOutcome | undefined => {
-    if (!hasMessageShape(message)) return failed('rejected', publishFailures.messageInvalid)
-    if (!headersAreCarried(message.headers)) return failed('rejected', publishFailures.headerInvalid)
-    if (messageBytes(message) > options.maxMessageBytes)
-      return failed('rejected', publishFailures.messageTooLarge)
-    return undefined
-  }
+  const limits = { maxMessageBytes: options.maxMessageBytes, maxDelayMs: Infinity }
 
   const admit = async (message: OutboundMessage, signal: AbortSignal): Promise<Admission> => {
     for (;;) {
       const lost = connection.current()
       if (connection.closed) return { refused: failed('unavailable', publishFailures.closed) }
       if (lost === undefined) return { refused: failed('unavailable', publishFailures.connectionLost) }
-      if (signal.aborted)
-        return {
-          refused: failed('unavailable', abortFailure(signal, publishFailures.connectionBlocked)),
-        }
+      if (signal.aborted) return { refused: failed('unavailable', publishFailures.cancelled) }
       const queues = internals.route(message)
       const refusal = routingRefusal(message, queues)
       if (refusal !== undefined) return { refused: refusal }
@@ -63,10 +55,11 @@ export function createMemoryPublisher(
   }
 
   /** Stores at once, so that the next publish of the destination comes after it, and then waits for the confirm. */
-  const store = (message: OutboundMessage, admission: Admission, signal: AbortSignal) => {
+  const store = (publish: PendingPublish<OutboundMessage>, admission: Admission, signal: AbortSignal) => {
     if ('refused' in admission) return Promise.resolve(admission.refused)
+    publish.state = 'sent'
     const fault = internals.publishFaults.next()
-    if (fault === undefined || fault.stored === true) internals.store(message, admission.queues)
+    if (fault === undefined || fault.stored === true) internals.store(publish.message, admission.queues)
     if (fault === undefined) return confirm(admission.lost, signal)
     const failure =
       fault.status === 'rejected' ? publishFailures.brokerRefused : publishFailures.connectionLost
@@ -77,41 +70,40 @@ export function createMemoryPublisher(
     const held = internals.heldConfirms()
     if (held === undefined) return confirmed
     await untilAborted(held, AbortSignal.any([lost, signal])).catch(() => undefined)
-    if (internals.heldConfirms() !== held) return confirmed
-    const failure = lost.aborted
-      ? publishFailures.connectionLost
-      : abortFailure(signal, publishFailures.timeout)
-    return failed('ambiguous', failure)
+    return internals.heldConfirms() === held ? failed('ambiguous', publishFailures.connectionLost) : confirmed
   }
 
-  const publishOne = async (message: OutboundMessage, signal: AbortSignal): Promise<PublishOutcome> => {
-    const refusal = locallyRefused(message)
-    if (refusal !== undefined) return refusal
-    const { destination } = message
-    const earlier = tails.get(destination) ?? Promise.resolve()
-    const answer = earlier.then(async () => ({
-      outcome: store(message, await admit(message, signal), signal),
-    }))
-    tails.set(destination, answer)
-    const { outcome } = await answer
-    if (tails.get(destination) === answer) tails.delete(destination)
-    return outcome
+  const send = (publish: PendingPublish<OutboundMessage>, signal: AbortSignal): void => {
+    const { destination } = publish.message
+    const turn = (tails.get(destination) ?? Promise.resolve()).then(async () => {
+      const admission = await admit(publish.message, signal)
+      if (tails.get(destination) === turn) tails.delete(destination)
+      if (publish.state === 'done') return
+      void store(publish, admission, signal).then((outcome) => {
+        publish.settle(outcome)
+      })
+    })
+    tails.set(destination, turn)
   }
 
   return {
-    async publish(messages, { signal: given } = {}) {
-      const timeout = new AbortController()
-      const timer = internals.clock.schedule(options.publishTimeoutMs, () => {
-        timeout.abort(publishFailures.timeout)
+    async publish(messages, { signal } = {}) {
+      const ended = new AbortController()
+      using call = createPublishCall({
+        clock: internals.clock,
+        timeoutMs: options.publishTimeoutMs,
+        signal,
+        isBlocked: ({ state }) => state === 'waiting',
+        onEnd: () => {
+          ended.abort()
+        },
       })
-      const signal = given === undefined ? timeout.signal : AbortSignal.any([given, timeout.signal])
-      try {
-        return await publishInKeyOrder(messages, (message, answer) => {
-          void publishOne(message, signal).then(answer)
-        })
-      } finally {
-        timer.cancel()
-      }
+      return await publishInKeyOrder(messages, (message, answer) => {
+        const publish = new PendingPublish(message, answer)
+        const failure = publishRefusal(message, limits, carriedBytes)
+        if (failure !== undefined) answer(failed('rejected', failure))
+        else if (call.admit(publish)) send(publish, ended.signal)
+      })
     },
   }
 }
@@ -126,7 +118,6 @@ function routingRefusal(
   return undefined
 }
 
-/** Why a publish ended: by its own timeout, or by the caller. */
-function abortFailure(signal: AbortSignal, onTimeout: Failure): Failure {
-  return signal.reason === publishFailures.timeout ? onTimeout : publishFailures.cancelled
+function carriedBytes(message: OutboundMessage): number | undefined {
+  return headersAreCarried(message.headers) ? messageBytes(message) : undefined
 }

@@ -11,8 +11,8 @@ import {
   type SendMessageBatchRequestEntry,
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
+import { abortableRequest } from './abortable-request.ts'
 import type { ResolvedSqsOptions } from './options.ts'
-import { requestWithin } from './request-within.ts'
 
 /** Most entries of one request. */
 export const maxEntries = 10
@@ -73,7 +73,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
   const receiver = open({ requestHandler: { httpAgent: manySockets, httpsAgent: manySockets } })
 
   const ask = <T>(send: (abortSignal: AbortSignal) => Promise<T>): Promise<T> =>
-    requestWithin(send, { clock, limitMs: requestTimeoutMs })
+    abortableRequest(send, { clock, limitMs: requestTimeoutMs })
 
   return {
     async urlOf(name) {
@@ -103,7 +103,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
         MessageAttributeNames: ['All'],
         MessageSystemAttributeNames: ['ApproximateReceiveCount', 'MessageGroupId', 'SentTimestamp'],
       })
-      const { Messages = [] } = await requestWithin(
+      const { Messages = [] } = await abortableRequest(
         (abortSignal) => receiver.send(command, { abortSignal }),
         { clock, limitMs: receiveWaitMs + requestTimeoutMs, signal },
       )

@@ -17,9 +17,9 @@ import {
   type OptionChecks,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { abortableRequest } from './abortable-request.ts'
 import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.ts'
 import { isFifo } from './queues.ts'
-import { requestWithin } from './request-within.ts'
 
 /** The desired configuration of a queue. A name that ends with `.fifo` declares a FIFO queue. */
 export interface SqsQueue {
@@ -109,7 +109,7 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
   const client = options.client ?? new SQSClient(options.clientOptions ?? {})
   const account: Account = {
     client,
-    ask: (send) => requestWithin(send, { clock: systemClock, limitMs: requestTimeoutMs }),
+    ask: (send) => abortableRequest(send, { clock: systemClock, limitMs: requestTimeoutMs }),
   }
   try {
     const differences: string[] = []

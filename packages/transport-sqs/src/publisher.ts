@@ -1,4 +1,4 @@
-import { isLiteBusError, type Failure } from '@litebus/core'
+import { isLiteBusError } from '@litebus/core'
 import {
   publishFailures,
   publishInKeyOrder,
@@ -7,14 +7,20 @@ import {
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
+import {
+  createLogThrottle,
+  createPublishCall,
+  PendingPublish,
+  type PublishCall,
+} from '@litebus/core/internal'
+import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
 import { explained, failureOf, isMissingQueue, readFault } from './errors.ts'
 import { writeMessage, type WrittenMessage } from './headers.ts'
 import type { ResolvedSqsOptions } from './options.ts'
-import { createPublishLane, type PublishLane, type QueuedPublish } from './publish-lane.ts'
+import { createPublishBatcher, type PublishBatcher, type PublishEntry } from './publish-batcher.ts'
 import { isFifo, type QueueFacts, type Queues } from './queues.ts'
-import { remember } from './remember.ts'
 import { groupFor, idFor } from './text.ts'
 
 /** Dependencies of a publisher. */
@@ -43,19 +49,18 @@ export function createSqsPublisher({
   over: closed,
 }: SqsPublisherSetup): TransportPublisher {
   const { clock, logger, random, maxBatchBytes, publishTimeoutMs } = options
-  const lanes = new Map<string, PublishLane>()
+  const batchers = new Map<string, PublishBatcher>()
   /** Why queues could not be found, which is logged once for each reason. */
   const unfound = new Map<string, string>()
-  /** Ends each call that is under way. */
-  const ends = new Set<(failure: Failure) => void>()
+  const activeCalls = new Set<PublishCall<PendingPublish>>()
   closed.addEventListener('abort', () => {
-    for (const end of ends) end(publishFailures.closed)
+    for (const call of activeCalls) call.end(publishFailures.closed)
   })
 
-  const laneOf = (name: string, { url }: QueueFacts): PublishLane => {
-    const known = lanes.get(url)
+  const batcherOf = (name: string, { url }: QueueFacts): PublishBatcher => {
+    const known = batchers.get(url)
     if (known !== undefined) return known
-    const lane = createPublishLane({
+    const batcher = createPublishBatcher({
       send: (entries) => calls.send(url, entries),
       onFault: (fault) => {
         if (isMissingQueue(fault)) queues.forget(name)
@@ -67,8 +72,8 @@ export function createSqsPublisher({
       clock,
       random,
     })
-    remember(lanes, url, lane)
-    return lane
+    setBounded(batchers, url, batcher)
+    return batcher
   }
   const placeOf = async (name: string): Promise<Place> => {
     try {
@@ -84,7 +89,7 @@ export function createSqsPublisher({
           queue: name,
           reason: explained(code),
         })
-      remember(unfound, name, code)
+      setBounded(unfound, name, code)
       if (kind === 'refused') return { refused: { status: 'rejected', failure: failureOf(code, 'queue') } }
       return { refused: { status: 'unavailable', failure: publishFailures.connectionLost } }
     }
@@ -95,23 +100,22 @@ export function createSqsPublisher({
     const wanted = [...names].filter((name) => typeof name === 'string' && name !== '') as string[]
     return new Map(await Promise.all(wanted.map(async (name) => [name, await placeOf(name)] as const)))
   }
-  // Rate-limited without `createBoundedLines`, whose timer would keep a publish-only process alive.
-  let nextShareWarningMs = Number.NEGATIVE_INFINITY
+  const throttle = createLogThrottle(clock, 60_000)
   const shareOf = (message: OutboundMessage): string | undefined => {
     try {
       const share: unknown = options.fairShareOf(message)
       return typeof share === 'string' ? share : undefined
     } catch {
-      const nowMs = options.clock.monotonic()
-      if (nowMs < nextShareWarningMs) return undefined
-      nextShareWarningMs = nowMs + 60_000
+      const count = throttle()
+      if (count === 0) return undefined
       logger.warn('fairShareOf threw; the message is published without a message group', {
         queue: message.destination,
+        count,
       })
       return undefined
     }
   }
-  const entryOf = (message: OutboundMessage, written: WrittenMessage): QueuedPublish['entry'] => {
+  const entryOf = (message: OutboundMessage, written: WrittenMessage): PublishEntry => {
     const { destination, messageId, orderingKey, deduplicationId = messageId, delayMs = 0 } = message
     const { body, attributes } = written
     const entry = { MessageBody: body, MessageAttributes: attributes }
@@ -134,24 +138,9 @@ export function createSqsPublisher({
     async publish(given, { signal } = {}) {
       // Copy the array, since the caller may reuse it.
       const messages = [...given]
-      const unanswered = new Set<Outstanding>()
-      let ended: Failure | undefined = isClosed() ? publishFailures.closed : undefined
-      const over = Promise.withResolvers<undefined>()
-      const end = (failure: Failure): void => {
-        ended ??= failure
-        over.resolve(undefined)
-        for (const publish of unanswered)
-          publish.settle({ status: publish.mayBeStored ? 'ambiguous' : 'unavailable', failure })
-      }
-      const cancel = (): void => {
-        end(publishFailures.cancelled)
-      }
-      const timer = clock.schedule(publishTimeoutMs, () => {
-        end(publishFailures.timeout)
-      })
-      ends.add(end)
-      signal?.addEventListener('abort', cancel, { once: true })
-      if (signal?.aborted === true) cancel()
+      using call = createPublishCall({ clock, timeoutMs: publishTimeoutMs, signal })
+      if (isClosed()) call.end(publishFailures.closed)
+      activeCalls.add(call)
 
       const send = (
         message: OutboundMessage,
@@ -167,51 +156,25 @@ export function createSqsPublisher({
           return written?.bytes
         })
         if (refusal !== undefined) answer({ status: 'rejected', failure: refusal })
-        else if (ended !== undefined) answer({ status: 'unavailable', failure: ended })
         else if (place === undefined || written === undefined)
-          answer({ status: 'unavailable', failure: publishFailures.connectionLost })
+          answer({ status: 'unavailable', failure: call.ended ?? publishFailures.connectionLost })
         else if ('refused' in place) answer(place.refused)
         else {
-          const publish = new Outstanding(entryOf(message, written), written.bytes, (outcome) => {
-            unanswered.delete(publish)
-            answer(outcome)
-          })
-          unanswered.add(publish)
-          laneOf(message.destination, place).add(publish)
+          const publish = new PendingPublish(
+            { entry: entryOf(message, written), bytes: written.bytes },
+            answer,
+          )
+          if (call.admit(publish)) batcherOf(message.destination, place).add(publish)
         }
       }
       try {
-        const found = ended === undefined ? await Promise.race([placesOf(messages), over.promise]) : undefined
-        const places = found ?? new Map<string, Place>()
+        const places = (await call.unlessEnded(() => placesOf(messages))) ?? new Map<string, Place>()
         return await publishInKeyOrder(messages, (message, answer) => {
           send(message, places, answer)
         })
       } finally {
-        timer.cancel()
-        ends.delete(end)
-        signal?.removeEventListener('abort', cancel)
+        activeCalls.delete(call)
       }
     },
-  }
-}
-
-/** A class, because one is allocated per message. */
-class Outstanding implements QueuedPublish {
-  readonly entry: QueuedPublish['entry']
-  readonly bytes: number
-  mayBeStored = false
-  isDone = false
-  readonly #answer: (outcome: PublishOutcome) => void
-
-  constructor(entry: QueuedPublish['entry'], bytes: number, answer: (outcome: PublishOutcome) => void) {
-    this.entry = entry
-    this.bytes = bytes
-    this.#answer = answer
-  }
-
-  settle(outcome: PublishOutcome): void {
-    if (this.isDone) return
-    this.isDone = true
-    this.#answer(outcome)
   }
 }

@@ -1,8 +1,8 @@
 import { isLiteBusError } from '@litebus/core'
+import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { isAccess, isMissingQueue, missingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
-import { remember } from './remember.ts'
 
 /** What is known about a queue. */
 export interface QueueFacts {
@@ -68,7 +68,7 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
         maxMessageBytes: Math.min(options.maxMessageBytes, Number(size ?? options.maxMessageBytes)),
         deliveryLimit: limitOf(policy),
       }
-      remember(found, name, { facts, atMs: clock.monotonic() })
+      setBounded(found, name, { facts, atMs: clock.monotonic() })
       return facts
     } catch (error) {
       // Keep the cached facts: messages held through an outage still need their queue's limits.

@@ -13,12 +13,12 @@ import type { SqsCalls } from './calls.ts'
 import { explained, readFault, unavailable } from './errors.ts'
 import { createGroupLines } from './group-lines.ts'
 import { forgetContent, holdMessage, isHidden, type HeldMessage } from './held-message.ts'
+import { loggingRefusals } from './log-refusals.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type Queues } from './queues.ts'
 import { createReceiveSize } from './receive-size.ts'
 import { createReceiver } from './receiver.ts'
 import { createSettlements } from './settlements.ts'
-import { tellingRefusals } from './tell-refusals.ts'
 import { createVisibilityKeeper } from './visibility.ts'
 
 /** Dependencies and settings of a subscription. */
@@ -60,7 +60,7 @@ export async function createSqsSubscription(
   let stopping: AbortSignal | undefined
 
   const size = createReceiveSize({ deliveryLimit: () => queues.known(source)?.deliveryLimit, clock })
-  const heldCalls = tellingRefusals(calls, { source, logger, clock })
+  const heldCalls = loggingRefusals(calls, { source, logger, clock })
   const keeper = createVisibilityKeeper({
     hide: (entries) => heldCalls.hide(url, entries),
     visibilityTimeoutMs,
@@ -192,10 +192,7 @@ export async function createSqsSubscription(
         receiver.stop()
         // Make revoked messages visible now, instead of waiting for their visibility timeout.
         const left = [...held].filter(({ isLeaving }) => !isLeaving)
-        const returned = returnAll(left).finally(() => {
-          heldCalls.close()
-        })
-        setup.afterwards(Promise.all([returned, receiver.idle(over)]))
+        setup.afterwards(Promise.all([returnAll(left), receiver.idle(over)]))
       },
       isLost: (one) => !isHidden(one, clock),
       accept: remove,

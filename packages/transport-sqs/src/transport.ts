@@ -1,5 +1,6 @@
 import { isLiteBusError, TransportClosedError, type Transport } from '@litebus/core'
-import { createTransportConsumer, answerIfAny } from '@litebus/core/adapter'
+import { createTransportConsumer } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { createSqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
 import { readFault, unavailable } from './errors.ts'
@@ -31,7 +32,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
   )
   const shut = async (): Promise<void> => {
     await consumer.close()
-    await answerIfAny(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs })
+    await withTimeoutOr(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs }, undefined)
     over.abort()
     calls.close()
   }

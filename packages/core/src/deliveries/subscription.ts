@@ -16,7 +16,7 @@ import type { LogFields, Logger } from '../ports/logger.ts'
 import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../ports/transport.ts'
 import { createDeadline } from '../time/deadline.ts'
 import { sleep } from '../time/sleep.ts'
-import { answerIfAny, answerTo } from '../time/timeout-aliases.ts'
+import { withTimeout, withTimeoutOr } from '../time/with-timeout.ts'
 import {
   createDeliveryLedger,
   ledgerShape,
@@ -174,7 +174,7 @@ function defaultFailure(error: unknown): AttachFailure {
 /**
  * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
  * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
- * `attach`, `detach`, `close` and `isAlive` end with their connection or a timeout, see {@link answerTo}.
+ * `attach`, `detach`, `close` and `isAlive` end with their connection or a timeout.
  *
  * @throws OptionsError naming every fault.
  */
@@ -228,7 +228,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
   })
   /** Runs `detach` or `close`, treating an error or a timeout as done. */
   const quietly = (work: () => Promise<void> | void): Promise<unknown> =>
-    answerIfAny(Promise.resolve().then(work), { clock, limitMs })
+    withTimeoutOr(Promise.resolve().then(work), { clock, limitMs }, undefined)
 
   /** One attach attempt; rejects on connection loss or timeout. */
   const askToAttach = async (lost: AbortSignal | undefined): Promise<void> => {
@@ -241,7 +241,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     // Do not wait for a synchronous attach: it may have delivered already, and a connection loss may follow at once.
     if (!(asked instanceof Promise)) return
     try {
-      await answerTo(asked, { clock, limitMs: attachTimeoutMs, lost, onLate })
+      await withTimeout(asked, { clock, limitMs: attachTimeoutMs, signal: lost, onLate })
     } catch (error) {
       attempt.abort(error)
       throw error
@@ -309,7 +309,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
       if (!attached || isOver()) return
       const began = generation
       const asked = Promise.resolve().then(() => driver.isAlive?.() ?? true)
-      void answerIfAny(asked, { clock, limitMs }).then((alive) => {
+      void withTimeoutOr(asked, { clock, limitMs }, undefined).then((alive) => {
         if (!attached || isOver() || generation !== began) return
         if (alive === true) keepWatch()
         else {

@@ -1,7 +1,12 @@
+import { setImmediate } from 'node:timers/promises'
 import { createTransportConsumer, type Subscribe } from '../deliveries/transport-consumer.ts'
 import { transportClosed } from '../errors/transport-errors.ts'
+import type { Clock } from '../ports/clock.ts'
 import type { OutboundMessage } from '../ports/transport-message.ts'
 import type { PublishOutcome, Transport, TransportCapabilities } from '../ports/transport.ts'
+import { systemClock } from '../time/system-clock.ts'
+import { untilAborted } from '../time/until-aborted.ts'
+import { createPublishCall, PendingPublish } from './publish-call.ts'
 import { publishFailures } from './publish-failures.ts'
 import { publishInKeyOrder } from './publish-in-key-order.ts'
 import { publishRefusal } from './publish-refusal.ts'
@@ -10,6 +15,10 @@ import { publishRefusal } from './publish-refusal.ts'
 export interface SimpleBroker {
   /** `messaging.system` of the semantic conventions. */
   readonly system: string
+  /** How long a publish may take, in milliseconds; a message without a response is then `ambiguous`. @defaultValue 30 000 */
+  readonly publishTimeoutMs?: number
+  /** Time source. @defaultValue the system clock */
+  readonly clock?: Clock
   /** What a destination can do. */
   capabilitiesOf(destination: string): TransportCapabilities
   /** Bytes that a message takes on the wire; undefined where the protocol cannot carry one of its headers or its id. */
@@ -28,17 +37,37 @@ export interface SimpleBroker {
 export function createTransport(broker: SimpleBroker): Transport {
   const consumer = createTransportConsumer(broker.system, broker.subscribe)
   let closing: Promise<void> | undefined
-  const publish = (
-    message: OutboundMessage,
+  const { clock = systemClock, publishTimeoutMs: timeoutMs = 30_000 } = broker
+  const send = async (
+    pending: PendingPublish<OutboundMessage>,
     signal: AbortSignal | undefined,
-  ): Promise<PublishOutcome> | PublishOutcome => {
-    const refusal = publishRefusal(message, broker.capabilitiesOf(message.destination), (valid) =>
-      broker.carriedBytes(valid),
-    )
-    if (refusal !== undefined) return { status: 'rejected', failure: refusal }
-    if (consumer.closed) return { status: 'unavailable', failure: publishFailures.closed }
-    if (signal?.aborted === true) return { status: 'unavailable', failure: publishFailures.cancelled }
-    return broker.send(message, signal)
+  ): Promise<void> => {
+    pending.state = 'sent'
+    try {
+      const outcome = broker.send(pending.message, signal)
+      pending.settle('then' in outcome ? await outcome : outcome)
+    } catch {
+      pending.abandon(publishFailures.connectionLost)
+    }
+  }
+  const publish: Transport['publisher']['publish'] = async (messages, { signal } = {}) => {
+    using call = createPublishCall({ clock, timeoutMs })
+    const outcomes = publishInKeyOrder(messages, (message, answer) => {
+      const pending = new PendingPublish(message, answer)
+      const failure = publishRefusal(message, broker.capabilitiesOf(message.destination), (valid) =>
+        broker.carriedBytes(valid),
+      )
+      if (failure !== undefined) answer({ status: 'rejected', failure })
+      else if (consumer.closed) pending.abandon(publishFailures.closed)
+      else if (signal?.aborted === true) pending.abandon(publishFailures.cancelled)
+      else if (call.admit(pending)) void send(pending, signal)
+    })
+    await untilAborted(outcomes, signal).catch(async () => {
+      // `send` may react to the signal first: only it knows whether its message has left the process.
+      await setImmediate()
+      call.end(publishFailures.cancelled)
+    })
+    return await outcomes
   }
   const shut = async (): Promise<void> => {
     await consumer.close()
@@ -48,18 +77,7 @@ export function createTransport(broker: SimpleBroker): Transport {
   return {
     system: broker.system,
     capabilitiesOf: (destination) => broker.capabilitiesOf(destination),
-    publisher: {
-      publish: (messages, { signal } = {}) =>
-        publishInKeyOrder(messages, (message, answer) => {
-          const outcome = publish(message, signal)
-          if (!(outcome instanceof Promise)) answer(outcome)
-          else {
-            outcome.then(answer, () => {
-              answer({ status: 'ambiguous', failure: publishFailures.connectionLost })
-            })
-          }
-        }),
-    },
+    publisher: { publish },
     consumer,
     async probe(destination) {
       if (consumer.closed) throw transportClosed(broker.system)

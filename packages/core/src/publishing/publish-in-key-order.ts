@@ -14,39 +14,44 @@ export function publishInKeyOrder(
   messages: readonly OutboundMessage[],
   send: (message: OutboundMessage, answer: (outcome: PublishOutcome) => void) => void,
 ): Promise<readonly PublishOutcome[]> {
+  const sendIn = (lane: Lane, message: OutboundMessage, answer: Entry['answer']): void => {
+    lane.state = 'busy'
+    send(message, (outcome) => {
+      const confirmed = outcome.status === 'confirmed'
+      lane.state = confirmed ? 'free' : 'broken'
+      answer(outcome)
+      if (!confirmed) for (const behind of lane.waiting.splice(0)) behind.answer(held)
+      const next = lane.waiting.shift()
+      if (next !== undefined) sendIn(lane, next.message, next.answer)
+    })
+  }
+  const lanes = new Map<string, Lane>()
+  return collectOutcomes(messages, (message, answer) => {
+    const lane = message.orderingKey === undefined ? undefined : laneOf(lanes, message)
+    if (lane === undefined) send(message, answer)
+    else if (lane.state === 'free') sendIn(lane, message, answer)
+    else if (lane.state === 'busy') lane.waiting.push({ message, answer })
+    else answer(held)
+  })
+}
+
+/** Calls `send` for each message, and resolves with the outcomes in message order once each `answer` was called. */
+export function collectOutcomes(
+  messages: readonly OutboundMessage[],
+  send: (message: OutboundMessage, answer: (outcome: PublishOutcome) => void, index: number) => void,
+): Promise<readonly PublishOutcome[]> {
   // Uses callbacks instead of a promise per message: a relay publishes many thousands a second.
   return new Promise((resolve) => {
     const outcomes: PublishOutcome[] = messages.map(() => held)
     let unanswered = messages.length
     if (unanswered === 0) resolve(outcomes)
-    const answered = (index: number, outcome: PublishOutcome): void => {
-      outcomes[index] = outcome
-      unanswered -= 1
-      if (unanswered === 0) resolve(outcomes)
-    }
-    const sendIn = (lane: Lane, { message, index }: Entry): void => {
-      lane.state = 'busy'
-      send(message, (outcome) => {
-        const confirmed = outcome.status === 'confirmed'
-        lane.state = confirmed ? 'free' : 'broken'
-        answered(index, outcome)
-        if (!confirmed) for (const behind of lane.waiting.splice(0)) answered(behind.index, held)
-        const next = lane.waiting.shift()
-        if (next !== undefined) sendIn(lane, next)
-      })
-    }
-    const lanes = new Map<string, Lane>()
     messages.forEach((message, index) => {
-      if (message.orderingKey === undefined) {
-        send(message, (outcome) => {
-          answered(index, outcome)
-        })
-        return
+      const answer = (outcome: PublishOutcome): void => {
+        outcomes[index] = outcome
+        unanswered -= 1
+        if (unanswered === 0) resolve(outcomes)
       }
-      const lane = laneOf(lanes, message)
-      if (lane.state === 'free') sendIn(lane, { message, index })
-      else if (lane.state === 'busy') lane.waiting.push({ message, index })
-      else answered(index, held)
+      send(message, answer, index)
     })
   })
 }
@@ -55,7 +60,7 @@ const held: PublishOutcome = { status: 'unavailable', failure: publishFailures.o
 
 interface Entry {
   readonly message: OutboundMessage
-  readonly index: number
+  readonly answer: (outcome: PublishOutcome) => void
 }
 
 /** The messages of one key of a destination. */

@@ -1,5 +1,5 @@
 import type { Clock, Logger, TopologyMismatchError } from '@litebus/core'
-import { answerTo } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import type { AmqpDriverConnection } from '../driver.ts'
 import type { AmqpConnectionRole } from '../options.ts'
 import { applyTopology, waysTo, type TopologyPart, type TopologyProblems } from './apply-topology.ts'
@@ -61,7 +61,7 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     const part = partFor('publish')
     const only = new Set(names.filter((name) => problems.has(name) && !part.without.has(name)))
     if (only.size === 0) return
-    const found = await answerTo(applyTopology(driver, topology, { ...part, only }), { clock, limitMs })
+    const found = await withTimeout(applyTopology(driver, topology, { ...part, only }), { clock, limitMs })
     const others = [...problems].filter(([name]) => !only.has(name))
     problems = new Map([...others, ...found])
     for (const name of only) {

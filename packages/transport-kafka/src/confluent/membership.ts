@@ -1,4 +1,4 @@
-import { answerIfAny, answerTo, type AnswerLimits } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr, type Timeout } from '@litebus/core/internal'
 import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
@@ -40,7 +40,7 @@ export interface MembershipSetup {
   /** Longest time for which a rebalance waits for commits. */
   readonly patienceMs: number
   /** Timeout for connecting and subscribing. */
-  readonly joining: AnswerLimits
+  readonly joining: Timeout
 }
 
 /** Joins with a new consumer. The client rejoins by itself indefinitely, and reports fatal errors only in its log. */
@@ -65,7 +65,7 @@ export async function joinGroup({
    */
   const rewind = async (kept: readonly number[]): Promise<void> => {
     if (kept.length === 0) return
-    const committed = await answerTo(consumer.committed(places(kept), patienceMs), limits)
+    const committed = await withTimeout(consumer.committed(places(kept), patienceMs), limits)
     for (const { partition, offset } of committed) {
       const isKnown = offset !== null && !offset.startsWith('-')
       consumer.seek({ topic, partition, offset: isKnown ? offset : beginning })
@@ -76,7 +76,7 @@ export async function joinGroup({
     if (left) return
     const partitions = changed.filter((one) => one.topic === topic).map(({ partition }) => partition)
     const isIncremental = consumer.rebalanceProtocol() === 'COOPERATIVE'
-    await answerIfAny(events.onRebalancing(), limits)
+    await withTimeoutOr(events.onRebalancing(), limits, undefined)
     if (!isIncremental) assigned.clear()
     const kept = [...assigned]
     for (const partition of partitions)
@@ -147,7 +147,7 @@ export async function joinGroup({
       eachBatch,
     })
   }
-  await answerTo(start(), joining, () => consumer.disconnect()).catch((error: unknown) => {
+  await withTimeout(start(), joining, () => consumer.disconnect()).catch((error: unknown) => {
     left = true
     void consumer.disconnect().catch(() => undefined)
     throw error

@@ -1,12 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
-import {
-  answerIfAny,
-  answerTo,
-  backoffDelayMs,
-  brokerUnavailable,
-  sleep,
-  type SubscribeOptions,
-} from '@litebus/core/adapter'
+import { backoffDelayMs, brokerUnavailable, sleep, type SubscribeOptions } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
 import { missingTopic, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
@@ -92,7 +86,7 @@ export function createGroupMember({
       events: { ...events, onReady, onEnded: reopen, onFailed: fail },
     })
     try {
-      const opened = await answerTo(session, { clock, limitMs: options.joinTimeoutMs })
+      const opened = await withTimeout(session, { clock, limitMs: options.joinTimeoutMs })
       joinedAt = clock.monotonic()
       return opened
     } catch (error) {
@@ -168,12 +162,12 @@ export function createGroupMember({
     while (!isOver()) {
       await sleep(clock, Math.max(100, grace / 3), over.signal)
       if (isOver()) return
-      const found = await answerTo(driver.describeTopic(request.topic), limits).catch(() => 'unknown')
+      const found = await withTimeout(driver.describeTopic(request.topic), limits).catch(() => 'unknown')
       if (found !== undefined) missingSince = undefined
       else missingSince ??= clock.monotonic()
       if (missingSince !== undefined && clock.monotonic() - missingSince >= grace)
         fail(missingTopic(request.topic))
-      if (session !== undefined) await answerIfAny(session.lookAtLog(), limits)
+      if (session !== undefined) await withTimeoutOr(session.lookAtLog(), limits, undefined)
     }
   }
 

@@ -1,5 +1,5 @@
-import { answerIfAny, answerTo } from '@litebus/core/adapter'
 import kafkajs from 'kafkajs'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createAdminCalls } from '../admin-calls.ts'
 import {
   WriteFailures,
@@ -78,11 +78,11 @@ export function createKafkaJsDriver(
           otherTopics: () => otherTopicsOf(request),
           firstOffset: async (partition) => (await offsetBounds(request.topic)).get(partition)?.first ?? 0n,
         })
-        const member = await answerTo(joining, limits, (late) => late.leave())
+        const member = await withTimeout(joining, limits, (late) => late.leave())
         return {
           ...member,
           async leave() {
-            await answerIfAny(member.leave(), { clock, limitMs })
+            await withTimeoutOr(member.leave(), { clock, limitMs }, undefined)
             consuming.destroy()
           },
         }
@@ -132,7 +132,7 @@ export function createKafkaJsDriver(
       await admin.call((to) => to.describeCluster())
     },
     async close() {
-      await answerIfAny(Promise.all([admin.close(), logs.close()]), { clock, limitMs })
+      await withTimeoutOr(Promise.all([admin.close(), logs.close()]), { clock, limitMs }, undefined)
       // Connections that are still unresponsive would keep the process alive until their requests time out.
       clients.destroy()
     },

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { answerTo } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import type { KafkaDriver, KafkaDriverProducer } from '../driver.ts'
 
 /** A producer that could not be opened: nothing was sent. */
@@ -94,7 +94,7 @@ export function createProducers(
           used.writing.delete(places)
         })
       try {
-        await answerTo(writing, { clock, limitMs: writeTimeoutMs })
+        await withTimeout(writing, { clock, limitMs: writeTimeoutMs })
       } catch (error) {
         isLate = true
         giveUp(used)

@@ -1,17 +1,13 @@
-import { isLiteBusError, type Clock, type Failure, type Logger } from '@litebus/core'
-import {
-  publishFailures,
-  type OutboundMessage,
-  type PublishOutcome,
-  type TransportPublisher,
-} from '@litebus/core/adapter'
+import { isLiteBusError, type Failure } from '@litebus/core'
+import { publishFailures, type PublishOutcome, type TransportPublisher } from '@litebus/core/adapter'
+import { createLogThrottle, collectOutcomes, createPublishCall } from '@litebus/core/internal'
 import type { DescribedPartition, KafkaDriver } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { chainOf, OutstandingPublish, type KeyChain } from './key-chains.ts'
 import { createProducers } from './producers.ts'
-import { createRecordPreparation, placeRecord, type PreparedRecord } from './produced-record.ts'
-import { createPublishCall, type PublishCall } from './publish-call.ts'
-import { createPublishLane, type PublishLane } from './publish-lane.ts'
+import { createRecordPreparation, placeRecord } from './produced-record.ts'
+import { createPublishBatcher, type PublishBatcher } from './publish-batcher.ts'
 import { failureOf } from './refusals.ts'
 import type { Topics } from './topics.ts'
 
@@ -23,15 +19,8 @@ export interface KafkaPublisher extends TransportPublisher {
 
 /** Partitions of a topic, or why nothing can be sent to it. */
 type Place =
-  | { readonly partitions: readonly DescribedPartition[]; readonly lanes: Map<number, PublishLane> }
+  | { readonly partitions: readonly DescribedPartition[]; readonly batchers: Map<number, PublishBatcher> }
   | { readonly refused: PublishOutcome }
-
-/** What is known about one message of a call before it is sent. */
-interface Prepared {
-  readonly slot: number
-  readonly prepared: PreparedRecord | undefined
-  readonly place: Place | undefined
-}
 
 /** A broker closes the connection on a request of more than `socket.request.max.bytes`, which is 100 MiB by default. */
 const maxRequestBytes = 64 * 1024 * 1024
@@ -46,20 +35,20 @@ export function createKafkaPublisher(
   const producers = createProducers(driver, { clock, writeTimeoutMs: options.publishTimeoutMs })
   const prepareRecord = createRecordPreparation(options)
   /** By topic, then by leader. */
-  const lanes = new Map<string, Map<number, PublishLane>>()
+  const batchers = new Map<string, Map<number, PublishBatcher>>()
   /** Topics whose metadata lookup failed, so that the failure is logged only once. */
   const unknown = new Set<string>()
-  const trouble = createRepeatedTrouble(logger, clock)
+  const throttle = createLogThrottle(clock, 60_000)
   let closed = false
   let withoutKey = 0
 
-  const lanesOf = (topic: string): Map<number, PublishLane> => {
-    const known = lanes.get(topic) ?? new Map<number, PublishLane>()
-    lanes.set(topic, known)
+  const batchersOf = (topic: string): Map<number, PublishBatcher> => {
+    const known = batchers.get(topic) ?? new Map<number, PublishBatcher>()
+    batchers.set(topic, known)
     return known
   }
-  const openLane = (topic: string): PublishLane =>
-    createPublishLane({
+  const openBatcher = (topic: string): PublishBatcher =>
+    createPublishBatcher({
       write: (records) => {
         const partitions = new Set(records.map(({ partition }) => partition))
         const places = new Set([...partitions].map((partition) => JSON.stringify([topic, partition])))
@@ -75,8 +64,10 @@ export function createKafkaPublisher(
       refusalOf: (error) => driver.refusalOf(error),
       onFailure: (error) => {
         topics.forget(topic)
-        const reason = safeText(error, options)
-        trouble('writes failed; the producer is replaced after each failure', { topic, reason })
+        const count = throttle(topic)
+        if (count === 0) return
+        const fields = { topic, reason: safeText(error, options), count, times: count }
+        logger.warn('writes failed; the producer is replaced after each failure', fields)
       },
       maxPartitionBytes: options.maxMessageBytes,
       maxRequestBytes,
@@ -90,7 +81,7 @@ export function createKafkaPublisher(
       unknown.delete(topic)
       if (partitions === undefined || partitions.length === 0)
         return { refused: { status: 'rejected', failure: publishFailures.destinationMissing } }
-      return { partitions, lanes: lanesOf(topic) }
+      return { partitions, batchers: batchersOf(topic) }
     } catch (error) {
       if (!unknown.has(topic)) {
         logger.warn('nothing can be published: the partition lookup for a topic failed', {
@@ -113,39 +104,11 @@ export function createKafkaPublisher(
       ),
     )
 
-  const send = (call: PublishCall, message: OutboundMessage, { slot, prepared, place }: Prepared): void => {
-    if (prepared === undefined || 'refused' in prepared) {
-      call.refuse(message, slot, prepared?.refused ?? unavailable(publishFailures.connectionLost))
-      return
-    }
-    if (place === undefined || 'refused' in place) {
-      call.refuse(message, slot, place?.refused ?? unavailable(publishFailures.connectionLost))
-      return
-    }
-    const { key, value, headers, bytes } = prepared.parts
-    const { partition, leader } = placeRecord(key, place.partitions, withoutKey)
-    if (key === null) withoutKey += 1
-    const record = { partition, key, value, headers }
-    const publish = call.outstanding(message, slot, { record, bytes })
-    if (publish === undefined) return
-    let lane = place.lanes.get(leader)
-    if (lane === undefined) {
-      lane = openLane(message.destination)
-      place.lanes.set(leader, lane)
-    }
-    lane.add(publish)
-  }
-
   return {
     async publish(given, { signal } = {}) {
       // Copy the array, since the caller may reuse it.
       const messages = [...given]
-      using call = createPublishCall({
-        messageCount: messages.length,
-        clock,
-        timeoutMs: options.publishTimeoutMs,
-        signal,
-      })
+      using call = createPublishCall({ clock, timeoutMs: options.publishTimeoutMs, signal })
       const prepared = messages.map(prepareRecord)
       const names = new Set<string>()
       prepared.forEach((one, slot) => {
@@ -153,15 +116,31 @@ export function createKafkaPublisher(
         if ('parts' in one && destination !== undefined) names.add(destination)
       })
       const places = await call.unlessEnded(() => placesOf(names))
-      messages.forEach((message, slot) => {
-        send(call, message, { slot, prepared: prepared[slot], place: places?.get(message.destination) })
+      const notFound = { refused: unavailable(call.ended ?? publishFailures.connectionLost) }
+      const chains = new Map<string, KeyChain>()
+      return await collectOutcomes(messages, (message, answer, slot) => {
+        const chain = chainOf(chains, message)
+        const record = prepared[slot] ?? notFound
+        const place = places?.get(message.destination) ?? notFound
+        if (chain?.closed === true) answer(unavailable(call.ended ?? publishFailures.orderHeld))
+        else if ('refused' in record) answer(record.refused)
+        else if ('refused' in place) answer(place.refused)
+        else {
+          const { key, value, headers, bytes } = record.parts
+          const { partition, leader } = placeRecord(key, place.partitions, withoutKey)
+          if (key === null) withoutKey += 1
+          const publish = new OutstandingPublish({ partition, key, value, headers }, answer, { bytes, chain })
+          if (!place.batchers.has(leader)) place.batchers.set(leader, openBatcher(message.destination))
+          if (call.admit(publish)) place.batchers.get(leader)?.add(publish)
+          return
+        }
+        if (chain !== undefined) chain.closed = true
       })
-      return await call.outcomes
     },
     async close() {
       closed = true
       await Promise.all(
-        [...lanes.values()].flatMap((ofTopic) => [...ofTopic.values()].map((lane) => lane.idle())),
+        [...batchers.values()].flatMap((ofTopic) => [...ofTopic.values()].map((batcher) => batcher.idle())),
       )
       await producers.close()
     },
@@ -170,25 +149,4 @@ export function createKafkaPublisher(
 
 function unavailable(failure: Failure): PublishOutcome {
   return { status: 'unavailable', failure }
-}
-
-/** Logs a recurring warning at most once a minute per topic, with its count. */
-type RepeatedTrouble = (text: string, fields: { readonly topic: string; readonly reason: string }) => void
-
-const repeatMs = 60_000
-
-/** Creates the rate-limited logger. */
-function createRepeatedTrouble(logger: Logger, clock: Clock): RepeatedTrouble {
-  const known = new Map<string, { loggedAt: number; times: number }>()
-  return (text, fields) => {
-    const now = clock.monotonic()
-    const name = JSON.stringify([text, fields.topic])
-    const trouble = known.get(name) ?? { loggedAt: Number.NEGATIVE_INFINITY, times: 0 }
-    known.set(name, trouble)
-    trouble.times += 1
-    if (now - trouble.loggedAt < repeatMs) return
-    logger.warn(text, { ...fields, times: trouble.times })
-    trouble.loggedAt = now
-    trouble.times = 0
-  }
 }

@@ -1,20 +1,9 @@
-import type { Clock } from '@litebus/core'
-import { answerTo } from '@litebus/core/adapter'
+import { withTimeout, type Timeout } from '@litebus/core/internal'
 
-/** How long a request may take. */
-export interface RequestLimit {
-  /** Clock for timers and timestamps. */
-  readonly clock: Clock
-  /** Its longest duration. */
-  readonly limitMs: number
-  /** Aborts the request early. */
-  readonly signal?: AbortSignal
-}
-
-/** Sends a request with a timeout, enforced even if the SDK client hangs. */
-export async function requestWithin<T>(
+/** Sends a request and aborts it on timeout. The wait ends even if the SDK client hangs. */
+export async function abortableRequest<T>(
   send: (abortSignal: AbortSignal) => Promise<T>,
-  { clock, limitMs, signal }: RequestLimit,
+  { clock, limitMs, signal }: Timeout,
 ): Promise<T> {
   const controller = new AbortController()
   const abort = (): void => {
@@ -27,7 +16,7 @@ export async function requestWithin<T>(
     return new RequestTimeout(`expected an answer of SQS within ${String(limitMs)} ms, found none`)
   }
   try {
-    return await answerTo(send(controller.signal), { clock, limitMs, onLate })
+    return await withTimeout(send(controller.signal), { clock, limitMs, onLate })
   } finally {
     signal?.removeEventListener('abort', abort)
   }

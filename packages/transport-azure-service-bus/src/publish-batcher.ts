@@ -5,24 +5,17 @@ import {
   type OutboundMessage,
   type PublishOutcome,
 } from '@litebus/core/adapter'
+import type { PendingPublish } from '@litebus/core/internal'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { codeOf, isRefusal, outcomeOf } from './errors.ts'
 import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.ts'
 import { writeMessage } from './outbound-message.ts'
 import { spreadSession } from './session-ids.ts'
 
-/** A pending publish and the callback for its outcome. */
-export interface OutstandingPublish {
-  /** The message. */
-  readonly message: OutboundMessage
-  /** Progress of the publish; `done` once it has an outcome. */
-  state: 'waiting' | 'sent' | 'done'
-  /** Receives the outcome; later calls change nothing. */
-  settle(outcome: PublishOutcome): void
-}
+type OutstandingPublish = PendingPublish<OutboundMessage>
 
 /** Publishes to one entity, one batch at a time; messages added meanwhile go into the next batch. */
-export interface SendLane {
+export interface PublishBatcher {
   /** Sends it with the next batch that has room. */
   add(publish: OutstandingPublish): void
   /** Whether nothing waits and nothing is being sent. */
@@ -42,12 +35,12 @@ interface OpenedSender {
   readonly sender: ServiceBusSender
 }
 
-/** An empty lane. */
-export function createSendLane(
+/** An empty batcher. */
+export function createPublishBatcher(
   path: string,
   options: ResolvedServiceBusOptions,
   connection: ServiceBusConnection,
-): SendLane {
+): PublishBatcher {
   const entity = destinationEntityOf(options, path)
   let queue: OutstandingPublish[] = []
   let running = false

@@ -1,6 +1,7 @@
 import type { SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs'
 import type { Clock, Failure } from '@litebus/core'
 import { backoffDelayMs, publishFailures, sleep, type PublishOutcome } from '@litebus/core/adapter'
+import type { PendingPublish } from '@litebus/core/internal'
 import { maxEntries, type BatchAnswer } from './calls.ts'
 import {
   failureOf,
@@ -11,22 +12,13 @@ import {
   type RequestFault,
 } from './errors.ts'
 
-/** A message on its way to a queue. */
-export interface QueuedPublish {
-  /** What is sent. */
-  readonly entry: Omit<SendMessageBatchRequestEntry, 'Id'>
-  /** Its bytes. */
-  readonly bytes: number
-  /** True once it may be stored. */
-  mayBeStored: boolean
-  /** True once it has its outcome: it is not sent any more. */
-  readonly isDone: boolean
-  /** Sets the outcome; later calls have no effect. */
-  settle(outcome: PublishOutcome): void
-}
+/** A message as SQS takes it. */
+export type PublishEntry = Omit<SendMessageBatchRequestEntry, 'Id'>
 
-/** Dependencies and settings of a publish lane. */
-export interface PublishLaneOptions {
+type QueuedPublish = PendingPublish<{ readonly entry: PublishEntry; readonly bytes: number }>
+
+/** Dependencies and settings of a publish batcher. */
+export interface PublishBatcherOptions {
   /** Sends some messages. */
   readonly send: (entries: SendMessageBatchRequestEntry[]) => Promise<BatchAnswer>
   /** Called for each failed request. */
@@ -44,7 +36,7 @@ export interface PublishLaneOptions {
 }
 
 /** Everything that is published to one queue. */
-export interface PublishLane {
+export interface PublishBatcher {
   /** Sends a message, batched with others added at the same time. */
   add(publish: QueuedPublish): void
 }
@@ -53,8 +45,8 @@ export interface PublishLane {
 const mostAttempts = 3
 const throttledPause = { initialDelayMs: 100, maxDelayMs: 5000, jitter: 'equal' } as const
 
-/** Creates a lane that fills each request with as many messages as fit. */
-export function createPublishLane(options: PublishLaneOptions): PublishLane {
+/** Creates a batcher that fills each request with as many messages as fit. */
+export function createPublishBatcher(options: PublishBatcherOptions): PublishBatcher {
   const { maxBatchBytes, maxRequests, clock, random } = options
   let waiting: QueuedPublish[] = []
   const failedAttempts = new WeakMap<QueuedPublish, number>()
@@ -80,10 +72,10 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
       let bytes = 0
       for (; taken < queued.length && batch.length < maxEntries; taken += 1) {
         const publish = queued[taken]
-        if (publish === undefined || publish.isDone) continue
-        if (batch.length > 0 && bytes + publish.bytes > maxBatchBytes) break
+        if (publish === undefined || publish.state === 'done') continue
+        if (batch.length > 0 && bytes + publish.message.bytes > maxBatchBytes) break
         batch.push(publish)
-        bytes += publish.bytes
+        bytes += publish.message.bytes
       }
       if (batch.length > 0) void request(batch)
     }
@@ -91,10 +83,12 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
   }
   const request = async (batch: readonly QueuedPublish[]): Promise<void> => {
     requests += 1
-    const doubted = batch.filter(({ mayBeStored }) => mayBeStored)
-    for (const publish of batch) publish.mayBeStored = true
+    const doubted = batch.filter(({ state }) => state === 'sent')
+    for (const publish of batch) publish.state = 'sent'
     try {
-      const answer = await options.send(batch.map(({ entry }, index) => ({ ...entry, Id: String(index) })))
+      const answer = await options.send(
+        batch.map(({ message }, index) => ({ ...message.entry, Id: String(index) })),
+      )
       throttledInARow = 0
       // An earlier attempt of the client may have stored what the last one did not.
       const wasRepeated = (answer.$metadata?.attempts ?? 1) > 1
@@ -142,11 +136,11 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
       // One message may have caused the whole batch to be refused: resend each separately for its own outcome.
       if (batch.length > 1 && about === 'message') {
         forget(batch, doubted)
-        for (const publish of batch) void request([publish])
+        for (const publish of batch) if (publish.state !== 'done') void request([publish])
       } else for (const publish of batch) refuse(publish, failureOf(code, about), doubted)
     } else if (kind === 'notSent') {
       forget(batch, doubted)
-      for (const publish of batch) leave(publish, publishFailures.connectionLost)
+      for (const publish of batch) publish.abandon(lost)
     } else {
       const failure = ['RequestTimeout', 'TimeoutError', 'ETIMEDOUT'].includes(code)
         ? publishFailures.timeout
@@ -156,13 +150,11 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
   }
   /** This request stored nothing; an earlier one may have. */
   const forget = (batch: readonly QueuedPublish[], doubted: ReadonlySet<QueuedPublish>): void => {
-    for (const publish of batch) publish.mayBeStored = doubted.has(publish)
+    for (const publish of batch)
+      if (publish.state === 'sent' && !doubted.has(publish)) publish.state = 'waiting'
   }
   const refuse = (publish: QueuedPublish, failure: Failure, doubted: ReadonlySet<QueuedPublish>): void => {
     publish.settle({ status: doubted.has(publish) ? 'ambiguous' : 'rejected', failure })
-  }
-  const leave = (publish: QueuedPublish, failure: Failure): void => {
-    publish.settle({ status: publish.mayBeStored ? 'ambiguous' : 'unavailable', failure })
   }
   const again = (publish: QueuedPublish): void => {
     const attempts = (failedAttempts.get(publish) ?? 0) + 1

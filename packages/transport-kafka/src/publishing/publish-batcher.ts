@@ -1,41 +1,20 @@
 import type { Failure } from '@litebus/core'
 import { publishFailures, type PublishOutcome } from '@litebus/core/adapter'
 import { WriteFailures, type BrokerRefusal, type ProducedRecord } from '../driver.ts'
+import type { OutstandingPublish } from './key-chains.ts'
 import { ProducerUnavailable } from './producers.ts'
 import { failureOf, isAboutMessages } from './refusals.ts'
 
-/** The messages of one ordering key in one call. Once one is not confirmed, later ones are not sent. */
-export interface KeyChain {
-  /** True once a message that was queued for sending was not confirmed. */
-  broken: boolean
-  /** True once a message was refused before being queued: earlier ones are still sent, later ones are not. */
-  closed: boolean
-}
-
-/** A pending publish and the callback for its outcome. */
-export interface OutstandingPublish {
-  /** The record. */
-  readonly record: ProducedRecord
-  /** Its bytes. */
-  readonly bytes: number
-  /** Its ordering key in this call; undefined without one. */
-  readonly chain: KeyChain | undefined
-  /** Progress of the publish; `done` once it has an outcome. */
-  state: 'waiting' | 'sent' | 'done'
-  /** Receives the outcome; later calls change nothing. */
-  settle(outcome: PublishOutcome): void
-}
-
 /** Publishes to the partitions of one topic that have one leader, in order, one request at a time. */
-export interface PublishLane {
+export interface PublishBatcher {
   /** Sends it with the next request that has room. */
   add(publish: OutstandingPublish): void
   /** Resolves when nothing is waiting and nothing is under way. */
   idle(): Promise<void>
 }
 
-/** Dependencies and settings of a publish lane. */
-export interface PublishLaneOptions {
+/** Dependencies and settings of a publish batcher. */
+export interface PublishBatcherOptions {
   /** Writes one request, and rejects when that takes too long. */
   readonly write: (records: readonly ProducedRecord[]) => Promise<void>
   /** The broker's refusal in a write error, if any. */
@@ -50,8 +29,8 @@ export interface PublishLaneOptions {
   readonly maxMessages: number
 }
 
-/** An empty lane. */
-export function createPublishLane(options: PublishLaneOptions): PublishLane {
+/** An empty batcher. */
+export function createPublishBatcher(options: PublishBatcherOptions): PublishBatcher {
   let queue: OutstandingPublish[] = []
   const waiting = new Set<() => void>()
   let running = false
@@ -72,7 +51,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     let taken = 0
     for (const publish of queue) {
       if (!isHeld(publish)) {
-        const { partition } = publish.record
+        const { partition } = publish.message
         const before = bytes.get(partition)
         const sum = (before ?? 0) + publish.bytes
         inAll += publish.bytes
@@ -92,7 +71,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
   const send = async (batch: readonly OutstandingPublish[]): Promise<void> => {
     for (const publish of batch) publish.state = 'sent'
     try {
-      await options.write(batch.map(({ record }) => record))
+      await options.write(batch.map(({ message }) => message))
       for (const publish of batch) publish.settle({ status: 'confirmed' })
     } catch (error) {
       options.onFailure(error)
@@ -131,7 +110,7 @@ export function createPublishLane(options: PublishLaneOptions): PublishLane {
     const refusal = options.refusalOf(error)
     const [first] = batch
     const isCertain =
-      refusal !== undefined && batch.every(({ record }) => record.partition === first?.record.partition)
+      refusal !== undefined && batch.every(({ message }) => message.partition === first?.message.partition)
     if (isCertain && batch.length > 1 && isAboutMessages(refusal)) {
       await sendHalves(batch)
       return

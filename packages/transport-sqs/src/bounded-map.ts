@@ -2,7 +2,7 @@
 const mostEntries = 1000
 
 /** Sets an entry, and forgets the oldest one beyond a thousand. */
-export function remember<Value>(entries: Map<string, Value>, key: string, value: Value): void {
+export function setBounded<Value>(entries: Map<string, Value>, key: string, value: Value): void {
   entries.delete(key)
   entries.set(key, value)
   if (entries.size <= mostEntries) return

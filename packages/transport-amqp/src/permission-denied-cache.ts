@@ -6,7 +6,7 @@ import type { ServerClose } from './server-close.ts'
  * Caches the exchanges and routing keys that the user may not publish to. The broker refuses by closing the channel,
  * which makes every other publish on it ambiguous, so that must not recur on each retry.
  */
-export interface RefusedPlaces {
+export interface PermissionDeniedCache {
   /** The broker closed the channel. */
   closed(close: ServerClose): void
   /** Whether this publish would be refused as well. */
@@ -17,7 +17,7 @@ export interface RefusedPlaces {
 const rememberedMs = 60_000
 
 /** Creates an empty cache. */
-export function createRefusedPlaces(clock: Pick<Clock, 'monotonic'>): RefusedPlaces {
+export function createPermissionDeniedCache(clock: Pick<Clock, 'monotonic'>): PermissionDeniedCache {
   const until = new Map<string, number>()
   const isRefused = (exchange: string, topic?: string): boolean =>
     (until.get(nameOf(exchange, topic)) ?? Number.NEGATIVE_INFINITY) > clock.monotonic()
