@@ -23,9 +23,6 @@ importers:
       amqplib:
         specifier: '>=0.10.9'
         version: 2.3.1
-      cockatiel:
-        specifier: ^3.2.1
-        version: 3.2.1
       commander:
         specifier: ^15.1.0
         version: 15.1.0
@@ -577,9 +574,6 @@ importers:
       '@litebus/processing':
         specifier: workspace:^
         version: link:../processing
-      cockatiel:
-        specifier: ^3.2.1
-        version: 3.2.1
     devDependencies:
       '@litebus/conformance':
         specifier: workspace:^
@@ -3586,10 +3580,6 @@ packages:
   co@4.6.0:
     resolution: {integrity: sha512-QVb0dM5HvG+uaxitm8wONl7jltx8dqhfU33DcqtOZcLSVIKSDDLDi7+0LbAKiyI8hD9u42m2YxXSkMGWThaecQ==}
     engines: {iojs: '>= 1.0.0', node: '>= 0.12.0'}
-
-  cockatiel@3.2.1:
-    resolution: {integrity: sha512-gfrHV6ZPkquExvMh9IOkKsBzNDk6sDuZ6DdBGUBkvFnTCqCxzpuq48RySgP0AnaqQkw2zynOFj9yly6T1Q2G5Q==}
-    engines: {node: '>=16'}
 
   collect-v8-coverage@1.0.3:
     resolution: {integrity: sha512-1L5aqIkwPfiodaMgQunkF1zRhNqifHBmtbbbxcr6yVxxBnliw4TDOW6NxpO8DJLgJ16OT+Y4ztZqP6p/FtXnAw==}
@@ -9087,8 +9077,6 @@ snapshots:
       wrap-ansi: 9.0.2
 
   co@4.6.0: {}
-
-  cockatiel@3.2.1: {}
 
   collect-v8-coverage@1.0.3: {}
 
