@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger, type HandlingContext, type Outbox } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
@@ -80,6 +81,36 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       })
       expect(await isStored(id)).toBe(true)
       expect((await messages()).filter((each) => each === id)).toHaveLength(3)
+    })
+
+    it('writes through a proxy into the transaction of the current request', async () => {
+      const request = new AsyncLocalStorage<object>()
+      const transaction = new Proxy(
+        {},
+        {
+          get(_, name) {
+            const current = request.getStore() ?? (library.plain as object)
+            const value: unknown = Reflect.get(current, name)
+            return typeof value === 'function' ? (value.bind(current) as unknown) : value
+          },
+        },
+      ) as never
+      const send = (id: string) => outbox.enqueue(placed, { id }, { transaction })
+      const committed = (id: string) =>
+        library.transaction(async (own) => void (await request.run(own, send, id)))
+      const ids = [nextId(), nextId(), nextId(), nextId()] as const
+      const outside = AsyncLocalStorage.snapshot()
+      await expectUndone(
+        library.transaction(async (first) => {
+          await request.run(first, send, ids[0])
+          await outside(committed, ids[1])
+          throw undone
+        }),
+      )
+      await committed(ids[2])
+      await expect(send(ids[3])).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
+      const stored = await messages()
+      expect(ids.map((id) => stored.includes(id))).toEqual([false, true, true, false])
     })
 
     it('accepts messages into the inbox in the same way', async () => {

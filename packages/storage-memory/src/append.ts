@@ -81,7 +81,7 @@ export function append(context: AppendContext, messages: readonly NewMessage[]):
   })
   if (conflicts.length > 0) {
     throw new IdempotencyConflictError(
-      `${String(conflicts.length)} of ${String(messages.length)} messages have an id or a key that is taken; nothing was written`,
+      `${String(conflicts.length)} of ${String(messages.length)} messages have an id or a key that is taken, for example by a message with another body, contract or topic; nothing was written`,
       conflicts,
     )
   }

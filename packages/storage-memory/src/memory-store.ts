@@ -44,6 +44,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     axis,
     isVolatile: true,
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
+    ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
     lease(request) {

@@ -30,12 +30,17 @@ export class Transactions {
 
   /** Opens a transaction. */
   begin(): OpenTransaction {
-    return new OpenTransaction((transaction, committed) => {
+    return new OpenTransaction(this, (transaction, committed) => {
       for (const name of transaction.reservations) this.#reserved.delete(name)
       if (committed) this.#onCommit(transaction.pending)
       for (const end of transaction.ends) end(committed)
       for (const name of transaction.turns) this.#passTurn(name)
     })
+  }
+
+  /** Whether `begin` has returned this handle. */
+  owns(handle: object): boolean {
+    return handle instanceof OpenTransaction && handle.owner === this
   }
 
   /** The open transaction behind a handle. */
@@ -91,6 +96,7 @@ export class Transactions {
 
 /** The storage's side of a transaction. */
 export class OpenTransaction implements MemoryTransaction {
+  readonly owner: Transactions
   readonly pending: Pending[] = []
   readonly reservations: Set<string> = new Set<string>()
   readonly turns: Set<string> = new Set<string>()
@@ -100,7 +106,8 @@ export class OpenTransaction implements MemoryTransaction {
   #ended: 'committed' | 'rolledBack' | undefined
 
   /** `end` is called once. */
-  constructor(end: (transaction: OpenTransaction, committed: boolean) => void) {
+  constructor(owner: Transactions, end: (transaction: OpenTransaction, committed: boolean) => void) {
+    this.owner = owner
     this.#end = end
   }
 

@@ -152,6 +152,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     },
     append,
     appendWhenReady: append,
+    ownsTransaction: (transaction) => parts.database.hasLent(transaction),
     ...leaser,
     async lease(request) {
       await parts.ready(readSchema(context.database))

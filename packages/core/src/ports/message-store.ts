@@ -85,6 +85,11 @@ export interface MessageAppender<TTransaction> {
     messages: Promise<readonly NewMessage[]>,
     options: AppendOptions<TTransaction>,
   ): Promise<readonly AppendResult[]>
+  /**
+   * Whether a handler's transaction belongs to this storage, so that a write with `from` can join it.
+   * @defaultValue false: such a write commits on its own, with a warning
+   */
+  ownsTransaction?(transaction: object): boolean
 }
 
 /** Options of a settle. */

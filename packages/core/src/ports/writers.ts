@@ -23,7 +23,8 @@ export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'conten
   readonly bodyIsValidated?: boolean
   /**
    * Context of the handler that sends: the id is derived from it, so that a retried handler sends the same message;
-   * tenant, correlation id and trace are inherited, and the handled message becomes the cause.
+   * tenant, correlation id and trace are inherited, and the handled message becomes the cause. If the handler is
+   * transactional, the write joins its transaction.
    */
   readonly from?: HandlerIdentity
   /** Distinguishes the sends of one handler. Without it, they are distinguished by body and occurrence count. */

@@ -22,8 +22,8 @@ export type SlotDecision =
 /**
  * Decides how to append one message, given the stored messages with its id and its key. A repeat of the same logical
  * write is `existing`. Anything that would confuse two messages is a conflict: id and key match different rows; the id
- * matches a row with another body, topic, contract, tenant or key; the key matches a row of another contract; or, under
- * `strict`, either matches at all. Contract versions are not compared: a handler that runs again after an update sends
+ * matches a row with another body, topic, contract, tenant or key; the key matches a row of another contract or topic;
+ * or, under `strict`, either matches at all. Contract versions are not compared: a handler that runs again after an update sends
  * the same message under the new version. With `idNamesSend`, the body that was stored first is kept.
  */
 export function decideSlot(
@@ -37,7 +37,7 @@ export function decideSlot(
   }
   if (byId === undefined) {
     if (byKey === undefined) return { kind: 'insert' }
-    return byKey.receipt.contractName === message.contractName
+    return byKey.receipt.contractName === message.contractName && byKey.otherTopic !== true
       ? { kind: 'existing', receipt: byKey.receipt }
       : { kind: 'conflict', on: 'key' }
   }

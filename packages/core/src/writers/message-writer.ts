@@ -3,6 +3,7 @@ import type { Logger } from '../ports/logger.ts'
 import { createContractRegistry } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { OptionsError, InvalidOperationError } from '../errors/errors.ts'
+import type { HandlerContext } from '../handlers/handler-context.ts'
 import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
@@ -23,7 +24,7 @@ import { createWarnOnce, warnOfOptions } from './write-warnings.ts'
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
   /** The inbox or outbox of a storage. */
-  readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady'>
+  readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction'>
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
   /**
@@ -114,15 +115,29 @@ export function createMessageWriter<TTransaction>(
     checkRoundTrip: createRoundTripCheck(strictPayloads, warn),
   }
 
+  /** The transaction of the handler that sends, if the write can join it. */
+  const transactionOfHandler = (items: readonly WriteItem[]): TTransaction | undefined => {
+    for (const { contract, options } of items) {
+      const transaction = (options?.from as Partial<HandlerContext<TTransaction & object>> | undefined)
+        ?.transaction
+      if (transaction === undefined) continue
+      if (store.ownsTransaction?.(transaction) === true) return transaction
+      warn(
+        contract,
+        "a transactional handler sends through another storage, so the message survives the handler's rollback: pass transaction, or use the handler's storage",
+      )
+    }
+    return undefined
+  }
   const write: MessageWriter<TTransaction>['write'] = async (items, batch = {}) => {
     refuseMisspelt(axis, batch, batchNames)
-    const { transaction } = batch
+    refuseMisshapen(axis, items)
+    const { transaction = transactionOfHandler(items) } = batch
     if (requireTransaction && transaction === undefined) {
       throw new InvalidOperationError(
         `expected the transaction that requireTransaction asks for, found none: nothing was written; pass { transaction } with the options of the write`,
       )
     }
-    refuseMisshapen(axis, items)
     for (const item of items) {
       if (item.options !== undefined) refuseMisspelt(axis, item.options, slotNames)
     }

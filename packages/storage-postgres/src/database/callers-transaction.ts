@@ -184,6 +184,7 @@ export function holdTransaction(
         throw endedIfRefused(error, known)
       })
       if (row?.[0] == null) {
+        if (row?.[1] != null) await refuseEscaped(client)
         throw new HeldTransactionEnded(
           row?.[1] != null && isWhole && !isRolledBack() ? transactionId : undefined,
         )
@@ -196,6 +197,19 @@ export function holdTransaction(
       hasMark = false
     },
   }
+}
+
+/** A statement ran in another transaction. If the handle still works, its own has not ended, and may yet roll back. */
+async function refuseEscaped(client: PostgresTransaction): Promise<void> {
+  if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
+  const isOpen = await statement(client, "select ''").then(
+    () => true,
+    (error: unknown) => !(error instanceof LibraryTransactionOver),
+  )
+  if (!isOpen) return
+  throw new InvalidOperationError(
+    `expected statements to run in the given transaction, found each in a transaction of its own: ${client.escapeCause}. Nothing was written`,
+  )
 }
 
 /** A marker that a call sets in its transaction. */

@@ -25,6 +25,8 @@ export interface Database {
     work: (run: Run, lent: LentTransaction) => Promise<T>,
     signal?: AbortSignal,
   ): Promise<T>
+  /** Whether {@link Database.transactionOf} has lent this client to a handler. */
+  hasLent(client: object): boolean
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /**
@@ -54,6 +56,7 @@ export const isMarked = "current_setting('litebus.work', true) = 'open'"
 export function createDatabase(source: ConnectionSource): Database {
   // Whether the default isolation level is READ COMMITTED; otherwise each statement needs BEGIN and COMMIT around it.
   let readCommitted = true
+  const lentClients = new WeakSet()
   const limitMs = Math.ceil(source.statementTimeoutMs)
   const idleMs = String(Math.min(limitMs, longestIdleMs))
   // Sets server-side timeouts too, so that no lock outlives an abandoned statement or a client that vanished between
@@ -89,6 +92,7 @@ export function createDatabase(source: ConnectionSource): Database {
             'statement of a handler refused: its transaction had ended; await everything that a handler starts',
           )
         })
+        lentClients.add(lent.client)
         return inTransaction(connection, beginMarked, (run) => work(run, lent)).finally(() => {
           lent.settled()
           signal?.removeEventListener('abort', onAbort)
@@ -101,6 +105,7 @@ export function createDatabase(source: ConnectionSource): Database {
       }
       return untilAborted(places.within(doing, inPlace), signal)
     },
+    hasLent: (client) => lentClients.has(client),
     expectOtherIsolation() {
       readCommitted = false
     },

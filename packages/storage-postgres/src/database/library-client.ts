@@ -23,13 +23,20 @@ export class LibraryClient implements PostgresTransaction {
   readonly isCommittedWhole: () => boolean
   /** Follows the savepoints for a call that begins now, where the library needs that. */
   readonly watchSavepoints: () => SavepointWatch | undefined
+  /** Set if the library rejects all late statements: why a statement may run outside the open transaction. */
+  readonly escapeCause: string | undefined
 
   /** `run` belongs to one transaction. */
   constructor(
     run: RunInLibrary,
-    { isCommittedWhole, watchSavepoints }: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints'>,
+    {
+      isCommittedWhole,
+      watchSavepoints,
+      escapeCause,
+    }: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'>,
   ) {
     this.#run = run
+    this.escapeCause = escapeCause
     this.isCommittedWhole = isCommittedWhole
     this.watchSavepoints = watchSavepoints
   }

@@ -31,8 +31,10 @@ export function drizzleStorage<TTransaction extends DrizzleTransaction = Drizzle
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of db.transaction(async (tx) => …) of Drizzle',
+    // Read only properties, since a proxy may not forward the prototype.
     isOpen: (handle) =>
-      kindsOf(handle).some((kind) => kind === 'PgTransaction' || kind === 'PgAsyncTransaction'),
+      typeof handle.rollback === 'function' &&
+      kindsOf((handle as TTransaction & { readonly dialect: object }).dialect).includes('PgDialect'),
     isCommittedWhole: () => false,
     clientOf: (handle) => clientBehind(handle) ?? runIn(handle),
     ...(open === undefined

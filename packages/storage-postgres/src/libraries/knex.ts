@@ -34,7 +34,8 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
     isOpen: isOpenKnex,
     clientOf: runInKnex,
-    isCommittedWhole: (handle) => !('parentTransaction' in handle) || handle.parentTransaction === undefined,
+    isCommittedWhole: (handle) =>
+      (handle as { readonly parentTransaction?: unknown }).parentTransaction === undefined,
     watchSavepoints: watchKnex,
     ...(knex === undefined ? {} : { lend: (pool, work) => knex.transaction(work, { connection: pool }) }),
   })

@@ -32,7 +32,7 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     isOpen: isOpenKysely,
     // A manually started transaction may be inside a savepoint, and does not report it.
-    isCommittedWhole: (handle) => !('isCommitted' in handle),
+    isCommittedWhole: (handle) => (handle as { readonly isCommitted?: unknown }).isCommitted === undefined,
     clientOf: runInKysely,
     ...(open === undefined
       ? {}

@@ -26,8 +26,11 @@ export interface TransactionLibrary<TTransaction> {
    * @defaultValue no watch
    */
   readonly watchSavepoints?: (handle: TTransaction) => SavepointWatch | undefined
-  /** The transaction's identity, if one handle represents several transactions over time. @defaultValue the handle */
-  readonly identityOf?: (handle: TTransaction) => object
+  /**
+   * Set if the library rejects every statement after the end of a transaction: the usual reason why one runs outside the
+   * open transaction, for the error message.
+   */
+  readonly escapeCause?: string
   /**
    * Runs work with a transaction of the library on a client of `pg` that is lent to it. Absent: handlers open their own
    * and call `completeIn`.
@@ -43,6 +46,8 @@ export interface LibraryStorage<TTransaction> extends AsyncDisposable {
   readonly outbox: MessageStore<TTransaction>
   /** Deduplication for consumers without an inbox. */
   readonly dedup: DedupStore<TTransaction>
+  /** The buses that use the underlying storage. */
+  readonly instances: PostgresStorage['instances']
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -54,26 +59,21 @@ export function storageFor<TTransaction extends object>(
   storage: PostgresStorage,
   library: TransactionLibrary<TTransaction>,
 ): LibraryStorage<TTransaction> {
-  const clients = new WeakMap<object, PostgresTransaction>()
+  const lentHandles = new WeakSet()
   const clientOf = (handle: TTransaction): PostgresTransaction => {
     if (!isOpen(library, handle)) {
       throw new InvalidOperationError(
         `expected an open transaction: ${library.expected}; found ${foundIn(handle)}. Nothing was written`,
       )
     }
-    const identity = library.identityOf?.(handle) ?? handle
-    const known = clients.get(identity)
-    if (known !== undefined) return known
+    // Never cache by handle: a proxy, as in nestjs-cls, stands for another transaction in each request.
     const behind = library.clientOf(handle)
-    const client =
-      typeof behind === 'function'
-        ? new LibraryClient(behind, {
-            isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
-            watchSavepoints: () => library.watchSavepoints?.(handle),
-          })
-        : behind
-    clients.set(identity, client)
-    return client
+    if (typeof behind !== 'function') return behind
+    return new LibraryClient(behind, {
+      isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
+      watchSavepoints: () => library.watchSavepoints?.(handle),
+      escapeCause: library.escapeCause,
+    })
   }
   const lent =
     (work: (handle: TTransaction) => Promise<void>) =>
@@ -85,7 +85,10 @@ export function storageFor<TTransaction extends object>(
       }
       const { pool, isRolledBack } = lentPool(client)
       let working: Promise<void> | undefined
-      await library.lend(pool, (handle) => (working = work(handle)))
+      await library.lend(pool, (handle) => {
+        lentHandles.add(handle)
+        return (working = work(handle))
+      })
       // Knex resolves as soon as the work commits or rolls back its `trx`, whatever the work does afterwards.
       await working
       if (isRolledBack()) throw new TransactionEndedByHandlerError()
@@ -100,6 +103,7 @@ export function storageFor<TTransaction extends object>(
       store
     return {
       ...own,
+      ownsTransaction: (transaction) => lentHandles.has(transaction),
       append: async (messages, options) => store.append(messages, optionsOf(options)),
       appendWhenReady: async (messages, options) => {
         const translated = optionsOf(options)
@@ -115,6 +119,7 @@ export function storageFor<TTransaction extends object>(
   const { dedup } = storage
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
+    instances: storage.instances,
     [Symbol.asyncDispose]: () => storage.close(),
     inbox: storeOf(storage.inbox),
     outbox: storeOf(storage.outbox),

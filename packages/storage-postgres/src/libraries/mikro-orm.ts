@@ -25,8 +25,6 @@ export function mikroOrmStorage<TTransaction extends MikroOrmTransaction = Mikro
     },
     // A context has an `index` once a savepoint was created in it; a savepoint's own context always has one.
     isCommittedWhole: (handle) => !('index' in (handle.getTransactionContext() as object)),
-    // An injected `em` resolves to the transaction of its current caller.
-    identityOf: (handle) => handle.getTransactionContext() as object,
     clientOf(handle) {
       const context = handle.getTransactionContext()
       return isKnex(context) ? runInKnex(context) : runInKysely(context as KyselyTransaction)

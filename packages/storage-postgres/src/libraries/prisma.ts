@@ -21,7 +21,9 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
-    isOpen: (handle) => typeof handle.$queryRawUnsafe === 'function' && !('$connect' in handle),
+    isOpen: (handle) => typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function',
+    escapeCause:
+      'a client extension whose $allOperations calls $transaction does this; use a client without it, and set the tenant inside the transaction',
     isCommittedWhole: (handle) => scopesOf(handle).open.length <= 1,
     watchSavepoints: watchPrisma,
     clientOf: (handle) => (text, values) =>
