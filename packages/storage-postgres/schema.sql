@@ -100,6 +100,13 @@ CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHE
 
 CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
 
+CREATE TABLE litebus.instance (
+  id uuid NOT NULL,
+  profile json NOT NULL,
+  expires_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (id)
+);
+
 CREATE TABLE litebus.migration (
   version integer NOT NULL,
   name text NOT NULL,

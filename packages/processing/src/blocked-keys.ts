@@ -1,5 +1,6 @@
 import type { Clock, Logger, MessageStore } from '@litebus/core'
-import { within, type Timer } from '@litebus/core/adapter'
+import type { Timer } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 
 /** Logs how many ordering keys are blocked by dead letters, which could otherwise go unnoticed. */
 export interface BlockedKeysLog {
@@ -37,7 +38,10 @@ export function createBlockedKeysLog(options: BlockedKeysOptions): BlockedKeysLo
     next = undefined
     lastLookMs = clock.monotonic()
     try {
-      const counts = await within(clock, answerMs, store.queueStatistics?.() ?? store.statusCounts())
+      const counts = await withTimeout(store.queueStatistics?.() ?? store.statusCounts(), {
+        clock,
+        limitMs: answerMs,
+      })
       if (isClosed || counts === undefined || counts.keysBlocked === 0) return
       logger.warn('ordering keys are blocked by dead letters: requeue or purge the dead letters', {
         processor: name,

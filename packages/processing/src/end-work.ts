@@ -1,10 +1,10 @@
 import type { Clock } from '@litebus/core'
-import { withinOr } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { Settler } from './settler.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** The result of a stop. */
 export interface ProcessorStopReport {
@@ -39,7 +39,7 @@ export interface EndWorkOptions {
   /** Enforces the execution budget. */
   readonly watch: ExecutionWatch
   /** Logs the messages that the stop leaves unsettled. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Time source. */
   readonly clock: Clock
 }
@@ -52,12 +52,12 @@ const giveBackMs = 3000
 
 /** Waits for held work, aborts it after the grace period, and finally abandons it. Nothing is held afterwards. */
 export async function endWork(
-  { held, unpersisted, finished, settler, heartbeat, watch, trouble, clock }: EndWorkOptions,
+  { held, unpersisted, finished, settler, heartbeat, watch, errorLog, clock }: EndWorkOptions,
   { graceMs, abortWaitMs }: StopPatience,
 ): Promise<ProcessorStopReport> {
   const startedAt = clock.monotonic()
   const done = finished.then(() => true)
-  const wait = (limitMs: number): Promise<boolean> => withinOr(done, { clock, limitMs, otherwise: false })
+  const wait = (limitMs: number): Promise<boolean> => withTimeoutOr(done, { clock, limitMs }, false)
   const patienceMs = Math.min(graceMs, giveBackMs)
   let graceful = await wait(patienceMs)
   if (!graceful) {
@@ -85,7 +85,7 @@ export async function endWork(
     held.remove(work)
     const cause = isRunning ? 'unfinished' : 'persistFailed'
     work.pass.done(cause)
-    trouble.unsettled(work.envelope.message, cause)
+    errorLog.unsettled(work.envelope.message, cause)
     work.giveUp()
   }
   const unresolved = [...unpersisted, ...left]

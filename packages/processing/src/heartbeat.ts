@@ -2,7 +2,7 @@ import type { Clock, MessageStore } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** Renews held leases and detects lost ones. */
 export interface Heartbeat {
@@ -32,7 +32,7 @@ export interface HeartbeatOptions {
   /** Time source. */
   readonly clock: Clock
   /** Logs store failures. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Called once for each row whose lease is lost, or has expired locally. */
   readonly onLost: (work: HeldWork) => void
 }
@@ -42,7 +42,7 @@ const renewals = new WeakMap<object, Set<() => Promise<void>>>()
 
 /** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
-  const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, trouble, onLost } = options
+  const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, onLost } = options
   let timer: Timer | undefined
   let dueAt = 0
   let renewing = false
@@ -64,7 +64,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const renew = async (): Promise<void> => {
     const works = held.all().filter((work) => !work.lostInStore)
     if (works.length === 0) {
-      forgetPastTrouble()
+      forgetPastFailure()
       return
     }
     renewing = true
@@ -72,7 +72,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     try {
       const leases = works.map((work) => ({ ...work.envelope.lease }))
       const results = await store.renew(leases, leaseMs)
-      trouble.recovered('renewal')
+      errorLog.recovered('renewal')
       works.forEach((work, index) => {
         if (results[index] === 'renewed') {
           work.deadline = deadline
@@ -87,16 +87,16 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
         }
       })
     } catch (error) {
-      trouble.failed('renewal', error)
+      errorLog.failed('renewal', error)
       throw error
     } finally {
       renewing = false
-      forgetPastTrouble()
+      forgetPastFailure()
     }
   }
   /** Clears the renewal failure when no leases are held, since no successful renewal will follow to clear it. */
-  const forgetPastTrouble = (): void => {
-    if (held.size === 0) trouble.forget('renewal')
+  const forgetPastFailure = (): void => {
+    if (held.size === 0) errorLog.forget('renewal')
   }
   /** Marks a lease as lost, unless it is being settled: the settle itself may have removed the row. */
   const lose = (work: HeldWork): void => {

@@ -13,7 +13,7 @@ import type { Heartbeat } from './heartbeat.ts'
 import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** A started pass and its batch. */
 export interface LeasedPass {
@@ -42,7 +42,7 @@ export interface LeasePassOptions<TTransaction> {
   /** Supplies the per-key limit and records the size of each batch. */
   readonly demand: Demand
   /** Logs a batch whose leases expired before it arrived. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Called for dead-lettered messages. */
   readonly onDeadLetters: (parked: DeadLetters) => void
 }
@@ -67,7 +67,7 @@ export async function leasePass<TTransaction>(
     heartbeat,
     watch,
     demand,
-    trouble,
+    errorLog,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
   { limit, maxBytes }: BatchLimits,
@@ -104,7 +104,7 @@ export async function leasePass<TTransaction>(
     // be late too.
     demand.failed()
     const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases expired on arrival`
-    trouble.report('starting a batch', new StoreUnavailableError(fault))
+    errorLog.report('starting a batch', new StoreUnavailableError(fault))
   }
   // With `park`, the cause may also be an earlier dead letter of the same key.
   const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired

@@ -1,7 +1,7 @@
 import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebus/core/adapter'
 import type { LeasedPass } from './lease-pass.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
@@ -14,7 +14,7 @@ export interface ProcessorLoopOptions {
   /** Interrupts the loop's waits. */
   readonly wakeUp: WakeUp
   /** Logs store failures. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Signals when to poll. */
   readonly store: WorkSignal
   /** Time source. */
@@ -40,13 +40,13 @@ export interface ProcessorLoopOptions {
  * `lease` (processor.ts) queues each batch, runner.ts dispatches the messages, and settler.ts stores their outcomes.
  */
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
-  const { lease, hasRoom, isIdle, drains, wakeUp, trouble, store, clock, pollMs, stopping } = options
+  const { lease, hasRoom, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
   let faults = 0
   /** Consecutive polls that returned no message although the store reported `more`. */
   let emptyPolls = 0
   while (!stopping.aborted) {
     if (options.isPaused() || !hasRoom()) {
-      if (options.isPaused()) trouble.forget('lease')
+      if (options.isPaused()) errorLog.forget('lease')
       await wakeUp.wait(stopping)
       continue
     }
@@ -55,7 +55,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       const startedAt = clock.monotonic()
       const { batch } = await lease()
       const tookMs = clock.monotonic() - startedAt
-      trouble.recovered('lease')
+      errorLog.recovered('lease')
       faults = 0
       emptyPolls = batch.more && batch.envelopes.length === 0 ? emptyPolls + 1 : 0
       if (batch.more && emptyPolls < maxImmediatePolls) continue
@@ -73,7 +73,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
     } catch (error) {
       faults += 1
       options.onError()
-      trouble.failed('lease', error)
+      errorLog.failed('lease', error)
       const delayMs = backoffDelayMs(faults, faultBackoff(pollMs), options.random)
       await wakeUp.during(stopping, (ended) => sleep(clock, delayMs, ended))
     }

@@ -1,5 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { createGivenUpLog, isolateErrorListener, withinOr } from '@litebus/core/adapter'
+import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { nextBatchBytes } from './byte-limits.ts'
 import { createDemand } from './demand.ts'
@@ -23,7 +24,7 @@ import { retain } from './retention.ts'
 import { createRunQueue } from './run-queue.ts'
 import { afterSuccess, createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
-import { createTroubleLog } from './trouble-log.ts'
+import { createErrorLog } from './error-log.ts'
 
 /** Leases messages, dispatches them and persists their outcomes. */
 export interface Processor extends AsyncDisposable {
@@ -74,7 +75,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   store.recordedBy?.(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
   const stopping = new AbortController()
-  const trouble = createTroubleLog(options)
+  const errorLog = createErrorLog(options)
   const givenUp = createGivenUpLog({
     ...options,
     scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
@@ -102,13 +103,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const settler = createSettler({
     store,
     clock,
-    trouble,
+    errorLog,
     ...(options.honorShutdownTokenOnPersist ? { signal: stopping.signal } : {}),
   })
   const terms: WorkTerms = {
     ...options,
     stopping: stopping.signal,
-    completing: (work) => afterSuccess(work, { ...options, trouble }),
+    completing: (work) => afterSuccess(work, { ...options, errorLog }),
   }
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
@@ -123,7 +124,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     ...options,
     classifier: options.classifier,
     onError: isolateErrorListener(options.onError, options.logger),
-    trouble,
+    errorLog,
     queue,
     held,
     leaseCalls,
@@ -131,7 +132,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     metrics,
     onDeadLetters,
     onKeptAlive: (messageId, { category, code }) => {
-      trouble.keptAlive(code)
+      errorLog.keptAlive(code)
       // Log it: a released message looks new to the oldest-age gauge, which would therefore not reveal it.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
@@ -146,7 +147,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (awaitsRoom && hasRoom()) wakeUp.wake()
     },
   })
-  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, trouble, onLost: runner.leaseLost })
+  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog, onLost: runner.leaseLost })
   const watch = createExecutionWatch({
     ...options,
     held,
@@ -164,7 +165,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
 
   const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
     try {
-      const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, trouble, onDeadLetters }
+      const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, errorLog, onDeadLetters }
       const leased = await leaseCalls.run(() => leasePass(parts, limits))
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
@@ -212,7 +213,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     runner.releaseQueued()
     const finished = Promise.all([loop, idle.wait(isIdle)])
     const report = await endWork(
-      { held, unpersisted, finished, settler, heartbeat, watch, trouble, clock },
+      { held, unpersisted, finished, settler, heartbeat, watch, errorLog, clock },
       patience,
     )
     hasEnded = true
@@ -228,7 +229,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     try {
       options.dispatcher.close?.()
     } catch (error) {
-      trouble.report('closing the dispatcher', error)
+      errorLog.report('closing the dispatcher', error)
     }
   }
   return {
@@ -238,7 +239,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
     async probe() {
       refuseAfterStop()
-      const failing = trouble.current
+      const failing = errorLog.current
       if (failing.length === 0) return Promise.resolve()
       throw new StoreUnavailableError(
         `expected processor ${options.name} to be healthy, found failing store operations: ${failing.join(', ')}`,
@@ -250,7 +251,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       options.dispatcher.onStart?.(stopping.signal)
       if (state === 'idle') state = 'running'
       gauges.start()
-      void retain(options, { trouble, signal: stopping.signal })
+      void retain(options, { errorLog, signal: stopping.signal })
       loop = runLoop({
         lease: () =>
           lease({
@@ -263,7 +264,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         },
         isIdle,
         wakeUp,
-        trouble,
+        errorLog,
         store,
         clock,
         pollMs: options.pollMs,
@@ -318,7 +319,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         throw new InvalidOperationError(`processor ${options.name} is not started: start it before draining`)
       const drained = drains.ask()
       enter('draining')
-      return withinOr(drained, { clock, limitMs: timeoutMs, otherwise: false })
+      return withTimeoutOr(drained, { clock, limitMs: timeoutMs }, false)
     },
     stop({ graceMs = options.graceMs, abortWaitMs = options.abortWaitMs } = {}) {
       if (stopped !== undefined) return stopped

@@ -1,5 +1,6 @@
 import { noTelemetry, type Clock, type MessageStore, type StatusCounts, type Telemetry } from '@litebus/core'
-import { axisInstruments, statusOf, within, type MessageState } from '@litebus/core/adapter'
+import { axisInstruments, statusOf, type MessageState } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 
 /** Options for the queue gauges of a store. */
 export interface QueueGaugesOptions {
@@ -45,7 +46,7 @@ export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOption
     askedMs = clock.monotonic()
     try {
       const answer = store.queueStatistics?.() ?? store.statusCounts()
-      const counts = await within(clock, answerMs, answer)
+      const counts = await withTimeout(answer, { clock, limitMs: answerMs })
       if (counts !== undefined) known = { counts, atMs: clock.monotonic() }
       isFailing = false
     } catch {

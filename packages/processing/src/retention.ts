@@ -1,11 +1,11 @@
 import { runRetentionLoop } from '@litebus/core/adapter'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** Deletes old succeeded messages while the processor runs, or warns that retention is not configured. */
 export function retain<TTransaction>(
   options: ResolvedProcessorOptions<TTransaction>,
-  { trouble, signal }: { readonly trouble: TroubleLog; readonly signal: AbortSignal },
+  { errorLog, signal }: { readonly errorLog: ErrorLog; readonly signal: AbortSignal },
 ): Promise<void> {
   const { store, retention, name, logger } = options
   return runRetentionLoop({
@@ -23,7 +23,7 @@ export function retain<TTransaction>(
       return Math.max(payloads, identities)
     },
     onError(error) {
-      trouble.report('retention', error)
+      errorLog.report('retention', error)
     },
   })
 }

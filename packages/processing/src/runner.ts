@@ -18,7 +18,7 @@ import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
 import { settlementOf, type SettlementPolicy } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
-import type { TroubleLog } from './trouble-log.ts'
+import type { ErrorLog } from './error-log.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
 export interface Runner {
@@ -88,7 +88,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (work.stage === 'done') return
     if (result === 'persistFailed') options.onPersistFailed(work)
     if (result === 'persistFailed' || result === 'leaseLost')
-      options.trouble.unsettled(work.envelope.message, result)
+      options.errorLog.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
     if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
     work.stage = 'done'
@@ -152,7 +152,7 @@ export function createRunner(options: RunnerOptions): Runner {
     const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
     if (next === 'retry') {
       const { failure } = outcome
-      options.trouble.triedAgain({ messageId, contract: name, attempt, failure })
+      options.errorLog.triedAgain({ messageId, contract: name, attempt, failure })
     }
     options.onError(outcome.error, {
       messageId,
@@ -287,7 +287,7 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     giveUp(work) {
       work.giveUp()
-      options.trouble.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
+      options.errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)
       void inFreshContext(() => abandon(work, options))
     },
@@ -313,7 +313,7 @@ interface DispatchOptions {
   /** Classifies failures. */
   readonly classifier: FailureClassifier | undefined
   /** Where a failing hook is logged. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
 }
 
 /**
@@ -411,13 +411,13 @@ const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> = {
 /** Runs the `afterDispatch` hook and applies `onHookFailure` if it throws. */
 export async function afterSuccess(
   work: HeldWork,
-  { hooks, onHookFailure, trouble }: Pick<DispatchOptions, 'hooks' | 'onHookFailure' | 'trouble'>,
+  { hooks, onHookFailure, errorLog }: Pick<DispatchOptions, 'hooks' | 'onHookFailure' | 'errorLog'>,
 ): Promise<DispatchOutcome> {
   try {
     await hooks.afterDispatch?.(work.envelope)
     return { kind: 'succeeded' }
   } catch (error) {
-    trouble.report('afterDispatch hook', error)
+    errorLog.report('afterDispatch hook', error)
     if (onHookFailure === 'completeDespiteHookFailure') return { kind: 'succeeded' }
     return { kind: 'rejected', failure: { category: 'UNKNOWN', code: 'HOOK_FAILED' }, error }
   }
@@ -434,12 +434,12 @@ function wasInterrupted(work: HeldWork, outcome: DispatchOutcome): boolean {
 /** Runs the `abandon` hook. Never rejects. */
 async function abandon(
   work: HeldWork,
-  { hooks, trouble }: Pick<DispatchOptions, 'hooks' | 'trouble'>,
+  { hooks, errorLog }: Pick<DispatchOptions, 'hooks' | 'errorLog'>,
 ): Promise<void> {
   try {
     await hooks.abandon?.(work.envelope)
   } catch (error) {
-    trouble.report('abandon hook', error)
+    errorLog.report('abandon hook', error)
   }
 }
 

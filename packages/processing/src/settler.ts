@@ -8,7 +8,7 @@ import {
   type SettleResult,
 } from '@litebus/core/adapter'
 import type { HeldWork } from './held-work.ts'
-import type { TroubleLog, StoreOperation } from './trouble-log.ts'
+import type { ErrorLog, StoreOperation } from './error-log.ts'
 
 /**
  * The result of a settle. `failed`: the outcome was not persisted, because the store refused it or was unreachable
@@ -44,7 +44,7 @@ export interface SettlerOptions {
   /** Time source. */
   readonly clock: Clock
   /** Logs store failures. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
 }
@@ -62,10 +62,10 @@ interface Releasing {
 }
 
 /** Creates a settler. */
-export function createSettler({ store, clock, trouble, signal }: SettlerOptions): Settler {
+export function createSettler({ store, clock, errorLog, signal }: SettlerOptions): Settler {
   const ending = new AbortController()
   const releasing = new AbortController()
-  const common = { clock, trouble, ending: ending.signal }
+  const common = { clock, errorLog, ending: ending.signal }
   const settleOptions = signal === undefined ? {} : { signal }
   const settling = (operation: 'settle' | 'settle of failures'): GroupCommit<Settling> =>
     createGroupCommit<Settling, SettleResult>({
@@ -176,7 +176,7 @@ interface GroupCommitOptions<T, A> {
   /** Time source. */
   readonly clock: Clock
   /** Logs store failures. */
-  readonly trouble: TroubleLog
+  readonly errorLog: ErrorLog
   /** Aborts when failed writes should no longer be retried. */
   readonly ending: AbortSignal
 }
@@ -188,7 +188,7 @@ const longestRetryMs = 2000
 function createGroupCommit<T extends { readonly work: HeldWork }, A>(
   options: GroupCommitOptions<T, A>,
 ): GroupCommit<T> {
-  const { operation, commit, onAnswer, clock, trouble, ending } = options
+  const { operation, commit, onAnswer, clock, errorLog, ending } = options
   let waiting: T[] = []
   /** Entries whose write got no response, and may have been applied. */
   const unanswered = new Set<T>()
@@ -208,7 +208,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
       delayMs = Math.min(delayMs * 2, longestRetryMs)
       waiting = [...stillHeld(left), ...waiting]
     }
-    trouble.forget(operation)
+    errorLog.forget(operation)
     busy = false
   }
   /** Writes the entries; returns those to retry because the store was unavailable. */
@@ -218,14 +218,14 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
       answers = await commit(entries)
     } catch (error) {
       if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
-        trouble.failed(operation, error)
+        errorLog.failed(operation, error)
         if (!isStoreNotReached(error)) for (const entry of entries) unanswered.add(entry)
         return entries
       }
-      trouble.report(operation, error)
+      errorLog.report(operation, error)
       return commitOneByOne(entries)
     }
-    trouble.recovered(operation)
+    errorLog.recovered(operation)
     entries.forEach((entry, index) => {
       onAnswer(entry, answers[index] ?? 'failed', unanswered.delete(entry))
     })

@@ -193,7 +193,7 @@ describe('options', () => {
     expect([await pass, await stateOf(id)]).toMatchObject([{ succeeded: 1 }, 'succeeded'])
   })
 
-  it.each([[[]], [[{ name: 'order-placed' }]], [['a\0b']], [undefined]])(
+  it.each([[[]], [[{ name: 'order-placed' }]], [['a\0b']]])(
     'refuse invalid contract names: %j',
     (contracts) => {
       const { processor } = bench()

@@ -18,5 +18,5 @@ it.each<[string, Dispatcher['dispatch']]>([
   const stopped = subject.stop({ graceMs: 10, abortWaitMs: 10 })
   await clock.advance(100)
   await stopped
-  expect(lines).toEqual([{ processor: 'inbox', messageId, contract: 'order-placed', code }])
+  expect(lines).toEqual([{ processor: 'inbox', messageId, contract: 'order-placed', code, count: 1 }])
 })

@@ -1,16 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import pg from 'pg'
-import {
-  StoreUnavailableError,
-  systemClock,
-  type Clock,
-  type MessageStore,
-  type Telemetry,
-} from '@litebus/core'
+import { StoreUnavailableError, systemClock, type MessageStore, type Telemetry } from '@litebus/core'
 import {
   absenceOf,
   createGivenUpLog,
-  inTime,
   shareAbsence,
   SuspectGate,
   type Axis,
@@ -18,6 +11,7 @@ import {
   type InstanceRegistry,
   type RedriveAudit,
 } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './admin/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
@@ -208,14 +202,18 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
       ownerSession.close(),
       listener?.close(),
     ])
-    const isTidy = await within(tidying, { clock, limitMs: longestTidyingMs })
+    const isTidy = await withTimeoutOr(
+      tidying.then(() => true),
+      { clock, limitMs: longestTidyingMs },
+      false,
+    )
     if (ownPool === undefined) return
     // An unresponsive database keeps connections checked out, and they cannot be interrupted.
     if (!isTidy) {
-      await within(ownPool.end(), { clock, limitMs: longestTidyingMs })
+      await withTimeoutOr(ownPool.end(), { clock, limitMs: longestTidyingMs }, undefined)
       return
     }
-    await inTime(ownPool.end(), {
+    await withTimeout(ownPool.end(), {
       clock,
       limitMs: resolved.statementTimeoutMs,
       onLate: () =>
@@ -252,22 +250,6 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
 
 /** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
 const longestTidyingMs = 1000
-
-/** Whether the work finished in time; if not, it keeps running. */
-async function within(
-  work: Promise<unknown>,
-  { clock, limitMs }: { readonly clock: Clock; readonly limitMs: number },
-): Promise<boolean> {
-  let isLate = false
-  const onLate = (): Error => {
-    isLate = true
-    return new Error('late')
-  }
-  await inTime(work, { clock, limitMs, onLate }).catch((error: unknown) => {
-    if (!isLate) throw error
-  })
-  return !isLate
-}
 
 function openPools(resolved: ResolvedOptions): {
   readonly pool: PostgresPool

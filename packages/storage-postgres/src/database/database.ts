@@ -1,8 +1,8 @@
 import { InvalidOperationError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
-import { createPlaces } from './places.ts'
-import { createRareWarning } from './rare-warning.ts'
+import { createConnectionSemaphore } from './connection-semaphore.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import type { Row, Run } from './statement.ts'
 import { sqlStateOf } from './translate-error.ts'
@@ -59,8 +59,12 @@ export function createDatabase(source: ConnectionSource): Database {
   // Sets server-side timeouts too, so that no lock outlives an abandoned statement or a client that vanished between
   // statements. Takes one round trip, like BEGIN alone.
   const beginBounded = `${begin}; set local statement_timeout = ${String(limitMs)}; set local idle_in_transaction_session_timeout = ${idleMs}`
-  const warn = createRareWarning(source)
-  const places = createPlaces({ ...source, limitMs: source.connectTimeoutMs })
+  const throttle = createLogThrottle(source.clock, 60_000)
+  const warn = (text: string): void => {
+    const count = throttle(text)
+    if (count > 0) source.logger.warn(text, { count })
+  }
+  const semaphore = createConnectionSemaphore({ ...source, limitMs: source.connectTimeoutMs })
   const read: Database['read'] = (doing, text, values) =>
     withConnection(source, doing, async ({ run }) => (await run(text, values)).rows)
   const transaction: Database['transaction'] = (doing, work) =>
@@ -73,7 +77,7 @@ export function createDatabase(source: ConnectionSource): Database {
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
     transactionOf(doing, work, signal) {
-      if (places.takesAll) {
+      if (semaphore.takesAll) {
         warn(
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
@@ -95,11 +99,11 @@ export function createDatabase(source: ConnectionSource): Database {
         })
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
-      const inPlace = (): ReturnType<typeof work> => {
+      const inSlot = (): ReturnType<typeof work> => {
         signal?.throwIfAborted()
         return untilAborted(withConnection(source, doing, inConnection), signal)
       }
-      return untilAborted(places.within(doing, inPlace), signal)
+      return untilAborted(semaphore.within(doing, inSlot), signal)
     },
     expectOtherIsolation() {
       readCommitted = false

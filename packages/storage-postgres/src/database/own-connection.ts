@@ -1,5 +1,6 @@
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
-import { asStoreNotReached, inTime } from '@litebus/core/adapter'
+import { asStoreNotReached } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
 import { statement, type StatementResult } from './statement.ts'
@@ -49,7 +50,7 @@ async function checkOutIdle(
           new StoreUnavailableError(
             `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
           )
-        await inTime(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
+        await withTimeout(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
       }
     } catch (error) {
       fault = error
@@ -103,7 +104,11 @@ export async function withConnection<T>(
   }
   const run: OwnConnection['run'] = async (text, values) => {
     try {
-      return await inTime(statement(client, text, values), { clock, limitMs: statementTimeoutMs, onLate })
+      return await withTimeout(statement(client, text, values), {
+        clock,
+        limitMs: statementTimeoutMs,
+        onLate,
+      })
     } catch (error) {
       // Any error that is not a server response means a broken connection, and so do some SQLSTATEs.
       const state = sqlStateOf(error)

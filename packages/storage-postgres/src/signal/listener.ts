@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Clock, Logger } from '@litebus/core'
-import { errorFields, inTime, untilAborted, type Timer } from '@litebus/core/adapter'
+import { errorFields, untilAborted, type Timer } from '@litebus/core/adapter'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { quote } from '../schema/names.ts'
 
 /** The connection of a listener: a `Client` of `pg`. */
@@ -100,7 +101,7 @@ export class Listener {
     this.#timer?.cancel()
     const ended = this.#end()
     // A client that never connected may never report that it has ended.
-    if (wasListening) await this.#inTime(ended).catch(() => undefined)
+    if (wasListening) await withTimeoutOr(ended, { clock: this.#options.clock, limitMs: answerMs }, undefined)
   }
 
   async #connect(): Promise<void> {
@@ -249,12 +250,7 @@ export class Listener {
 
   /** Rejects on timeout, or when the connection is abandoned. */
   #answered({ ended }: Connection, work: Promise<unknown>): Promise<unknown> {
-    return this.#inTime(untilAborted(work, ended.signal))
-  }
-
-  /** Applies a timeout, since a stalled connection never responds. */
-  #inTime(work: Promise<unknown>): Promise<unknown> {
-    const onLate = (): Error => new Error('no answer')
-    return inTime(work, { clock: this.#options.clock, limitMs: answerMs, onLate })
+    const onLate = (): Error => new DOMException('', 'TimeoutError')
+    return withTimeout(work, { clock: this.#options.clock, limitMs: answerMs, signal: ended.signal, onLate })
   }
 }

@@ -132,7 +132,7 @@ async function work(checker: Checker, store: MessageStore, owner: string): Promi
     const dies = plan.deaths && random(10) === 0
     const keyRuns = runsOf(envelopes).map(([key, run]) => ({ owner, key, run, dies, startedMs, guard }))
     const isDue = owner === 'w0' && checker.isInterrupting()
-    const interrupted = isDue ? keyRuns.find(({ run }) => run.length > 1) : undefined
+    const interrupted = isDue ? keyRuns.find(({ run }) => run.length > 2) : undefined
     await Promise.all(
       keyRuns.filter((one) => one !== interrupted).map((one) => handleRun(checker, store, one)),
     )

@@ -2,7 +2,7 @@ import { StoreUnavailableError, type Clock } from '@litebus/core'
 import type { PostgresPool } from './postgres-client.ts'
 
 /** A semaphore for work that would otherwise take every connection of the pool. */
-export interface Places {
+export interface ConnectionSemaphore {
   /** Whether such work leaves no connection to the rest. */
   readonly takesAll: boolean
   /**
@@ -13,8 +13,8 @@ export interface Places {
   within<T>(doing: string, work: () => Promise<T>): Promise<T>
 }
 
-/** Options of {@link createPlaces}. */
-export interface PlacesOptions {
+/** Options of {@link createConnectionSemaphore}. */
+export interface ConnectionSemaphoreOptions {
   /** The pool, whose size determines the number of slots. */
   readonly pool: PostgresPool
   /** The clock. */
@@ -27,8 +27,12 @@ export interface PlacesOptions {
 const leftFree = 1
 
 /** Creates the semaphore with all slots free. */
-export function createPlaces({ pool, clock, limitMs }: PlacesOptions): Places {
-  let free = placesOf(pool)
+export function createConnectionSemaphore({
+  pool,
+  clock,
+  limitMs,
+}: ConnectionSemaphoreOptions): ConnectionSemaphore {
+  let free = slotsOf(pool)
   const takesAll = free === 1 && sizeOf(pool) === 1
   const waiting = new Set<() => void>()
   const take = (doing: string): Promise<void> =>
@@ -74,7 +78,7 @@ export function createPlaces({ pool, clock, limitMs }: PlacesOptions): Places {
 /**
  * No limit if the pool does not report its size. `pg` also accepts a numeric string, as from an environment variable.
  */
-function placesOf(pool: PostgresPool): number {
+function slotsOf(pool: PostgresPool): number {
   const size = sizeOf(pool)
   return size > 0 ? Math.max(1, size - leftFree) : Infinity
 }

@@ -1,5 +1,6 @@
 import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
 import { absenceOf, errorFields } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
 export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release'
@@ -8,7 +9,7 @@ export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failure
  * Logs recurring errors, each kind at most every 10 s, and tracks failing store operations for the health check. Errors
  * in application code do not affect health.
  */
-export interface TroubleLog {
+export interface ErrorLog {
   /** Marks an operation as failing. Logs the kind of error, never its text. */
   failed(operation: StoreOperation, error: unknown): void
   /** Marks an operation as healthy again. */
@@ -44,8 +45,8 @@ const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
   unfinished: 'UNFINISHED_AT_STOP',
 }
 
-/** Options of {@link createTroubleLog}. */
-interface TroubleLogOptions {
+/** Options of {@link createErrorLog}. */
+interface ErrorLogOptions {
   readonly logger: Logger
   readonly clock: Clock
   /** Name of the processor. */
@@ -53,28 +54,17 @@ interface TroubleLogOptions {
   readonly store: object
 }
 
-const repeatMs = 10_000
-/** Limit on tracked kinds of error, since handlers can supply any number of codes. */
-const maxKinds = 1000
-
 /** Creates the log, with no operation marked as failing. */
-export function createTroubleLog({ logger, clock, name: processor, store }: TroubleLogOptions): TroubleLog {
+export function createErrorLog({ logger, clock, name: processor, store }: ErrorLogOptions): ErrorLog {
   const absence = absenceOf(store, { logger, clock })
-  const loggedAt = new Map<string, number>()
+  const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()
 
-  const isDue = (what: string): boolean => {
-    const now = clock.monotonic()
-    const last = loggedAt.get(what)
-    if (last !== undefined && now - last < repeatMs) return false
-    if (loggedAt.size >= maxKinds) loggedAt.clear()
-    loggedAt.set(what, now)
-    return true
-  }
   const log = (what: string, error: unknown): boolean => {
-    if (!isDue(what) || !absence.isNews(error)) return false
-    logger.error(`${what} failed`, { processor, ...errorFields(error) })
+    const count = throttle(what)
+    if (count === 0 || !absence.isNews(error)) return false
+    logger.error(`${what} failed`, { processor, ...errorFields(error), count })
     return true
   }
   return {
@@ -96,16 +86,25 @@ export function createTroubleLog({ logger, clock, name: processor, store }: Trou
     keptAlive(code) {
       const text =
         'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down'
-      if (isDue(text)) logger.error(text, { processor, code })
+      const count = throttle(text)
+      if (count > 0) logger.error(text, { processor, code, count })
     },
     triedAgain({ failure, ...message }) {
-      if (isDue(`${message.contract} ${failure.code}`))
-        logger.warn('a message failed and will be retried', { processor, ...message, ...failure })
+      const count = throttle(`${message.contract} ${failure.code}`)
+      if (count > 0)
+        logger.warn('a message failed and will be retried', { processor, ...message, ...failure, count })
     },
     unsettled({ id: messageId, contractName: contract }, cause) {
       const code = unsettledCodes[cause]
-      if (isDue(code))
-        logger.warn('a message was not settled and may run again', { processor, messageId, contract, code })
+      const count = throttle(code)
+      if (count > 0)
+        logger.warn('a message was not settled and may run again', {
+          processor,
+          messageId,
+          contract,
+          code,
+          count,
+        })
     },
     report(what, error) {
       log(what, error)
