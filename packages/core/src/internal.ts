@@ -8,8 +8,15 @@ export { inFreshContext } from './handlers/fresh-context.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
+export {
+  createPublishCall,
+  PendingPublish,
+  type PublishCall,
+  type PublishCallOptions,
+} from './publishing/publish-call.ts'
+export { collectOutcomes } from './publishing/publish-in-key-order.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'
 export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'
 export { reasonOfResult } from './handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
-export { isTombstone } from './foreign/tombstone.ts'
+export { readForeign, type Recognized } from './foreign/foreign-message.ts'
