@@ -285,3 +285,9 @@ export { recordedPublisher, type RecordedPublisherOptions } from './publishing/r
 export { unpatched } from './telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './telemetry/unrecorded.ts'
 export { type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
+export {
+  type ServiceDescription,
+  type ServiceRoute,
+  type ServiceTopology,
+  type TopologyResource,
+} from './ports/service-topology.ts'

@@ -18,6 +18,8 @@ const shape: OptionShape<Contract> = {
       `expected a positive integer as version of contract ${describe(name)}, found ${describe(version)}`,
     )
   }),
+  stream: 'text?',
+  receiver: 'text?',
   schema: optional.checked(
     optional.any(undefined),
     (checks, _option, schema: unknown, { name }: Contract) => {

@@ -21,6 +21,10 @@ export interface MessageContract<T> {
   readonly name: string
   /** Positive integer. */
   readonly version: number
+  /** For an event: the stream on which it is published. Events of one stream and ordering key keep their order. */
+  readonly stream?: string
+  /** For a command: the service that handles it. */
+  readonly receiver?: string
   /** Standard Schema of the message: checked before a write and before a handler. */
   readonly schema?: StandardSchemaV1<unknown, T>
   /** Upcasters, keyed by the version that they convert from. */

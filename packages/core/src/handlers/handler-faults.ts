@@ -5,6 +5,7 @@ import type { MessageHandler } from './message-handler.ts'
 const shape: OptionShape<MessageHandler<unknown>> = {
   contract: 'object',
   name: 'text?',
+  group: 'text?',
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),

@@ -15,6 +15,12 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue the contract name
    */
   readonly name?: string
+  /**
+   * Handler group. Each group gets its own copy of a message, with its own retries, dead letter and key order. A group
+   * has at most one handler per contract and version.
+   * @defaultValue 'default'
+   */
+  readonly group?: string
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
   /** Handles the message. Returns nothing, `retry(...)` or `reject(...)`; a throw is a failure. */

@@ -59,6 +59,8 @@ export interface NewMessage extends MessageMetadata {
   readonly contractVersion: number
   /** Payload bytes; stored and returned unchanged. */
   readonly body: Uint8Array
+  /** Handler group: only processors of this group lease the message, and key order holds per group. @defaultValue the default group */
+  readonly group?: string
   /** Idempotency of this write; absent: only the id deduplicates. */
   readonly idempotency?: Idempotency
   /** When the message becomes due. @defaultValue at once */
@@ -79,6 +81,8 @@ export interface StoredMessage extends MessageMetadata {
   readonly text?: string
   /** Time of the write, by the store's clock. */
   readonly createdAt: Date
+  /** Handler group; absent for the default group. */
+  readonly group?: string
   /** Idempotency key of the write. */
   readonly idempotencyKey?: string
 }

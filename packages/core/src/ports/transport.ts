@@ -1,3 +1,4 @@
+import type { ServiceDescription, ServiceTopology } from './service-topology.ts'
 import type { Failure } from '../policies/failure.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutboundMessage } from './transport-message.ts'
@@ -182,6 +183,12 @@ export interface Transport extends AsyncDisposable {
    * across restarts. @defaultValue the source is its only reader
    */
   readerOf?(source: string): string
+  /**
+   * Derives the topology of a service, without connecting. From then on the transport knows its sources and routes.
+   *
+   * @throws OptionsError for a name that the broker cannot carry.
+   */
+  topologyOf?(service: ServiceDescription): ServiceTopology
   /** Publishes with confirmation. */
   readonly publisher: TransportPublisher
   /** Consumes with settlement. */

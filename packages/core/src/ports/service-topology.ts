@@ -1,0 +1,52 @@
+/** What a service needs from a broker. */
+export interface ServiceDescription {
+  /** Name of the service. */
+  readonly service: string
+  /** Streams to which it publishes events. */
+  readonly publishes: readonly string[]
+  /** Streams to which it subscribes, with the contracts that it handles. */
+  readonly subscribes: readonly { readonly stream: string; readonly contracts: readonly string[] }[]
+  /** Other services to which it sends commands. */
+  readonly sendsTo: readonly string[]
+  /** Whether it receives commands. */
+  readonly receivesCommands: boolean
+}
+
+/** Where a message of a service is published. */
+export interface ServiceRoute {
+  /** Queue, topic or exchange, as the transport names it. */
+  readonly destination: string
+  /** Routing key within the destination, for brokers that have one. */
+  readonly routingKey?: string
+}
+
+/** One object on the broker, described for infrastructure code. */
+export interface TopologyResource {
+  /** Kind in the broker's terms, such as `exchange`, `queue`, `binding`, `topic` or `subscription`. */
+  readonly kind: string
+  /** Name on the broker. */
+  readonly name: string
+  /** Settings under the broker's own names, as JSON values. */
+  readonly settings: Readonly<Record<string, unknown>>
+}
+
+/** The streams, subscriptions and dead-letter queues of one service. Messages of one ordering key keep their order. */
+export interface ServiceTopology {
+  /** The sources that the service consumes. They may also deliver contracts that it has not subscribed to. */
+  readonly sources: readonly string[]
+  /** The objects that `apply` creates; listing them needs no connection. */
+  readonly resources: readonly TopologyResource[]
+  /** The route of an event, on any stream. A publish is confirmed even if no service subscribes. */
+  eventRoute(stream: string, contractName: string): ServiceRoute
+  /** The route of a command, to any service. If the receiver does not exist yet, the command waits. */
+  commandRoute(service: string): ServiceRoute
+  /**
+   * Creates what is missing, and never removes anything. Any number of instances may call it at once.
+   *
+   * @throws TopologyMismatchError for a missing permission or a conflicting object, with the remedy.
+   * @throws TransportUnavailableError if the broker cannot be reached.
+   */
+  apply(): Promise<void>
+  /** Like `apply`, but changes nothing: a missing object is a `TopologyMismatchError`. */
+  verify(): Promise<void>
+}
