@@ -4,7 +4,7 @@ import type { GateResult } from './gate.ts'
 export function describeResult({ name, seconds, passed, failed, output }: GateResult): string {
   const line = `${failed === 0 ? 'passed' : 'FAILED'}  ${name.padEnd(24)} ${seconds.toFixed(1).padStart(6)} s`
   const counts = passed + failed === 1 ? '' : `  ${String(passed)} passed, ${String(failed)} failed`
-  const notes = new Set(output.match(/^(?:\S+: )?NOT RUN.*$|^(?:FAIL|Failed:) .*$/gm))
+  const notes = new Set(output.match(/^(?:\S+: )?NOT RUN.*$|^FAIL \w+ .*$|^Failed: .*$/gm))
   return `${line}${counts}\n${[...notes].map((note) => `${note}\n`).join('')}`
 }
 

@@ -3,6 +3,8 @@ import { keeperVariable } from './keeper-client.ts'
 import { startKeeper } from './start-keeper.ts'
 
 export default async function keepServices() {
+  // Also under CI: a server that happens to be listening may have another version, or too few connections.
+  process.env.LITEBUS_TEST_LOCAL ??= '0'
   // A Jest run that a test starts uses the services of the outer run.
   if (process.env[keeperVariable] === undefined) globalThis.litebusKeeper = await startKeeper()
 }

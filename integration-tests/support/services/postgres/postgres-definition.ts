@@ -4,6 +4,9 @@ import { findPostgresBinaries } from './postgres-binaries.ts'
 import { postgresDatabases } from './postgres-databases.ts'
 import { probePostgres, startPostgresNode } from './start-postgres-node.ts'
 
+/** Five test files share the server, and together they can exceed the default of 100. */
+const maxConnections = '400'
+
 export const postgresDefinition: ServiceDefinition = {
   id: 'postgres',
   title: 'PostgreSQL',
@@ -16,7 +19,10 @@ export const postgresDefinition: ServiceDefinition = {
     const container = await startContainer({
       image: 'postgres:18.4-alpine',
       port: 5432,
-      environment: { POSTGRES_HOST_AUTH_METHOD: 'trust' },
+      environment: {
+        POSTGRES_HOST_AUTH_METHOD: 'trust',
+        POSTGRES_INITDB_ARGS: `--set max_connections=${maxConnections}`,
+      },
       readyLog: /ready to accept connections/,
       readyTimes: 2,
     })
@@ -27,7 +33,7 @@ export const postgresDefinition: ServiceDefinition = {
   },
   async startOwn() {
     if ((await findPostgresBinaries()) === undefined) return undefined
-    const node = await startPostgresNode()
+    const node = await startPostgresNode({ settings: { max_connections: maxConnections } })
     return postgresDatabases(node.url, async () => {
       await node[Symbol.asyncDispose]()
     })

@@ -56,8 +56,10 @@ describe('the runner of the gates', () => {
   })
 
   test('names each failed test file once in the closing report', async () => {
-    const results = await run(gate('jest', 'console.log("FAIL a\\nPASS b\\nFAIL a"); process.exit(1)'))
-    expect(results.map(describeResult).join('')).toMatch(/^FAILED {2}jest .* s\nFAIL a\n$/)
+    const results = await run(
+      gate('jest', 'console.log("FAIL unit a\\nPASS unit b\\nFAIL a"); process.exit(1)'),
+    )
+    expect(results.map(describeResult).join('')).toMatch(/^FAILED {2}jest .* s\nFAIL unit a\n$/)
   })
 
   test('shows only the NOT RUN lines of a gate that passed', async () => {
