@@ -147,6 +147,13 @@ CREATE INDEX redrive_id ON litebus.redrive USING btree (redrive_id, id);
 
 CREATE INDEX redrive_message ON litebus.redrive USING btree (place, message_id);
 
+CREATE TABLE litebus.service (
+  is_owner boolean NOT NULL DEFAULT true,
+  name text NOT NULL,
+  CHECK (is_owner),
+  PRIMARY KEY (is_owner)
+);
+
 CREATE UNLOGGED TABLE litebus.sleeper (
   id text NOT NULL,
   axis text NOT NULL,
@@ -155,6 +162,12 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   tenants text[] COLLATE "C",
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
+
+CREATE TABLE litebus.subscription (
+  contract_name text COLLATE "C" NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  PRIMARY KEY (contract_name, group_name)
+);
 
 CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text

@@ -291,3 +291,10 @@ export {
   type ServiceTopology,
   type TopologyResource,
 } from './ports/service-topology.ts'
+export { type GroupsOf } from './messages/group-copy.ts'
+export {
+  type GroupSubscription,
+  type ServiceClaim,
+  type ServiceProfile,
+  type SubscriptionStore,
+} from './ports/service-store.ts'

@@ -39,6 +39,8 @@ export {
   type ConflictingSlot,
 } from './errors/slot-errors.ts'
 export { type ErrorContext, type ErrorListener } from './handlers/error-listener.ts'
+export { type BusContext, type SendMessage, type SendReceipt } from './handlers/message-sender.ts'
+export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
 export { type HandlerContext } from './handlers/handler-context.ts'
 export { retry, reject, type HandlerResult } from './handlers/handler-result.ts'
 export { fromCloudEvents } from './foreign/cloud-events.ts'

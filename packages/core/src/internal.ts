@@ -20,3 +20,5 @@ export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ign
 export { reasonOfResult } from './handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
 export { readForeign, type Recognized } from './foreign/foreign-message.ts'
+export { copyForGroup, defaultGroup, type GroupsOf } from './messages/group-copy.ts'
+export { copyHandler, handlerFaults } from './handlers/handler-faults.ts'

@@ -110,7 +110,7 @@ export function createHandlerDispatcher<TTransaction>({
     return outcome
   }
   /** The outcome of a decoding failure, which may be transient if the schema calls a service. */
-  const undecodable = ({ message }: LeasedEnvelope, error: unknown): DispatchOutcome =>
+  const undecodable = ({ message }: LeasedEnvelope, error: unknown): ReturnType<UnknownContractPolicy> =>
     isContractUnknownHere(error)
       ? onUnknownContract(message, error)
       : { kind: 'failed', failure: classifyFailure(error, classifier), error }

@@ -9,6 +9,7 @@ import {
   readOptions,
   storeRule,
   withDefaults,
+  type GroupsOf,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { ignoredNames, ignoreRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
@@ -29,6 +30,11 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly store: MessageStore<TTransaction>
   /** Handlers, one per contract and version. */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
+  /**
+   * The `groupsOf` of the inbox writer. A message that was stored for the default group before its contract had other
+   * groups is forwarded to them.
+   */
+  readonly groupsOf?: GroupsOf
   /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
   /**
@@ -49,6 +55,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...processorTuningShape,
   ...ownRules,
   handlers: 'list',
+  groupsOf: 'function?',
 }
 
 /**
@@ -59,6 +66,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
 export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<TTransaction>): Processor {
   const {
     handlers,
+    groupsOf,
     ignore = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
@@ -85,6 +93,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   })
   const { classifier, store } = options
   const onUnknownContract = createUnknownContractPolicy({
+    store,
+    groupsOf,
     isIgnored: ignoredNames(
       ignore,
       handlers.map(({ contract }) => contract),

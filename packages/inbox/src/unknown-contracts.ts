@@ -1,11 +1,24 @@
 import type { Clock, StoredMessage, Telemetry } from '@litebus/core'
-import { deploymentDelayMs, transportInstruments, type GivenUpLog } from '@litebus/core/adapter'
+import {
+  deploymentDelayMs,
+  transportInstruments,
+  type GivenUpLog,
+  type GroupsOf,
+  type MessageAppender,
+  type NewMessage,
+} from '@litebus/core/adapter'
+import { copyForGroup, defaultGroup } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 
 /** Decides on a stored message whose contract or version has no handler in this process. */
-export type UnknownContractPolicy = (message: StoredMessage, error: unknown) => DispatchOutcome
+export type UnknownContractPolicy = (
+  message: StoredMessage,
+  error: unknown,
+) => DispatchOutcome | Promise<DispatchOutcome>
 
 interface UnknownContractOptions {
+  readonly store: MessageAppender<never>
+  readonly groupsOf: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
@@ -26,9 +39,12 @@ const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } a
 const remedy =
   'deploy a handler for this contract, or list it in ignore; later messages of its ordering key wait'
 
-/** Completes ignored messages, releases others for an instance that knows them, and dead-letters them in the end. */
+/**
+ * Forwards messages that belong to other groups, completes ignored ones, releases the rest for an instance that knows
+ * them, and dead-letters them in the end.
+ */
 export function createUnknownContractPolicy(options: UnknownContractOptions): UnknownContractPolicy {
-  const { isIgnored, waitMs, clock, givenUp, telemetry } = options
+  const { store, groupsOf, isIgnored, waitMs, clock, givenUp, telemetry } = options
   const firstMetAt = new Map<string, number>()
 
   const isRolloutOver = (contract: string): boolean => {
@@ -36,7 +52,13 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
     if (!firstMetAt.has(contract) && firstMetAt.size < maxContracts) firstMetAt.set(contract, now)
     return now - (firstMetAt.get(contract) ?? Number.NEGATIVE_INFINITY) >= Math.min(rolloutMs, waitMs)
   }
-  return ({ id: messageId, contractName, contractVersion, createdAt }, error) => {
+  return (message, error) => {
+    const { id: messageId, contractName, contractVersion, createdAt } = message
+    const groups = message.group === undefined ? (groupsOf?.(contractName) ?? []) : []
+    if (groups.length > 0 && !groups.includes(defaultGroup))
+      return store
+        .append(groups.map((group) => copyForGroup(asNew(message), group)))
+        .then(() => ({ kind: 'succeeded' }))
     if (isIgnored(contractName)) {
       telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': 'inbox' })
       return { kind: 'succeeded' }
@@ -48,4 +70,9 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields })
     return { kind: 'unavailable', delayMs: deploymentDelayMs(createdAt, now) }
   }
+}
+
+function asNew(message: StoredMessage): NewMessage {
+  const { idempotencyKey: key, body } = message
+  return { ...message, body, ...(key === undefined ? {} : { idempotency: { key } }) }
 }

@@ -4,3 +4,4 @@ export {
   type IngressBatchOptions,
   type IngressOptions,
 } from './ingress-options.ts'
+export { combineUnreadableHandlers } from './unreadable.ts'

@@ -70,6 +70,13 @@ export interface IngressOptions {
    * @defaultValue false
    */
   readonly trustApplicationHeaders?: boolean
+  /** Whether to trust only the tenant that the publisher set. @defaultValue `trustApplicationHeaders` */
+  readonly trustTenant?: boolean
+  /**
+   * Called before each delivery is read, to refresh the data behind `ignore` or the inbox's `groupsOf`. The delivery
+   * waits for a returned promise.
+   */
+  readonly refresh?: () => Promise<void> | undefined
   /**
    * Determines the contract and identity of messages without LiteBus headers. Use a mapper from `@litebus/core`, such
    * as `fromCloudEvents()`, or your own function.
@@ -196,6 +203,8 @@ const shape: OptionShape<IngressOptions> = {
   ),
   requireStableIdentity: optional.any(true),
   trustApplicationHeaders: optional.any(false),
+  trustTenant: optional.kind('boolean?', false),
+  refresh: 'function?',
   contractOf: 'function?',
   authorizeDelivery: 'function?',
   maxInFlightMessages: optional.integer(32, { min: 1, max: 65_535 }),
@@ -222,6 +231,7 @@ const shape: OptionShape<IngressOptions> = {
 type Optional =
   | 'contractOf'
   | 'probe'
+  | 'refresh'
   | 'authorizeDelivery'
   | 'onDiscard'
   | 'batch'
@@ -249,6 +259,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   })
   const resolved: ResolvedIngressOptions = {
     ...options,
+    trustTenant: options.trustTenant || options.trustApplicationHeaders,
     batch: withDefaults<Partial<IngressBatchOptions>>(options.batch ?? {}, batchShape),
     backlog: options.backlog === undefined ? undefined : withDefaults(options.backlog, backlogShape),
   }

@@ -52,11 +52,11 @@ export function createDeliveryMapping(
   contracts: ContractRegistry,
   options: ResolvedIngressOptions & { readonly lines: BoundedLines },
 ): MapDelivery {
-  const { trustApplicationHeaders, clock } = options
+  const { trustApplicationHeaders, trustTenant, refresh, clock } = options
   const names = nameRows(options.source)
   const tellOmitted = tellOmittedHeaders(options)
   const isIgnoredName = ignoredNames(options.ignore, options.contracts)
-  let warnsOfTenant = !trustApplicationHeaders
+  let warnsOfTenant = !trustTenant
 
   const isIgnored = ({ headers }: InboundMessage): boolean => {
     const name = readLenientText(headers, wireHeaders.contractName)
@@ -70,11 +70,11 @@ export function createDeliveryMapping(
     if (!warnsOfTenant || headers[wireHeaders.tenantId] === undefined) return
     warnsOfTenant = false
     options.logger.warn(
-      'the tenant of a message is dropped: if you trust the publishers of this source, set trustApplicationHeaders in the ingress options',
+      'the tenant of a message is dropped: if you trust the publishers of this source, set trustTenant or trustApplicationHeaders in the ingress options',
       { source: options.source },
     )
   }
-  return (delivery, isAuthorized = false) => {
+  const map: MapDelivery = (delivery, isAuthorized = false) => {
     if (isIgnored(delivery.message)) return 'ignored'
     admit(delivery.message, options.maxMessageBytes)
     const { message, foreign, isIgnored: needsNoHandling } = recognized(delivery.message, options)
@@ -87,7 +87,11 @@ export function createDeliveryMapping(
         ? sourceIdOf(delivery, namedId, options)
         : sourceIdOf(delivery, undefined, { identity: options.identity, requireStableIdentity: false })
     const read = (): WriteItem | Promise<WriteItem> => {
-      const metadata = readHeaders(message, { trustApplicationHeaders, nowMs: clock.now() })
+      const metadata: Mutable<WireMetadata> = readHeaders(message, {
+        trustApplicationHeaders: trustTenant,
+        nowMs: clock.now(),
+      })
+      if (!trustApplicationHeaders) delete metadata.idempotencyKey
       checkTenant(metadata)
       warnOfTenant(message)
       tellOmitted(metadata, sourceId)
@@ -107,6 +111,8 @@ export function createDeliveryMapping(
       ? read()
       : authorize(delivery, options).then(read)
   }
+  return (delivery, isAuthorized) =>
+    refresh?.()?.then(() => map(delivery, isAuthorized)) ?? map(delivery, isAuthorized)
 }
 
 interface ItemParts {

@@ -31,6 +31,8 @@ import { nameRows } from './row-names.ts'
 
 /** The stored header that holds {@link DeliveryProperties} as JSON. */
 const propertiesHeader = 'received'
+/** The stored header that names the source. */
+const sourceHeader = 'received-from'
 /** Stored headers cannot have reserved names, so those get this prefix. */
 const prefix = 'received.'
 
@@ -58,6 +60,7 @@ export function unreadableItem(delivery: Received, { source }: ResolvedIngressOp
   const needsPrefix = (name: string): boolean => isReservedHeader(name) || name.startsWith(propertiesHeader)
   // Headers past the bounds are omitted, so the important ones come first.
   const { headers } = applicationHeaders({
+    [sourceHeader]: source,
     [propertiesHeader]: JSON.stringify(properties),
     ...Object.fromEntries(
       entries.filter(([name]) => needsPrefix(name)).map(([name, value]) => [prefix + name, value]),
@@ -90,8 +93,8 @@ function tenantDigest({ headers }: InboundMessage): string | undefined {
 /** The delivery that a row was made from; undefined if its properties or its trusted tenant could not be stored. */
 function restore(
   body: Uint8Array,
-  { [propertiesHeader]: json, ...stored }: Readonly<Record<string, string>>,
-  { source, trustApplicationHeaders }: ResolvedIngressOptions,
+  { [propertiesHeader]: json, [sourceHeader]: destination = '', ...stored }: Readonly<Record<string, string>>,
+  { trustTenant }: ResolvedIngressOptions,
 ): Received | undefined {
   if (json === undefined) return undefined
   const { tenant, identity, formerIdentity, deliveryId, ...rest } = JSON.parse(json) as DeliveryProperties
@@ -101,8 +104,8 @@ function restore(
       value,
     ]),
   )
-  const message: InboundMessage = { ...rest, destination: source, body, headers }
-  if (trustApplicationHeaders && tenantDigest(message) !== tenant) return undefined
+  const message: InboundMessage = { ...rest, destination, body, headers }
+  if (trustTenant && tenantDigest(message) !== tenant) return undefined
   return definedOptions<Received>({ message, identity, formerIdentity, deliveryId })
 }
 
@@ -136,6 +139,22 @@ export function createUnreadableHandler(
         if (IngressAckPolicy.shouldRequeue(error, true)) throw error
         return reject({ code: classifyFailure(error).code, reason: errorText(error) ?? '' })
       }
+    },
+  }
+}
+
+/** Combines the `unreadableHandler` of several ingresses that share an inbox, given by their source. */
+export function combineUnreadableHandlers(
+  bySource: ReadonlyMap<string, AnyMessageHandler | undefined>,
+): AnyMessageHandler {
+  return {
+    contract: { ...unreadableContract, serializer: bytes },
+    handle(body, context) {
+      const handler = bySource.get(context.headers[sourceHeader] ?? '')
+      if (handler !== undefined) return handler.handle(body, context)
+      const reason =
+        'expected an instance that consumes the source of this unreadable delivery, found one that does not; redrive it to see the cause'
+      return reject({ code: 'INBOX_INGRESS_REFUSED', reason })
     },
   }
 }

@@ -1,10 +1,18 @@
 import type { MessageStore } from '@litebus/core'
-import { SuspectGate, type Axis, type DedupStore, type InstanceRegistry } from '@litebus/core/adapter'
+import {
+  SuspectGate,
+  type Axis,
+  type DedupStore,
+  type InstanceRegistry,
+  type ServiceProfile,
+  type SubscriptionStore,
+} from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
 import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
+import { createMemorySubscriptions } from './subscriptions.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
 import { MemoryWorkSignal } from './work-signal.ts'
 
@@ -18,6 +26,10 @@ export interface MemoryStorage extends AsyncDisposable {
   readonly dedup: DedupStore<MemoryTransaction>
   /** The buses that use this storage. */
   readonly instances: InstanceRegistry
+  /** The contracts that each handler group gets. */
+  readonly subscriptions: SubscriptionStore
+  /** The storage of a named service. The first service gets this one, and each other service one of its own. */
+  forService(profile: Pick<ServiceProfile, 'service'>): MemoryStorage
   /** Opens a transaction that the caller ends. */
   begin(): MemoryTransaction
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
@@ -44,6 +56,8 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   })
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
+  const subscriptions = createMemorySubscriptions()
+  const services = new Map<string, MemoryStorage>()
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
@@ -59,6 +73,12 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       outbox: store('outbox'),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,
+      subscriptions,
+      forService({ service }) {
+        const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))
+        services.set(service, storage)
+        return storage.another()
+      },
       begin: () => transactions.begin(),
       async transaction(work) {
         const transaction = transactions.begin()

@@ -10,9 +10,12 @@ import {
   type DedupStore,
   type InstanceRegistry,
   type RedriveAudit,
+  type ServiceClaim,
+  type ServiceProfile,
+  type SubscriptionStore,
 } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
-import { createInstanceRegistry } from './admin/instances.ts'
+import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
@@ -32,6 +35,10 @@ import {
 } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
+import { runTransaction } from './database/run-transaction.ts'
+import { forwardTo } from './service/forward.ts'
+import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
+import { createSubscriptionStore } from './service/subscriptions.ts'
 import { Listener } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
 import { Sleeper } from './signal/sleepers.ts'
@@ -51,6 +58,15 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly redriveAudit: RedriveAudit
   /** The buses that use this schema. */
   readonly instances: InstanceRegistry
+  /** The contracts that each handler group gets. */
+  readonly subscriptions: SubscriptionStore
+  /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
+  transaction<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
+  /**
+   * The storage of a named service, on the same pool; a bus calls this. Without an explicit `schema` or `tablePrefix`,
+   * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
+   */
+  forService(profile: ServiceProfile): PostgresStorage & { readonly claim: ServiceClaim }
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
   /** Ends the listener and, where the storage made it, the pool. Idempotent. */
@@ -64,6 +80,11 @@ export interface PostgresStorage extends AsyncDisposable {
  */
 export function postgresStorage(options: PostgresStorageOptions): PostgresStorage {
   const resolved = resolvePostgresOptions(options)
+  return openStorage(resolved, (options.schema ?? options.tablePrefix ?? undefined) !== undefined)
+}
+
+/** `isPlaced`: the application has chosen the schema or the table prefix. */
+function openStorage(resolved: ResolvedOptions, isPlaced: boolean): PostgresStorage {
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix)
   const { pool, ownPool } = openPools(resolved)
@@ -238,14 +259,43 @@ export function postgresStorage(options: PostgresStorageOptions): PostgresStorag
     }),
   }
   shareAbsence(pool, [...Object.values(stores), schema])
-  return {
+  const migrated = (): Promise<void> =>
+    ready((text, values) => housekeeping.database.read('read the schema', text, values))
+  const forService: PostgresStorage['forService'] = (profile) => {
+    const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
+    const own = isPlaced ? storage : openStorage({ ...resolved, pool, schema: ownNames.schemaName }, true)
+    // Until `locate` has run, calls go to the service's own schema. If that is the wrong one, it does not exist.
+    let current = own
+    const forwarded = forwardTo(() => current)
+    shareAbsence(pool, [forwarded.inbox, forwarded.outbox, forwarded.schema])
+    forwarded.inbox.recordedBy = forwarded.outbox.recordedBy = (recorder) => {
+      for (const { inbox } of [own, storage]) inbox.recordedBy?.(recorder)
+    }
+    const closeBoth = (): Promise<void> => own.close().finally(close)
+    const claim: ServiceClaim = {
+      async locate() {
+        if (!isPlaced && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile, logger)))
+          current = storage
+      },
+      async record() {
+        await current.inbox.probe()
+        await recordOwner(database, current === own ? ownNames : names, profile.service)
+      },
+    }
+    return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
+  }
+  const storage: PostgresStorage = {
     ...stores,
+    subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
+    transaction: (work) => runTransaction(database, work),
+    forService,
     instances: createInstanceRegistry(housekeeping.database, names),
     redriveAudit: createRedriveAudit(maintenance, names, ready),
     schema,
     close,
     [Symbol.asyncDispose]: close,
   }
+  return storage
 }
 
 /** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */

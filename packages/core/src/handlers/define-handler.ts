@@ -7,6 +7,7 @@ import type {
   MessageHandler,
   TransactionalContext,
 } from './message-handler.ts'
+import type { BusContext } from './message-sender.ts'
 
 /**
  * Declares a handler; the type of the message comes from the contract.
@@ -15,7 +16,10 @@ import type {
  */
 export function defineHandler<T, TTransaction = unknown>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
-    readonly handle: (message: T, context: HandlingContext<TTransaction>) => HandlerReturn
+    readonly handle: (
+      message: T,
+      context: HandlingContext<TTransaction> & BusContext<TTransaction>,
+    ) => HandlerReturn
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -34,7 +38,10 @@ function requireHandler(given: unknown): void {
  */
 export function defineTransactionalHandler<T, TTransaction>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
-    readonly handle: (message: T, context: TransactionalContext<TTransaction>) => HandlerReturn
+    readonly handle: (
+      message: T,
+      context: TransactionalContext<TTransaction> & BusContext<TTransaction>,
+    ) => HandlerReturn
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -45,6 +52,6 @@ export function defineTransactionalHandler<T, TTransaction>(
     ...rest,
     transactional: true,
     handle: (message: T, context: HandlerContext<TTransaction>) =>
-      handle(message, context as TransactionalContext<TTransaction>),
+      handle(message, context as TransactionalContext<TTransaction> & BusContext<TTransaction>),
   })
 }

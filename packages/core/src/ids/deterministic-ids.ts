@@ -62,6 +62,11 @@ export function idOfHop(hop: {
   return derive(['hop', hop.messageId, hop.kind, hop.attempt, hop.redriveId ?? ''])
 }
 
+/** Row id of a handler group's copy of a message. */
+export function idOfGroupCopy(messageId: string, group: string): string {
+  return derive(['group', group, messageId])
+}
+
 const idOfName = nameUuids(liteBusNamespace)
 
 function derive(parts: readonly (string | number)[]): string {

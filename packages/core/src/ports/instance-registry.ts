@@ -2,6 +2,10 @@
 export interface ServiceInstance {
   /** UUID of this run. */
   readonly id: string
+  /** Name of its service, if it has one. */
+  readonly service?: string
+  /** The handler groups that it runs. */
+  readonly groups?: readonly string[]
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

@@ -32,8 +32,10 @@ export interface TopologyResource {
 
 /** The streams, subscriptions and dead-letter queues of one service. Messages of one ordering key keep their order. */
 export interface ServiceTopology {
-  /** The sources that the service consumes. They may also deliver contracts that it has not subscribed to. */
-  readonly sources: readonly string[]
+  /** The sources of its events. They may also deliver contracts that it has not subscribed to, which are skipped. */
+  readonly eventSources: readonly string[]
+  /** The source of its commands, if it receives any. It is separate, because an unknown command is kept. */
+  readonly commandSource?: string
   /** The objects that `apply` creates; listing them needs no connection. */
   readonly resources: readonly TopologyResource[]
   /** The route of an event, on any stream. A publish is confirmed even if no service subscribes. */

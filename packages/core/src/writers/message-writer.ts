@@ -4,6 +4,7 @@ import { createContractRegistry } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { OptionsError, InvalidOperationError } from '../errors/errors.ts'
 import type { HandlerContext } from '../handlers/handler-context.ts'
+import { copyForGroup, defaultGroup, type GroupsOf } from '../messages/group-copy.ts'
 import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
@@ -11,11 +12,12 @@ import type { Mutable } from '../options/mutable.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../options/option-rules.ts'
 import { resolveOptions } from '../options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../logging/isolate.ts'
-import type { AppendResult, MessageStore, StoredReceipt } from '../ports/message-store.ts'
+import type { AppendResult, MessageAppender, MessageStore, StoredReceipt } from '../ports/message-store.ts'
 import type { Telemetry } from '../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../ports/writers.ts'
 import { storeRule } from '../stores/store-rule.ts'
 import { isTransactionEnded } from '../errors/transaction-ended.ts'
+import { fanOut } from './fan-out.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
 import { createRoundTripCheck } from './round-trip.ts'
@@ -33,6 +35,10 @@ export interface WriterOptions<TTransaction> {
    * @defaultValue false
    */
   readonly allowUnknownContracts?: boolean
+  /** Writes every message for the processors of this group, under its own id. @defaultValue the default group */
+  readonly group?: string
+  /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
+  readonly groupsOf?: GroupsOf
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
@@ -61,6 +67,8 @@ export const maxMessageBytesRule: DefaultedRule = optional.integer(4 * 1024 * 10
 const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   store: storeRule(axis, { members: ['axis', 'append'] }),
   contracts: 'list',
+  group: 'text?',
+  groupsOf: 'function?',
   allowUnknownContracts: optional.kind('boolean?', false),
   maxMessageBytes: maxMessageBytesRule,
   ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
@@ -91,18 +99,13 @@ export function createMessageWriter<TTransaction>(
   axis: Axis,
   given: WriterOptions<TTransaction>,
 ): MessageWriter<TTransaction> {
-  const { options, checks } = resolveOptions<typeof given, never>(axis, given, { shape: writerShape(axis) })
-  const {
-    store,
-    contracts,
-    maxMessageBytes,
-    ordering,
-    telemetry,
-    requireTransaction,
-    strictPayloads,
-    logger,
-  } = options
+  const { options, checks } = resolveOptions<typeof given, 'group' | 'groupsOf'>(axis, given, {
+    shape: writerShape(axis),
+  })
+  const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
+    options
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
+  const store = appenderOf(options)
   const isolated = isolateTelemetry(telemetry)
   const warn = createWarnOnce(isolateLogger(logger))
   const settings: WriterSettings = {
@@ -164,6 +167,19 @@ export function createMessageWriter<TTransaction>(
       return result
     },
   }
+}
+
+function appenderOf<TTransaction>({
+  store,
+  group = defaultGroup,
+  groupsOf,
+}: WriterOptions<TTransaction>): MessageAppender<TTransaction> {
+  if (group === defaultGroup && groupsOf === undefined) return store
+  return fanOut(store, (message) => {
+    const groups = groupsOf?.(message.contractName) ?? []
+    if (groups.length > 0) return groups.map((name) => copyForGroup(message, name))
+    return [group === defaultGroup ? message : { ...message, group }]
+  })
 }
 
 /** Returns a promise only if a message is prepared asynchronously. */

@@ -1,5 +1,11 @@
 import { InvalidOperationError, TransactionEndedByHandlerError, type MessageStore } from '@litebus/core'
-import { shareAbsence, type AppendOptions, type DedupStore } from '@litebus/core/adapter'
+import {
+  shareAbsence,
+  type AppendOptions,
+  type DedupStore,
+  type ServiceClaim,
+  type ServiceProfile,
+} from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { SavepointWatch } from '../database/savepoint-watch.ts'
@@ -48,6 +54,10 @@ export interface LibraryStorage<TTransaction> extends AsyncDisposable {
   readonly dedup: DedupStore<TTransaction>
   /** The buses that use the underlying storage. */
   readonly instances: PostgresStorage['instances']
+  /** The subscriptions of the underlying storage. */
+  readonly subscriptions: PostgresStorage['subscriptions']
+  /** The storage of a named service; see `PostgresStorage.forService`. */
+  forService(profile: ServiceProfile): LibraryStorage<TTransaction> & { readonly claim: ServiceClaim }
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -120,6 +130,11 @@ export function storageFor<TTransaction extends object>(
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     instances: storage.instances,
+    subscriptions: storage.subscriptions,
+    forService(profile) {
+      const own = storage.forService(profile)
+      return { ...storageFor(own, library), claim: own.claim }
+    },
     [Symbol.asyncDispose]: () => storage.close(),
     inbox: storeOf(storage.inbox),
     outbox: storeOf(storage.outbox),

@@ -1,6 +1,7 @@
 import { currentFunctions } from './current/functions.ts'
 import { dropFormerLeaseFunctions, ownerColumns } from './current/lease-changes.ts'
 import { instanceTable } from './current/instance-table.ts'
+import { serviceTables } from './current/service-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -69,7 +70,7 @@ export const migrations: readonly Migration[] = [
     marker: 'owner.server_started_at',
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
-    relations: 'instance',
+    relations: 'service|subscription|instance',
     statements: (names) => [
       ownerColumns(names),
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -77,7 +78,8 @@ export const migrations: readonly Migration[] = [
         ...dropFormerLeaseFunctions(axis),
       ]),
       instanceTable(names),
-      grantLike(names.sleeper, names.instance),
+      ...serviceTables(names),
+      ...[names.instance, names.service, names.subscription].map((table) => grantLike(names.sleeper, table)),
     ],
   },
 ]

@@ -44,6 +44,10 @@ export interface Names {
   readonly sleeper: string
   /** Owners of leases that have a connection of their own. */
   readonly owner: string
+  /** The owning service. */
+  readonly service: string
+  /** Contracts by handler group. */
+  readonly subscription: string
   /** Running buses. */
   readonly instance: string
   /** The redrive audit. */
@@ -114,6 +118,8 @@ export function namesOf(schemaName: string, prefix: string): Names {
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
     owner: qualify('owner'),
+    service: qualify('service'),
+    subscription: qualify('subscription'),
     instance: qualify('instance'),
     redrive: qualify('redrive'),
     dedup: qualify('dedup'),

@@ -1,0 +1,28 @@
+import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
+import type { TransactionalWriteOptions } from '../ports/writers.ts'
+
+/** Confirms that a message is stored, not that it was handled. */
+export interface SendReceipt {
+  /** Id of the message. */
+  readonly id: string
+  /** `alreadySent`: a message of the same id or idempotency key was there before. */
+  readonly outcome: 'sent' | 'alreadySent'
+}
+
+/** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
+export type SendMessage<TTransaction> = <T, TInput = T>(
+  contract: MessageContract<T> | ContractWithInput<T, TInput>,
+  message: Payload<TInput>,
+  options?: TransactionalWriteOptions<TTransaction>,
+) => Promise<SendReceipt>
+
+/**
+ * The part of a handler's context that a bus adds; other processors and consumers do not have it. Messages inherit the
+ * handler's transaction, tenant and correlation id, and have the same id on each attempt.
+ */
+export interface BusContext<TTransaction = unknown> {
+  /** Sends a command or job to its one receiver. */
+  readonly send: SendMessage<TTransaction>
+  /** Publishes an event to all of its subscribers. */
+  readonly publish: SendMessage<TTransaction>
+}

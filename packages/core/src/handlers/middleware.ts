@@ -1,0 +1,44 @@
+import type { HandlerContext } from './handler-context.ts'
+import { copyHandler } from './handler-faults.ts'
+import type { HandlerResult } from './handler-result.ts'
+import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
+
+/**
+ * Runs around a handler, inside its transaction if it has one. If the middleware returns nothing, the result or error
+ * of `next` counts. If it does not call `next`, the message is completed without its handler.
+ */
+export type HandlerMiddleware<TTransaction = unknown> = (
+  context: HandlerContext<TTransaction>,
+  next: () => Promise<HandlerResult>,
+  message: unknown,
+) => HandlerReturn
+
+/** Wraps a handler in middleware, the first outermost. */
+export function withMiddleware<TTransaction>(
+  handler: AnyMessageHandler<TTransaction>,
+  middleware: readonly HandlerMiddleware<TTransaction>[],
+): AnyMessageHandler<TTransaction> {
+  if (middleware.length === 0) return handler
+  const run = async (
+    index: number,
+    message: never,
+    context: HandlerContext<TTransaction>,
+  ): Promise<HandlerResult> => {
+    const current = middleware[index]
+    if (current === undefined) return (await handler.handle(message, context)) as HandlerResult
+    let inner: Promise<HandlerResult> | undefined
+    let settled: Promise<unknown> | undefined
+    const next = (): Promise<HandlerResult> => {
+      inner = run(index + 1, message, context)
+      settled = inner.catch(() => undefined)
+      return inner
+    }
+    try {
+      return ((await current(context, next, message)) as HandlerResult) ?? (await inner)
+    } finally {
+      // The next message of the ordering key must not start while this handler runs.
+      await settled
+    }
+  }
+  return { ...copyHandler(handler), handle: (message, context) => run(0, message, context) }
+}

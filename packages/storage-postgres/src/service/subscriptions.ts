@@ -1,0 +1,38 @@
+import type { GroupSubscription, SubscriptionStore } from '@litebus/core/adapter'
+import { textArray } from '../database/array-literal.ts'
+import type { Database } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+
+/** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */
+export function createSubscriptionStore(
+  database: Database,
+  { subscription: table }: Names,
+  ready: () => Promise<void>,
+): SubscriptionStore {
+  const given = 'select * from unnest($1::text[], $2::text[])'
+  const change = async (sql: string, rows: readonly GroupSubscription[]): Promise<void> => {
+    await ready()
+    await database.run('change subscriptions', sql, [
+      textArray(rows.map(({ contract }) => contract)),
+      textArray(rows.map(({ group }) => group)),
+    ])
+  }
+  return {
+    async list() {
+      await ready()
+      const rows = await database.read(
+        'list subscriptions',
+        `select contract_name, group_name from ${table}`,
+        [],
+      )
+      return rows.map(([contract, group]) => ({ contract: String(contract), group: String(group) }))
+    },
+    // Sorted, so that instances that start together cannot deadlock.
+    add: (rows) =>
+      change(
+        `insert into ${table} (contract_name, group_name) ${given} order by 1, 2 on conflict do nothing`,
+        rows,
+      ),
+    remove: (rows) => change(`delete from ${table} where (contract_name, group_name) in (${given})`, rows),
+  }
+}
