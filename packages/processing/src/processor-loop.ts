@@ -51,7 +51,8 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       continue
     }
     try {
-      const drain = drains.latest
+      // A poll that starts while messages are held cannot see the later messages of their keys.
+      const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
       const { batch } = await lease()
       const tookMs = clock.monotonic() - startedAt

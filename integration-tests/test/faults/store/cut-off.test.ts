@@ -1,13 +1,62 @@
+import { once } from 'node:events'
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { postgresStorage, type PostgresPool } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 
 const placed = defineContract<{ readonly isGood: boolean }>({ name: 'order-placed', version: 1 })
 
 await describeWithServices('a worker that is cut off from PostgreSQL', ['postgres'], ({ postgres }) => {
+  it('aborts its handler before another worker takes over the key, which ends on its last message', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await postgres.createDatabase())
+    const { hostname, port } = new URL(url)
+    const proxy = scope.use(await startTcpProxy({ host: hostname, port: Number(port || 5432) }))
+    const pool = scope.adopt(new pg.Pool({ connectionString: url }), (opened) => opened.end())
+    const direct = scope.use(postgresStorage({ pool }))
+    await direct.schema.migrate()
+    const contract = defineContract<{ readonly n: number }>({ name: 'step', version: 1 })
+    await createInbox({ store: direct.inbox, contracts: [contract] }).acceptBatch(
+      [1, 2, 3].map((n) => ({ contract, message: { n }, options: { orderingKey: 'account' } })),
+    )
+    const events: string[] = []
+    const start = (name: string, store: typeof direct.inbox): void => {
+      const handler = defineHandler({
+        contract,
+        async handle({ n }, { signal }) {
+          events.push(`${name} ${String(n)}`)
+          if (name === 'second') return
+          await once(signal, 'abort')
+          events.push('aborted')
+        },
+      })
+      const options = { store, handlers: [handler], logger: silentLogger, graceMs: 0, abortWaitMs: 100 }
+      scope.use(createInboxProcessor(options)).start()
+    }
+    start('first', scope.use(postgresStorage({ connection: proxy.through(url), logger: silentLogger })).inbox)
+    await eventually(
+      async () => {
+        expect((await pool.query('select from litebus.owner')).rowCount).toBe(1)
+      },
+      { expectation: 'the first worker to be registered' },
+    )
+    proxy.refuse()
+    proxy.cut()
+    start('second', direct.inbox)
+    await eventually(
+      () => {
+        expect(events).toContain('second 3')
+      },
+      { expectation: 'a takeover before the lease expires', timeoutMs: 50_000 },
+    )
+    proxy.accept()
+    expect(events).toEqual(['first 1', 'aborted', 'second 1', 'second 2', 'second 3'])
+  }, 90_000)
+
   it('reports no outcome as stored for a message that another worker has leased meanwhile', async () => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await postgres.createDatabase())
