@@ -5,6 +5,8 @@
 import './node-version.ts'
 
 export { inFreshContext } from './handlers/fresh-context.ts'
+export { maxBufferedBytes } from './deliveries/delivery-ledger.ts'
+export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
 export { bodyBytes } from './stores/body-bytes.ts'

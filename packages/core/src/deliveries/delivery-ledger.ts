@@ -45,6 +45,7 @@ export interface DeliveryLedgerOptions<Ref> {
   readonly nativeReturnDelay?: boolean
   /**
    * Limit on delayed requeues that free their `maxInFlight` slot while they wait. Only for unordered sources.
+   * Their bodies are also limited to 32 MiB in total; one always fits.
    * @defaultValue 0
    */
   readonly maxWaitingReturns?: number
@@ -96,14 +97,16 @@ export interface DeliveryLedger<Ref> {
 /** A class, like all per-delivery state: V8 may allocate an object literal in the old generation. */
 class Entry<Ref> {
   readonly ref: Ref
+  readonly bytes: number
   readonly authority = createSettlementAuthority()
   /** Its node in `inFlight` or `onTheirWay`. */
   listed: ListEntry | undefined
   /** Cuts the delay of a requeue short. Created on demand, since most deliveries never need it. */
   hold: AbortController | undefined
 
-  constructor(ref: Ref) {
+  constructor(ref: Ref, bytes: number) {
     this.ref = ref
+    this.bytes = bytes
   }
 }
 
@@ -116,6 +119,9 @@ interface SentTogether<Ref> {
 }
 
 const revoked: Promise<SettlementResult> = Promise.resolve('revoked')
+
+/** Limit on the bodies that a subscription holds in addition to its `prefetch` messages, in bytes. */
+export const maxBufferedBytes: number = 32 * 1024 * 1024
 
 /** Requeue delay after `onDelivery` threw, to avoid a tight redelivery loop. */
 const faultReturnDelayMs = 1000
@@ -132,6 +138,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   const inFlight = createLinkedList<Entry<Ref>>()
   /** The subset of `inFlight` that waits for a delayed requeue without using a slot. */
   const waitingReturns = new Set<Entry<Ref>>()
+  let waitingBytes = 0
   /** Settlements that await the broker's response. */
   const onTheirWay = createLinkedList<Entry<Ref>>()
   /** The latest group of settlements that share one driver promise. */
@@ -154,7 +161,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   }
 
   const handOut = (ref: Ref, facts: DeliveryFacts): void => {
-    const entry = new Entry(ref)
+    const entry = new Entry(ref, facts.message.body.byteLength)
     entry.listed = inFlight.add(entry)
     const delivery = deliveryOf(entry, facts)
     try {
@@ -231,13 +238,16 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     const { delayMs = 0 } = how
     if (delayMs <= 0 || closed || options.nativeReturnDelay) return sendNow(entry, send, how.onSent)
     entry.hold = new AbortController()
-    if (waitingReturns.size < maxWaitingReturns) {
+    const fits = waitingReturns.size === 0 || waitingBytes + entry.bytes <= maxBufferedBytes
+    if (fits && waitingReturns.size < maxWaitingReturns) {
+      waitingBytes += entry.bytes
       waitingReturns.add(entry)
       options.onWaitingReturns?.()
       pump()
     }
     return sleep(options.clock, delayMs, entry.hold.signal).then(() => {
       const leftItsPlace = waitingReturns.delete(entry)
+      if (leftItsPlace) waitingBytes -= entry.bytes
       const answer = sendNow(entry, send, how.onSent)
       if (leftItsPlace) options.onWaitingReturns?.()
       return answer
@@ -300,6 +310,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       for (const entry of onTheirWay.values()) entry.authority.revoke()
       inFlight.clear()
       waitingReturns.clear()
+      waitingBytes = 0
       options.onRevoked?.()
       pump()
       return unsettled

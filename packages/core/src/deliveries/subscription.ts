@@ -16,6 +16,7 @@ import type { LogFields, Logger } from '../ports/logger.ts'
 import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../ports/transport.ts'
 import { createDeadline } from '../time/deadline.ts'
 import { sleep } from '../time/sleep.ts'
+import { untilAborted } from '../time/until-aborted.ts'
 import { withTimeout, withTimeoutOr } from '../time/with-timeout.ts'
 import {
   createDeliveryLedger,
@@ -42,6 +43,11 @@ export interface SubscriptionDriver<Ref> extends SettlementDriver<Ref> {
   attach(signal: AbortSignal): Promise<void> | void
   /** Stops consuming; in-flight deliveries can still be settled. */
   detach(): Promise<void> | void
+  /**
+   * Called first in a stop, unless the subscription is paused. Deliveries are still handed out until the promise
+   * settles or the stop's deadline passes. For messages that the broker would not deliver again.
+   */
+  drain?(): Promise<void> | undefined
   /** Requeues unstarted deliveries immediately. */
   giveBack(refs: readonly Ref[]): void
   /** Ends the channel, session or client: nothing can be settled after it. */
@@ -350,8 +356,10 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     void close()
     subscriber.onFailure(error)
   }
-  const stop = async (): Promise<StopReport> => {
+  const stop = async (budgetMs: number): Promise<StopReport> => {
     over.abort()
+    const draining = paused || closed || budgetMs <= 0 ? undefined : driver.drain?.()
+    if (draining !== undefined) await untilAborted(draining, deadline.signal).catch(() => undefined)
     ledger.pause()
     if (!keepsAttachedWhileStopping) await detach()
     const unstarted = ledger.close()
@@ -424,7 +432,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
       }),
     stop({ budgetMs }) {
       deadline.within(budgetMs)
-      return (stopping ??= stop())
+      return (stopping ??= stop(budgetMs))
     },
   }
 }

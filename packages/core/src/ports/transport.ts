@@ -33,6 +33,15 @@ export interface TransportCapabilities {
    * @defaultValue nativeDeadLetter
    */
   readonly parksBeyondLimit?: boolean
+  /**
+   * The source declares a dead-letter target, but the transport cannot verify that it keeps every message, so
+   * `nativeDeadLetter` is false. @defaultValue false
+   */
+  readonly unverifiedDeadLetter?: boolean
+  /** Age in milliseconds at which the broker deletes a message. Absent if unlimited or unknown. */
+  readonly retentionMs?: number
+  /** Browsing may skip messages, as on a partitioned Service Bus entity. @defaultValue false */
+  readonly browseMaySkip?: boolean
   /** Nothing can be published to it, as with a topic's subscription. @defaultValue false */
   readonly receiveOnly?: boolean
   /**
@@ -138,7 +147,7 @@ export interface Subscription {
   /**
    * Stops intake, waits up to `budgetMs` for the deliveries handed out to be settled on the same channel or
    * generation, then revokes the rest and closes. Stopping again returns the same report, and may shorten the deadline
-   * but never extend it.
+   * but never extend it. A received message that the broker would not deliver again may still be handed out.
    */
   stop(options: { readonly budgetMs: number }): Promise<StopReport>
 }

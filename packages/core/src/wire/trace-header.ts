@@ -20,11 +20,16 @@ export function writeTrace(trace: TraceContext | undefined, headers: Record<stri
 
 /**
  * Reads the trace context from the LiteBus header, which survives brokers and proxies that rewrite the W3C headers, or
- * else from those. A malformed value counts as absent: a bad trace must never block a message.
+ * else from those, from `Diagnostic-Id` (Azure SDKs) or from `AWSTraceHeader` (X-Ray).
+ * A malformed value counts as absent: a bad trace must never block a message.
  */
 export function readTrace(headers: Headers): TraceContext | undefined {
   const own = parseOwn(readLenientText(headers, wireHeaders.traceContext))
-  const traceparent = own?.traceparent ?? valid(readLenientText(headers, wireHeaders.traceparent))
+  const traceparent =
+    own?.traceparent ??
+    valid(readLenientText(headers, wireHeaders.traceparent)) ??
+    valid(readLenientText(headers, 'Diagnostic-Id')) ??
+    parseXRay(readLenientText(headers, 'AWSTraceHeader'))
   if (traceparent === undefined) return undefined
   const tracestate = storable(own?.tracestate ?? readLenientText(headers, wireHeaders.tracestate))
   const baggage = storable(readLenientText(headers, wireHeaders.baggage))
@@ -51,6 +56,15 @@ function parseOwn(text: string | undefined): { traceparent: string; tracestate?:
   } catch {
     return undefined
   }
+}
+
+/** Converts `Root=1-<time>-<id>;Parent=<span>;Sampled=<0|1>`. A `traceparent` needs all three fields. */
+function parseXRay(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined
+  const fields = text.split(';').map((field) => field.trim())
+  const after = (prefix: string): string =>
+    fields.find((field) => field.startsWith(prefix))?.slice(prefix.length) ?? ''
+  return valid(`00-${after('Root=1-').replace('-', '')}-${after('Parent=')}-0${after('Sampled=')}`)
 }
 
 /** Stores reject NUL and lone surrogates in text, so such a value would cause the whole message to be rejected. */

@@ -265,3 +265,23 @@ describe('the delivery ledger', () => {
     expect(returned).toEqual(['1', '2', '3'])
   })
 })
+
+describe('delayed requeues of large messages', () => {
+  it.each([
+    [10, 3],
+    [40, 1],
+  ])('with bodies of %d MiB, free %d slots at a time', async (mebibytes, freed) => {
+    const returns: Promise<unknown>[] = []
+    const { ledger, clock } = open(
+      1,
+      (delivery) => void returns.push(delivery.returnToQueue({ delayMs: 1 })),
+      100,
+    )
+    const message = { ...facts('a').message, body: new Uint8Array(mebibytes * 1024 * 1024) }
+    for (let index = 0; index < 20; index += 1) ledger.add(String(index), { redelivered: false, message })
+    expect([ledger.waitingReturns, ledger.inFlight]).toEqual([freed, freed + 1])
+    clock.fire()
+    await Promise.all(returns)
+    expect([ledger.waitingReturns, ledger.inFlight]).toEqual([freed, freed + 1])
+  })
+})
