@@ -71,8 +71,9 @@ export interface BrokerPlaceOptions {
    */
   readonly quietMs?: number
   /**
-   * `retention.ms` of a Kafka topic. Plans warn about dead letters in the last tenth of their retention.
-   * @defaultValue 7 days, as in Kafka
+   * How long the broker keeps a message, such as `retention.ms` of a Kafka topic. Plans warn about dead letters in the
+   * last tenth of their retention.
+   * @defaultValue that of an SQS queue; 7 days for Kafka; otherwise unlimited
    */
   readonly retentionMs?: number
   /** Time source. @defaultValue the system clock */
@@ -141,11 +142,18 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   )
   if (checks.faults.length > 0) throw new OptionsError('broker place', checks.faults)
   const { transport, source, name, principal } = resolved
-  const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
+  const { perMessageAck, deliveryLimit, browseMaySkip } = transport.capabilitiesOf(source)
   return {
     name,
     keepsHeaderTypes: transport.keepsHeaderTypes === true,
-    ...(perMessageAck ? {} : { retentionMs: resolved.retentionMs }),
+    // A getter, since SQS reports the retention only after the queue was opened.
+    get retentionMs() {
+      const assumed = perMessageAck ? Number.POSITIVE_INFINITY : resolved.retentionMs
+      return options.retentionMs ?? transport.capabilitiesOf(source).retentionMs ?? assumed
+    },
+    ...(browseMaySkip === true
+      ? { trace: 'the entity is partitioned, so a plan may miss dead letters: plan again after the redrive' }
+      : {}),
     ...(principal === undefined ? {} : { principal }),
     ...(perMessageAck && transport.browser === undefined
       ? { trace: 'reading counts as a delivery: dead letters are requeued and marked as redelivered' }

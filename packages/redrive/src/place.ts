@@ -65,13 +65,13 @@ export interface DeadLetterPlace {
   readonly name: string
   /** The user of the connection. A redrive requires a user other than the application's. */
   readonly principal?: string
-  /** The side effects of reading, in one sentence; absent if there are none. */
+  /** The side effects or limits of reading, in one sentence; absent if there are none. */
   readonly trace?: string
   /** The side effects of a redrive on the remaining dead letters, in one sentence; absent if there are none. */
   readonly cost?: string
   /** Whether copies keep the types of headers. @defaultValue false */
   readonly keepsHeaderTypes?: boolean
-  /** Age in milliseconds at which a log deletes its letters. @defaultValue never */
+  /** Age in milliseconds at which the broker deletes dead letters. @defaultValue never */
   readonly retentionMs?: number
   /**
    * Opens the place with at most `limit` dead letters. `onlyLooks` promises that nothing is moved or deleted, so a

@@ -331,7 +331,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
 }
 
 const nearRetention =
-  'letters are near the retention of their topic and may be deleted first: redrive them now, or raise retention.ms'
+  'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'
 
 const becomeText =
   'letters have headers that are numbers, tables or bytes, which their copies carry as text: check that their receiver accepts that'

@@ -30,6 +30,38 @@ it('warns of letters that a log deletes soon', async () => {
   expect(notes).toEqual([expect.stringContaining('2 letters are near the retention')])
 })
 
+it.each([
+  [{ retentionMs: 96 * 3_600_000 }, {}, 1],
+  [{}, { retentionMs: 96 * 3_600_000 }, 1],
+  [{}, {}, 0],
+])(
+  'warns of expiring dead letters in a queue with the capabilities %j and the options %j',
+  async (capabilities, options, count) => {
+    const { park, redrive, transport } = bench()
+    await park(1, { 'msg.last-failure-at': new Date(Date.now() - 7 * 86_400_000).toISOString() })
+    const place = brokerPlace({
+      transport: withCapabilities(transport, capabilities),
+      source,
+      quietMs: 20,
+      ...options,
+    })
+    const { notes } = await redrive({ places: [place] }).plan()
+    expect(notes.filter((note) => note.includes('near the retention'))).toHaveLength(count)
+  },
+)
+
+it('notes that a plan for a partitioned entity may be incomplete', async () => {
+  const { redrive, transport } = bench()
+  const browser = { browse: () => Promise.resolve([]) }
+  const place = brokerPlace({
+    transport: { ...withCapabilities(transport, { browseMaySkip: true }), browser },
+    source,
+  })
+  expect((await redrive({ places: [place] }).plan()).notes).toEqual([
+    expect.stringContaining('may miss dead letters'),
+  ])
+})
+
 it('warns of headers that become text on a transport that keeps no types', async () => {
   const { park, redrive, transport } = bench()
   await park(1)

@@ -36,6 +36,8 @@ export interface BatchAnswer {
 interface ReceiveRequest {
   /** Most messages. */
   readonly count: number
+  /** Length of the long poll, in milliseconds. */
+  readonly waitMs: number
   /** Aborts the long poll. */
   readonly signal: AbortSignal
 }
@@ -65,7 +67,7 @@ export interface SqsCalls {
  * delay visibility extensions or deletes.
  */
 export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
-  const { client, clientOptions, clock, requestTimeoutMs, receiveWaitMs } = options
+  const { client, clientOptions, clock, requestTimeoutMs } = options
   // The transport does its own retries, since it knows which outcomes are certain.
   const open = (more: SQSClientConfig = {}): SQSClient =>
     client ?? new SQSClient({ maxAttempts: 1, ...more, ...clientOptions })
@@ -85,7 +87,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
     async attributesOf(url) {
       const command = new GetQueueAttributesCommand({
         QueueUrl: url,
-        AttributeNames: ['MaximumMessageSize', 'RedrivePolicy'],
+        AttributeNames: ['MaximumMessageSize', 'MessageRetentionPeriod', 'RedrivePolicy'],
       })
       const { Attributes = {} } = await ask((abortSignal) => sender.send(command, { abortSignal }))
       return Attributes
@@ -94,18 +96,23 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
       ask((abortSignal) =>
         sender.send(new SendMessageBatchCommand({ QueueUrl: url, Entries }), { abortSignal }),
       ),
-    async receive(url, { count, signal }) {
+    async receive(url, { count, waitMs, signal }) {
       const command = new ReceiveMessageCommand({
         QueueUrl: url,
         MaxNumberOfMessages: count,
-        WaitTimeSeconds: receiveWaitMs / 1000,
+        WaitTimeSeconds: waitMs / 1000,
         VisibilityTimeout: options.visibilityTimeoutMs / 1000,
         MessageAttributeNames: ['All'],
-        MessageSystemAttributeNames: ['ApproximateReceiveCount', 'MessageGroupId', 'SentTimestamp'],
+        MessageSystemAttributeNames: [
+          'ApproximateReceiveCount',
+          'AWSTraceHeader',
+          'MessageGroupId',
+          'SentTimestamp',
+        ],
       })
       const { Messages = [] } = await abortableRequest(
         (abortSignal) => receiver.send(command, { abortSignal }),
-        { clock, limitMs: receiveWaitMs + requestTimeoutMs, signal },
+        { clock, limitMs: waitMs + requestTimeoutMs, signal },
       )
       return Messages
     },

@@ -24,6 +24,7 @@ export function sqsCapabilities(
     ...(known?.deliveryLimit === undefined
       ? {}
       : { deliveryLimit: known.deliveryLimit, parksBeyondLimit: true }),
+    ...(known?.retentionMs === undefined ? {} : { retentionMs: known.retentionMs }),
     // A message cannot be hidden for more than twelve hours from its receive.
     maxHoldMs: 11 * 3_600_000,
     batchPublish: true,

@@ -13,6 +13,7 @@ import {
   required,
   resolveGroup,
   resolveOptions,
+  sleep,
   withDefaults,
   type OptionChecks,
   type OptionShape,
@@ -79,6 +80,12 @@ const queueShape: OptionShape<SqsQueue> = {
   attributes: 'object?',
 }
 
+/** The maximum of 14 days: on a standard queue, the age of a dead letter counts from its original send. */
+const deadLetterDefaults = { MessageRetentionPeriod: String(14 * 24 * 3600) }
+
+/** AWS documents that a new queue may be unusable for a second. */
+const newQueuePolls = { attempts: 40, intervalMs: 250 }
+
 type Attributes = Readonly<Partial<Record<string, string>>>
 
 /** Access to the AWS account that has the queues. */
@@ -90,6 +97,7 @@ interface Account {
 
 /**
  * Creates missing queues, dead-letter queues first, and compares existing queues with their declarations.
+ * A new dead-letter queue keeps messages for 14 days unless its declaration sets `MessageRetentionPeriod`.
  *
  * @throws TopologyMismatchError naming every difference, with what was expected and what was found.
  * @throws TransportUnavailableError when SQS cannot be used.
@@ -113,7 +121,11 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
   }
   try {
     const differences: string[] = []
-    for (const queue of targetsFirst(queues)) differences.push(...(await declareQueue(account, queue, mode)))
+    const targets = new Set(queues.map(({ deadLetter }) => deadLetter?.queue))
+    for (const queue of targetsFirst(queues)) {
+      const defaults = targets.has(queue.name) ? deadLetterDefaults : {}
+      differences.push(...(await declareQueue(account, queue, { mode, defaults })))
+    }
     if (differences.length > 0) throw new TopologyMismatchError(differences.join('; '))
   } catch (error) {
     if (error instanceof TopologyMismatchError) throw error
@@ -156,7 +168,7 @@ function checkQueue(checks: OptionChecks, path: string, queue: SqsQueue): void {
 async function declareQueue(
   account: Account,
   { name, deadLetter, attributes = {} }: SqsQueue,
-  mode: 'create' | 'verify',
+  { mode, defaults }: { readonly mode: 'create' | 'verify'; readonly defaults: Attributes },
 ): Promise<readonly string[]> {
   const wanted: Record<string, string> = { ...attributes }
   if (isFifo(name)) wanted['FifoQueue'] = 'true'
@@ -171,8 +183,9 @@ async function declareQueue(
   const found = await attributesOf(account, name)
   if (found === undefined) {
     if (mode === 'verify') throw missingQueue(name)
-    const command = new CreateQueueCommand({ QueueName: name, Attributes: wanted })
+    const command = new CreateQueueCommand({ QueueName: name, Attributes: { ...defaults, ...wanted } })
     await account.ask((abortSignal) => account.client.send(command, { abortSignal }))
+    await untilVisible(account, name)
     return []
   }
   return Object.entries(wanted).flatMap(([attribute, value]) =>
@@ -182,6 +195,14 @@ async function declareQueue(
           `expected ${attribute} of ${name} to be ${value}, found ${found[attribute] ?? 'none'}; change the queue or its declaration`,
         ],
   )
+}
+
+async function untilVisible(account: Account, name: string): Promise<void> {
+  for (let attempt = 1; attempt <= newQueuePolls.attempts; attempt += 1) {
+    // Creating a queue does not require permission to read its attributes.
+    if ((await attributesOf(account, name).catch(() => ({}))) !== undefined) return
+    await sleep(systemClock, newQueuePolls.intervalMs)
+  }
 }
 
 async function attributesOf({ client, ask }: Account, name: string): Promise<Attributes | undefined> {

@@ -27,6 +27,7 @@ interface SdkError {
 }
 
 const throttles: ReadonlySet<string> = new Set([
+  'KMS.ThrottlingException',
   'KmsThrottled',
   'OverLimit',
   'RequestThrottled',
@@ -75,6 +76,12 @@ export function isThrottle(code: string): boolean {
   return throttles.has(code)
 }
 
+/** Whether SQS responded with throttling or a server error, so that a retry may succeed. */
+export function isTransient(error: unknown): boolean {
+  const status = ((error ?? {}) as SdkError).$metadata?.httpStatusCode ?? 0
+  return status >= 500 || status === 429 || isThrottle(readFault(error).code)
+}
+
 /** The name of an error without the prefix that older protocols have. */
 export function plainCode(code: string): string {
   return code.replace(/^(?:AWS\.SimpleQueueService\.|com\.amazonaws\.sqs#)/u, '')
@@ -113,7 +120,7 @@ export function failureOf(code: string, about: 'message' | 'queue'): Failure {
 /** The queue does not exist. */
 export function missingQueue(name: string): TopologyMismatchError {
   return new TopologyMismatchError(
-    `expected a queue named ${name} in this account and region, found none; create it, or declare it with declareSqsQueues`,
+    `expected a queue named ${name} in this account and region, found none; create it, or declare it with declareSqsQueues; if it exists, grant sqs:GetQueueUrl on it`,
   )
 }
 
@@ -130,8 +137,12 @@ const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
   [/^RegionMissing$/u, 'set a region in clientOptions or AWS_REGION'],
   [/^CredentialsProviderError$/u, 'set credentials in clientOptions, or where the AWS SDK looks for them'],
   [
-    /^(?:ExpiredToken|InvalidClientTokenId|SignatureDoesNotMatch|UnrecognizedClient)/u,
+    /^(?:ExpiredToken|InvalidClientTokenId|UnrecognizedClient)/u,
     'the credentials are not valid or have expired',
+  ],
+  [
+    /^(?:SignatureDoesNotMatch|InvalidSignature)/u,
+    'the credentials are not valid, or the queue URL is in another region: a transport serves one region',
   ],
   [
     /^AccessDenied/u,

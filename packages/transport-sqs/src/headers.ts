@@ -191,7 +191,11 @@ export type ReadMessage = Pick<
 >
 
 /** Reads body and attributes, also those of other publishers. */
-export function readMessage({ Body: text = '', MessageAttributes: attributes = {} }: Message): ReadMessage {
+export function readMessage({
+  Body: text = '',
+  MessageAttributes: attributes = {},
+  Attributes: system,
+}: Message): ReadMessage {
   const packed = unpack(attributes[packedAttribute]?.StringValue)
   const isEncoded = attributes[wireHeaders.contentEncoding]?.StringValue === 'base64'
   const headers: Record<string, HeaderValue> = {}
@@ -210,6 +214,7 @@ export function readMessage({ Body: text = '', MessageAttributes: attributes = {
   }
   if (packed?.headers !== undefined)
     for (const [name, value] of Object.entries(packed.headers)) setOwn(headers, name, value)
+  if (system?.AWSTraceHeader !== undefined) headers['AWSTraceHeader'] ??= system.AWSTraceHeader
   const read: Mutable<ReadMessage> = { body: Buffer.from(text, isEncoded ? 'base64' : 'utf8'), headers }
   const messageId = packed?.messageId ?? readLenientText(headers, wireHeaders.messageId)
   const implied = messageId === undefined ? undefined : defaultContentType

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createBoundedLines } from '@litebus/core/adapter'
 import type { SqsCalls } from './calls.ts'
 import { explained, readFault } from './errors.ts'
 
@@ -12,22 +12,33 @@ type HeldCalls = Pick<SqsCalls, 'remove' | 'hide'>
 export function loggingRefusals(
   calls: HeldCalls,
   { source, logger, clock }: { readonly source: string; readonly logger: Logger; readonly clock: Clock },
-): HeldCalls {
-  const throttle = createLogThrottle(clock, 60_000)
-  const logging = (call: keyof HeldCalls, action: string): HeldCalls['remove'] => {
-    const log = (error: unknown): never => {
+): HeldCalls & { close(): void } {
+  const lines = createBoundedLines({ clock, lines: 1, windowMs: 60_000 })
+  let isClosed = false
+  const telling = (call: keyof HeldCalls, action: string): HeldCalls['remove'] => {
+    const tell = (error: unknown): never => {
       const { kind, code } = readFault(error)
-      const count = kind === 'refused' ? throttle(action) : 0
-      if (count > 0) {
-        const fields = { source, action, reason: explained(code), count }
-        logger.warn('SQS refused a request for received messages; they will be redelivered', fields)
-      }
+      if (kind !== 'refused') throw error
+      lines.tell(action, (count) => {
+        logger.warn('SQS refused a request for received messages; they will be redelivered', {
+          source,
+          action,
+          reason: explained(code),
+          count,
+        })
+      })
+      // The timer of a window would keep the process alive.
+      if (isClosed) lines.close()
       throw error
     }
-    return (url, entries) => calls[call](url, entries).catch(log)
+    return (url, entries) => calls[call](url, entries).catch(tell)
   }
   return {
-    remove: logging('remove', 'DeleteMessageBatch'),
-    hide: logging('hide', 'ChangeMessageVisibilityBatch'),
+    remove: telling('remove', 'DeleteMessageBatch'),
+    hide: telling('hide', 'ChangeMessageVisibilityBatch'),
+    close() {
+      isClosed = true
+      lines.close()
+    },
   }
 }

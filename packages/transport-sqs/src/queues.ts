@@ -1,7 +1,8 @@
 import { isLiteBusError } from '@litebus/core'
+import { backoffDelayMs, sleep } from '@litebus/core/adapter'
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
-import { isAccess, isMissingQueue, missingQueue, readFault } from './errors.ts'
+import { isAccess, isMissingQueue, isTransient, missingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 
 /** What is known about a queue. */
@@ -12,6 +13,8 @@ export interface QueueFacts {
   readonly maxMessageBytes: number
   /** Redeliveries after which the queue moves a message to its dead-letter queue. */
   readonly deliveryLimit: number | undefined
+  /** Age at which the queue deletes a message; undefined without permission to read it. */
+  readonly retentionMs: number | undefined
 }
 
 /** Queues by name or URL. */
@@ -29,6 +32,8 @@ export interface Queues {
 }
 
 const queueName = /^[\w-]{1,80}$/u
+const lookupAttempts = 3
+const lookupBackoff = { initialDelayMs: 100, jitter: 'equal' } as const
 
 /** Whether a queue is FIFO; SQS requires such names to end in `.fifo`. */
 export function isFifo(name: string): boolean {
@@ -41,14 +46,24 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
   const found = new Map<string, { readonly facts: QueueFacts; readonly atMs: number }>()
   const asked = new Map<string, Promise<QueueFacts>>()
 
+  const retrying = async <T>(request: () => Promise<T>): Promise<T> => {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await request()
+      } catch (error) {
+        if (attempt >= lookupAttempts || !isTransient(error)) throw error
+        await sleep(clock, backoffDelayMs(attempt, lookupBackoff, options.random))
+      }
+    }
+  }
   const urlOf = async (name: string): Promise<string> => {
     if (/^https?:\/\//u.test(name)) return name
     if (!queueName.test(name.replace(/\.fifo$/u, ''))) throw missingQueue(JSON.stringify(name))
-    return await calls.urlOf(name)
+    return await retrying(() => calls.urlOf(name))
   }
   const attributesOf = async (name: string, url: string): Promise<Readonly<Record<string, string>>> => {
     try {
-      return await calls.attributesOf(url)
+      return await retrying(() => calls.attributesOf(url))
     } catch (error) {
       const fault = readFault(error)
       if (fault.kind !== 'refused' || !isAccess(fault.code)) throw error
@@ -62,11 +77,16 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
   const ask = async (name: string): Promise<QueueFacts> => {
     try {
       const url = await urlOf(name)
-      const { MaximumMessageSize: size, RedrivePolicy: policy } = await attributesOf(name, url)
+      const {
+        MaximumMessageSize: size,
+        RedrivePolicy: policy,
+        MessageRetentionPeriod: retentionS,
+      } = await attributesOf(name, url)
       const facts: QueueFacts = {
         url,
         maxMessageBytes: Math.min(options.maxMessageBytes, Number(size ?? options.maxMessageBytes)),
         deliveryLimit: limitOf(policy),
+        retentionMs: Number(retentionS) > 0 ? Number(retentionS) * 1000 : undefined,
       }
       setBounded(found, name, { facts, atMs: clock.monotonic() })
       return facts
@@ -87,7 +107,13 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
         return Promise.resolve(known.facts)
       const asking = asked.get(name) ?? ask(name)
       asked.set(name, asking)
-      return asking
+      if (fresh || known === undefined) return asking
+      return asking.catch((error: unknown) => {
+        if (!isTransient(error)) throw error
+        // Keep the facts for another period: a lookup per publish would prolong the throttling.
+        setBounded(found, name, { facts: known.facts, atMs: clock.monotonic() })
+        return known.facts
+      })
     },
     forget(name) {
       found.delete(name)

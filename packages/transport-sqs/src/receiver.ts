@@ -23,6 +23,8 @@ export interface ReceiverOptions {
   readonly room: () => number
   /** Most messages of one receive. */
   readonly size: () => number
+  /** Length of the next long poll, in milliseconds. */
+  readonly waitMs: () => number
   /** Whether a handler slot is free. */
   readonly isHungry: () => boolean
   /** Most receives at a time. */
@@ -62,7 +64,7 @@ export function createReceiver(options: ReceiverOptions): Receiver {
   }
   const ask = async (count: number): Promise<void> => {
     try {
-      const messages = await calls.receive(url(), { count, signal: givenUp.signal })
+      const messages = await calls.receive(url(), { count, waitMs: options.waitMs(), signal: givenUp.signal })
       parallel =
         messages.length === 0 ? 1 : Math.min(maxReceives, messages.length === count ? parallel + 1 : parallel)
       await options.onMessages(messages)

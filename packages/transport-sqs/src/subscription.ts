@@ -45,6 +45,8 @@ export interface SqsSubscriptionSetup {
 const lingerMs = 5
 /** Caps the backoff after failed receives: it runs inside an attach, which times out after a minute. */
 const longestPauseMs = 30_000
+/** Caps long polls that a stop waits for. An aborted poll may still receive messages. */
+const awaitedPollMs = 2000
 
 /** Starts a subscription. Received messages stay valid until settled, regardless of connection losses. */
 export async function createSqsSubscription(
@@ -57,9 +59,18 @@ export async function createSqsSubscription(
   const held = new Set<HeldMessage>()
   let url = ''
   let failures = 0
-  let stopping: AbortSignal | undefined
+  let sawLastReceive = false
+  /** True while a stop still hands out last receives. */
+  let isDraining = false
+  let onLeft: (() => void) | undefined
 
-  const size = createReceiveSize({ deliveryLimit: () => queues.known(source)?.deliveryLimit, clock })
+  const deliveryLimit = (): number | undefined => queues.known(source)?.deliveryLimit
+  /** If this message is requeued, SQS moves it to the dead-letter queue. */
+  const isLastReceive = ({ facts }: HeldMessage): boolean =>
+    (facts.deliveryCount ?? 1) > (deliveryLimit() ?? Infinity)
+  const expectsLastReceives = (): boolean =>
+    request.holdsMany !== true && (sawLastReceive || deliveryLimit() === 0)
+  const size = createReceiveSize({ deliveryLimit, clock })
   const heldCalls = loggingRefusals(calls, { source, logger, clock })
   const keeper = createVisibilityKeeper({
     hide: (entries) => heldCalls.hide(url, entries),
@@ -84,12 +95,17 @@ export async function createSqsSubscription(
     return one
   }
   const handOut = (one: HeldMessage): void => {
+    if (subscription.ending.aborted && (!isDraining || !isLastReceive(one))) {
+      void returnAll([one, ...lines.leave(one)])
+      return
+    }
     subscription.add(one, one.facts)
     if (request.holdsMany === true) forgetContent(one)
   }
   const letGo = (one: HeldMessage): void => {
     held.delete(one)
     receiver.wake()
+    onLeft?.()
   }
   const returnOne = async (one: HeldMessage, delayMs?: number): Promise<SendResult> => {
     const result = await settlements.giveBack(one, delayMs)
@@ -105,6 +121,14 @@ export async function createSqsSubscription(
     return first === undefined ? 'settled' : await returnOne(first, delayMs)
   }
   const returnAll = async (refs: readonly HeldMessage[]): Promise<void> => {
+    const count = refs.filter(isLastReceive).length
+    if (count > 0) {
+      logger.warn('unhandled messages are requeued on their last receive: SQS will dead-letter them', {
+        source,
+        count,
+        advice: 'redrive them, and raise maxReceiveCount of the queue',
+      })
+    }
     const byGroup = new Map<string | HeldMessage, HeldMessage[]>()
     for (const one of refs) {
       const line = byGroup.get(one.group ?? one) ?? []
@@ -118,7 +142,7 @@ export async function createSqsSubscription(
   const removed = (one: HeldMessage, result: SendResult): SendResult => {
     letGo(one)
     if (one.group === undefined) return result
-    if (result === 'settled' && stopping?.aborted !== true) {
+    if (result === 'settled') {
       const next = lines.next(one)
       if (next !== undefined) handOut(next)
       // It may be redelivered, so requeue the later messages of its group, which must not be handled before it.
@@ -130,13 +154,15 @@ export async function createSqsSubscription(
     url: () => url,
     room: () => prefetch - held.size,
     size: size.most,
+    waitMs: () => Math.min(options.receiveWaitMs, expectsLastReceives() ? awaitedPollMs : Infinity),
     isHungry: () => held.size < maxInFlight,
     maxReceives: options.maxConcurrentReceives,
     onMessages(messages) {
       failures = 0
       const nowMs = clock.monotonic()
       const taken = messages.map((message) => hold(message, nowMs))
-      if (subscription.ending.aborted) return returnAll(taken)
+      sawLastReceive = taken.some(isLastReceive)
+      if (subscription.ending.aborted && !isDraining) return returnAll(taken)
       // Enqueue all before delivering any: a message may be requeued synchronously, together with those behind it.
       const firsts = taken.filter((one) => lines.enter(one))
       // What arrives during a pause is held until its end, since a return counts as a receive.
@@ -150,13 +176,21 @@ export async function createSqsSubscription(
     },
   })
 
+  /** Hands out the last receives that are buffered or on their way, and requeues all other unstarted messages. */
+  const drain = async (): Promise<void> => {
+    receiver.stop()
+    isDraining = true
+    for (const one of subscription.takeUnstarted()) handOut(one)
+    if (expectsLastReceives()) await receiver.idle(over)
+    while ([...held].some(isLastReceive)) await new Promise<void>((resolve) => (onLeft = resolve))
+  }
+
   const subscription = createSubscription<HeldMessage>({
     request,
     onDelivery: setup.onDelivery,
     nativeReturnDelay: true,
     driver: {
       async attach(signal) {
-        stopping = signal
         // A queue that can be looked up may still fail each receive.
         if (failures > 1)
           await sleep(
@@ -182,7 +216,12 @@ export async function createSqsSubscription(
         missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
         ...(isLiteBusError(error) ? { reason: error.message } : {}),
       }),
+      drain: () =>
+        expectsLastReceives() || (request.holdsMany !== true && [...held].some(isLastReceive))
+          ? drain()
+          : undefined,
       detach() {
+        isDraining = false
         receiver.stop()
       },
       giveBack(refs) {
@@ -192,7 +231,10 @@ export async function createSqsSubscription(
         receiver.stop()
         // Make revoked messages visible now, instead of waiting for their visibility timeout.
         const left = [...held].filter(({ isLeaving }) => !isLeaving)
-        setup.afterwards(Promise.all([returnAll(left), receiver.idle(over)]))
+        const returned = returnAll(left).finally(() => {
+          heldCalls.close()
+        })
+        setup.afterwards(Promise.all([returned, receiver.idle(over)]))
       },
       isLost: (one) => !isHidden(one, clock),
       accept: remove,

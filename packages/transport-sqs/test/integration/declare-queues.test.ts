@@ -29,6 +29,39 @@ await describeWithServices('declaring queues', ['sqs'], ({ sqs }) => {
     },
   )
 
+  it.each([
+    [{}, 14 * 86_400_000],
+    [{ MessageRetentionPeriod: '3600' }, 3_600_000],
+  ])(
+    'creates a dead-letter queue with the attributes %j with a retention of %d ms',
+    async (attributes, retentionMs) => {
+      await using place = await arrangeQueue(sqs)
+      const { client, transport, name } = place
+      const source = { name: `${name}-orders`, deadLetter: { queue: `${name}-dead` } }
+      await declareSqsQueues({ client, queues: [source, { name: `${name}-dead`, attributes }] })
+      // The default is not compared with an existing queue.
+      await declareSqsQueues({ client, queues: [source] })
+      await transport.probe(`${name}-dead`)
+      expect(transport.capabilitiesOf(`${name}-dead`)).toMatchObject({ retentionMs })
+    },
+  )
+
+  it('waits until a new queue can be found', async () => {
+    await using place = await arrangeQueue(sqs)
+    const { proxy, transport, name } = place
+    proxy.always('CreateQueue', {
+      kind: 'change',
+      answer(answer) {
+        for (let time = 0; time < 2; time += 1)
+          proxy.meet('GetQueueUrl', { kind: 'refuse', status: 400, code: 'QueueDoesNotExist' })
+        return answer
+      },
+    })
+    const queues = [{ name: `${name}-orders`, deadLetter: { queue: `${name}-dead` } }]
+    await declareSqsQueues({ clientOptions: sqsSettings(proxy.url), queues })
+    await expect(transport.probe(`${name}-orders`)).resolves.toBeUndefined()
+  })
+
   it('reports attributes that differ, and changes nothing', async () => {
     await using place = await arrangeQueue(sqs, { attributes: { VisibilityTimeout: '60' } })
     const queues = [{ name: place.name, attributes: { VisibilityTimeout: '30' } }]

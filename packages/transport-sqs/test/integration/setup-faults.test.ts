@@ -71,10 +71,38 @@ await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sq
     expect(lines[1]).toMatchObject({ action, count: expect.any(Number) })
   })
 
+  it.each([
+    ['QueueDoesNotExist', 'grant sqs:GetQueueUrl'],
+    ['SignatureDoesNotMatch', 'serves one region'],
+  ])('names the less obvious cause of %s', async (code, hint) => {
+    await using queue = await arrangeQueue(sqs)
+    queue.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 400, code })
+    await expect(queue.transport.probe(queue.name)).rejects.toThrow(hint)
+  })
+
+  it('retries a lookup after a server error', async () => {
+    await using queue = await arrangeQueue(sqs)
+    queue.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 503, code: 'ServiceUnavailable' })
+    const { state } = await queue.transport.consumer.subscribe(
+      { source: queue.name, maxInFlight: 1 },
+      () => undefined,
+    )
+    expect(state).toBe('consuming')
+  })
+
+  it('publishes to a known queue while its lookup and its KMS key are throttled', async () => {
+    await using queue = await arrangeQueue(sqs, { options: { metadataMaxAgeMs: 0 } })
+    await queue.transport.probe(queue.name)
+    queue.proxy.always('GetQueueAttributes', { kind: 'refuse', status: 400, code: 'RequestThrottled' })
+    const Failed = [{ Id: '0', Code: 'KMS.ThrottlingException', SenderFault: true }]
+    queue.proxy.meet('SendMessageBatch', { kind: 'change', answer: () => ({ Failed }) })
+    expect(await queue.transport.publisher.publish([queue.message('a')])).toEqual([{ status: 'confirmed' }])
+  })
+
   it('keeps cached queue attributes while SQS fails', async () => {
     await using queue = await arrangeQueue(sqs, { attributes: { MaximumMessageSize: '2048' } })
     await queue.transport.probe(queue.name)
-    queue.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 500, code: 'InternalError' })
+    queue.proxy.always('GetQueueUrl', { kind: 'refuse', status: 500, code: 'InternalError' })
     await expect(queue.transport.probe(queue.name)).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
     expect(queue.transport.capabilitiesOf(queue.name).maxMessageBytes).toBe(2048)
   })
