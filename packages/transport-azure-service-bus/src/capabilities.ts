@@ -1,8 +1,11 @@
 import { maxTimerMs, type TransportCapabilities } from '@litebus/core/adapter'
-import { isDeadLetterPath, isReadOnlyPath } from './entity-path.ts'
+import { isDeadLetterPath, isReadOnlyPath, rootOf } from './entity-path.ts'
 import { entityDefaults, entityOf, type ResolvedServiceBusOptions } from './options.ts'
 
-/** The SDK's maximum batch size. */
+/** Maximum number of messages in a batch. */
+export const maxBatchMessages = 4500
+
+/** Maximum batch size, even if the entity accepts larger messages. */
 export const maxBatchBytes = 1_048_576
 
 /** Publish limits, the same for every entity. */
@@ -37,13 +40,19 @@ export function serviceBusCapabilities(
     ...(isReadOnlyPath(path) ? { receiveOnly: true } : {}),
     // Without the Manage right, neither an entity's kind nor a topic's subscriptions can be read.
     ...(isReadOnlyPath(path) || entity?.queue === true ? {} : { mayDropUnrouted: true }),
+    ...(isPartitioned(options, path) ? { browseMaySkip: true } : {}),
     maxHoldMs: Number.POSITIVE_INFINITY,
     batchPublish: true,
-    maxBatchMessages: 4500,
+    maxBatchMessages,
     maxBatchBytes: Math.max(maxBatchBytes, options.maxMessageBytes),
     ...publishLimits(options),
     binaryBody: true,
     deduplication: entity?.deduplicates === true,
     sessions,
   }
+}
+
+/** Subscriptions and dead-letter sub-queues are partitioned if their parent is. */
+function isPartitioned({ entities }: ResolvedServiceBusOptions, path: string): boolean {
+  return entities.some(({ name, partitioned }) => partitioned === true && rootOf(name) === rootOf(path))
 }

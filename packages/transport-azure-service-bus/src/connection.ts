@@ -31,13 +31,16 @@ export interface ServiceBusConnection {
   close(): Promise<void>
 }
 
-/** Connects when it is first used. */
-export function createServiceBusConnection(options: ResolvedServiceBusOptions): ServiceBusConnection {
+/** Connects when it is first used. `timeoutInMs` is the SDK's own timeout per operation. */
+export function createServiceBusConnection(
+  options: ResolvedServiceBusOptions,
+  timeoutInMs: number = options.answerTimeoutMs,
+): ServiceBusConnection {
   const { clock, answerTimeoutMs } = options
   let generation: ClientGeneration | undefined
   let closed = false
   const open = (): ClientGeneration => {
-    const client = createClient(options)
+    const client = createClient(options, timeoutInMs)
     const lost = new AbortController()
     const onLate = (): Error => {
       opened.end()
@@ -56,6 +59,7 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
     }
     watchConnection(client, {
       ended: lost.signal,
+      logger: options.logger,
       onDisconnected: () => {
         opened.end()
       },
@@ -83,11 +87,11 @@ export function createServiceBusConnection(options: ResolvedServiceBusOptions): 
   }
 }
 
-function createClient(options: ResolvedServiceBusOptions): ServiceBusClient {
-  const { connectionString, namespace, createClient: create, answerTimeoutMs } = options
+function createClient(options: ResolvedServiceBusOptions, timeoutInMs: number): ServiceBusClient {
+  const { connectionString, namespace, createClient: create } = options
   if (create !== undefined) return create()
   // The transport retries itself, since it knows the operation; SDK retries would hide failures for minutes.
-  const retryOptions = { maxRetries: 0, timeoutInMs: answerTimeoutMs, ...options.clientOptions.retryOptions }
+  const retryOptions = { maxRetries: 0, timeoutInMs, ...options.clientOptions.retryOptions }
   const clientOptions = { ...options.clientOptions, retryOptions }
   if (namespace !== undefined)
     return new ServiceBusClient(namespace.host, namespace.credential, clientOptions)

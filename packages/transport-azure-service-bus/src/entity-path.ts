@@ -15,3 +15,8 @@ export function isReadOnlyPath(path: string): boolean {
 export function destinationOf(path: string): string {
   return path.replace(subscriptionSuffix, '')
 }
+
+/** The queue or topic that a path belongs to, in lower case. */
+export function rootOf(path: string): string {
+  return destinationOf(path.replace(deadLetterSuffix, '')).toLowerCase()
+}

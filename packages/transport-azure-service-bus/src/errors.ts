@@ -68,7 +68,7 @@ export function unusable(path: string, error: unknown): Error {
     )
   if (code === 'UnauthorizedAccess')
     return new TransportUnavailableError(
-      `expected the right to use ${path}, found none: consumers need Listen, publishers Send`,
+      `expected the right to use ${path}, found none: consumers need Listen, publishers Send; the key or credential may also be wrong, rotated or disabled`,
     )
   if (isCredentialFault(error))
     return new TransportUnavailableError(

@@ -1,4 +1,5 @@
-import type { Clock } from '@litebus/core'
+import type { ServiceBusReceivedMessage } from '@azure/service-bus'
+import type { Clock, Logger } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import type { ClientGeneration } from './connection.ts'
 import { openReceivingLink, type ReceivingLink } from './receiving-link.ts'
@@ -18,7 +19,7 @@ const mostPeekedBytes = 256 * 1024
 export function createLinkIntake(
   path: string,
   credit: number,
-  clock: Clock,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   events: IntakeEvents,
 ): SourceIntake {
   let current: ReceivingLink | undefined
@@ -30,11 +31,13 @@ export function createLinkIntake(
    */
   let suspect: string | undefined
   let timesSeen = 0
+  /** The peeked delivery that proves a stall if the new link receives it first. A peek also shows locked messages. */
+  let awaited: string | undefined
 
-  const replace = (reason: string): void => {
+  const replace = (reason: string, isPrecaution = false): void => {
     void current?.retire()
     current = undefined
-    events.onOver(reason)
+    events.onOver(reason, isPrecaution)
   }
   return {
     async open(generation, signal) {
@@ -46,7 +49,11 @@ export function createLinkIntake(
         receiver: client.createReceiver(path, receiverOptions),
         credit,
         clock,
+        logger,
         onMessage(held) {
+          if (awaited !== undefined && awaited === deliveryOf(held.message))
+            logger.warn('a link of a consumer had stalled and was replaced', { source: path })
+          awaited = undefined
           events.onMessage(held)
           if (link === current && link.sinceOldest > mostBehindOldest) replace('one delivery stays unsettled')
         },
@@ -85,15 +92,22 @@ export function createLinkIntake(
       const found = await oldestWaiting(generation, path, link)
       timesSeen = found === suspect ? timesSeen + 1 : 0
       const isDue = timesSeen === 0 || timesSeen === 4 || timesSeen % 16 === 0
-      if (found !== undefined && isDue && link === current)
-        replace('messages are waiting, but none were received')
+      if (found !== undefined && isDue && link === current) {
+        awaited = found
+        replace('messages are waiting, but none were received', true)
+      }
       suspect = found
       return true
     },
   }
 }
 
-/** Sequence number of the first message that could be received, and that the link does not hold. */
+/** Identifies one delivery of a message. */
+function deliveryOf({ sequenceNumber, deliveryCount = 0 }: ServiceBusReceivedMessage): string {
+  return `${String(sequenceNumber)}/${String(deliveryCount)}`
+}
+
+/** The next delivery of the first message that could be received, and that the link does not hold. */
 async function oldestWaiting(
   generation: ClientGeneration,
   path: string,
@@ -104,8 +118,8 @@ async function oldestWaiting(
   const further = first.some(({ state }) => state !== 'active')
     ? await peek(generation, path, mostPeeked, { maxBytes: mostPeekedBytes })
     : []
-  return [...first, ...further]
-    .filter(({ state }) => state === 'active')
-    .map(({ sequenceNumber }) => String(sequenceNumber))
-    .find((number) => !own.has(number))
+  const found = [...first, ...further].find(
+    ({ state, sequenceNumber }) => state === 'active' && !own.has(String(sequenceNumber)),
+  )
+  return found === undefined ? undefined : deliveryOf(found)
 }

@@ -44,7 +44,10 @@ export interface ServiceBusEntity {
    * @defaultValue unknown: retry, dead-letter and redrive copies get new ids
    */
   readonly deduplicates?: boolean
-  /** Whether the entity is partitioned. Each batch then contains only one session. @defaultValue false */
+  /**
+   * Whether the entity is partitioned, as all are in a partitioned Premium namespace. Each batch then has one partition key.
+   * @defaultValue false
+   */
   readonly partitioned?: boolean
   /** `lockDuration` of the entity, in milliseconds. @defaultValue `lockDurationMs` of the transport */
   readonly lockDurationMs?: number

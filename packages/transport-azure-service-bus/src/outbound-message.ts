@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { ServiceBusMessage } from '@azure/service-bus'
-import type { Clock } from '@litebus/core'
+import { wireHeaders, type Clock } from '@litebus/core'
 import { defaultContentType, hopHeaders, type Mutable, type OutboundMessage } from '@litebus/core/adapter'
 import { idFor, ownIdProperty, writeCarriedProperties } from './headers.ts'
 import type { ServiceBusEntity } from './options.ts'
@@ -23,6 +23,10 @@ export function writeMessage(
   // The SDK can send every type that it reads, including those missing from its type declarations.
   if (message.typedHeaders !== undefined)
     written.applicationProperties = { ...message.headers, ...(message.typedHeaders as object) }
+  // The Azure SDKs read the trace context from this property.
+  const traceparent = message.headers[wireHeaders.traceparent]
+  if (traceparent !== undefined)
+    written.applicationProperties = { 'Diagnostic-Id': traceparent, ...written.applicationProperties }
   if (entity.sessions === true) written.sessionId = idFor(orderingKey ?? spreadSession(messageId))
   if (delayMs > 0) written.scheduledEnqueueTimeUtc = new Date(clock.now() + delayMs)
   if (message.brokerProperties !== undefined)

@@ -6,6 +6,7 @@ import {
   type PublishOutcome,
 } from '@litebus/core/adapter'
 import type { PendingPublish } from '@litebus/core/internal'
+import { maxBatchBytes, maxBatchMessages } from './capabilities.ts'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { codeOf, isRefusal, outcomeOf } from './errors.ts'
 import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.ts'
@@ -14,7 +15,7 @@ import { spreadSession } from './session-ids.ts'
 
 type OutstandingPublish = PendingPublish<OutboundMessage>
 
-/** Publishes to one entity, one batch at a time; messages added meanwhile go into the next batch. */
+/** Publishes to one entity, one batch at a time per partition key; messages added meanwhile go into the next batch. */
 export interface PublishBatcher {
   /** Sends it with the next batch that has room. */
   add(publish: OutstandingPublish): void
@@ -26,6 +27,9 @@ export interface PublishBatcher {
 
 /** Refusals that a single message can cause for its whole batch. */
 const aboutOne = new Set(['MessageSizeExceeded', 'InvalidOperation'])
+
+/** Concurrent sends to a partitioned entity, each with its own partition key. */
+const maxParallelSends = 16
 
 const confirmed: PublishOutcome = Object.freeze({ status: 'confirmed' })
 
@@ -67,23 +71,29 @@ export function createPublishBatcher(
     running = false
   }
   const sendAll = async (given: readonly OutstandingPublish[]): Promise<void> => {
-    for (const session of sessionsOf(given)) {
-      let left = session
-      while (left.length > 0) left = await sendSome(left)
+    // The workers share one iterator.
+    const groups = byPartitionKey(given)
+    const pending = groups.values()
+    const work = async (): Promise<void> => {
+      for (let left of pending) while (left.length > 0) left = await sendSome(left)
     }
+    await Promise.all(groups.slice(0, maxParallelSends).map(work))
   }
-  /** A partitioned entity accepts only one session per batch. */
-  const sessionsOf = (given: readonly OutstandingPublish[]): Iterable<readonly OutstandingPublish[]> => {
+  /** A partitioned entity accepts one partition key per batch: the session id, or with duplicate detection the message id. */
+  const byPartitionKey = (
+    given: readonly OutstandingPublish[],
+  ): readonly (readonly OutstandingPublish[])[] => {
     if (entity.partitioned !== true) return [given]
+    if (entity.sessions !== true)
+      return entity.deduplicates === true ? given.map((publish) => [publish]) : [given]
     const sessions = new Map<string, OutstandingPublish[]>()
     for (const publish of given) {
-      const { orderingKey, messageId } = publish.message
-      const id = orderingKey ?? (entity.sessions === true ? spreadSession(messageId) : '')
+      const id = publish.message.orderingKey ?? spreadSession(publish.message.messageId)
       const session = sessions.get(id)
       if (session === undefined) sessions.set(id, [publish])
       else session.push(publish)
     }
-    return sessions.values()
+    return [...sessions.values()]
   }
 
   /** Sends as many from the front as fit, and returns the others. */
@@ -96,13 +106,18 @@ export function createPublishBatcher(
       current = senderNow()
       const { generation, sender } = current
       batch = await generation.answerTo(sender.createMessageBatch({ abortSignal: generation.lost }))
+      // Before 7.10, the SDK sizes batches by the entity's message limit.
+      if (batch.maxSizeInBytes > maxBatchBytes)
+        batch = await generation.answerTo(
+          sender.createMessageBatch({ abortSignal: generation.lost, maxSizeInBytes: maxBatchBytes }),
+        )
     } catch (error) {
       for (const publish of waiting) publish.settle(outcomeOf(error, false))
       return []
     }
     const taken: OutstandingPublish[] = []
     let next = 0
-    for (; next < waiting.length; next += 1) {
+    for (; next < waiting.length && taken.length < maxBatchMessages; next += 1) {
       const publish = waiting[next]
       if (publish === undefined || publish.state !== 'waiting') continue
       const fits = tryAdd(batch, publish)
@@ -140,7 +155,7 @@ export function createPublishBatcher(
     } catch (error) {
       // The SDK keeps an unresponsive link open, so close it. If opening a new one times out, the connection is
       // replaced too.
-      if (!isRefusal(error)) closeSender()
+      if (!isRefusal(error) && opened === current) closeSender()
       if (publishes.length === 1 || !aboutOne.has(codeOf(error) ?? '')) {
         for (const publish of publishes) publish.settle(outcomeOf(error, true))
         return

@@ -5,7 +5,7 @@ import type {
   ServiceBusReceiver,
   ServiceBusSessionReceiver,
 } from '@azure/service-bus'
-import type { Clock } from '@litebus/core'
+import type { Clock, Logger } from '@litebus/core'
 import {
   createLinkedList,
   type LinkedList,
@@ -16,7 +16,13 @@ import {
 import { withTimeoutOr } from '@litebus/core/internal'
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
-import { drainCredit, forgetSettlements, isLinkOpen, withAttachHandlers } from './sdk-internals.ts'
+import {
+  checkReceiver,
+  drainCredit,
+  forgetSettlements,
+  isLinkOpen,
+  withAttachHandlers,
+} from './sdk-internals.ts'
 import { createSettlementTurns } from './settlement-turns.ts'
 
 /** An unsettled message and its lock. A class, because one is allocated per delivery. */
@@ -76,6 +82,8 @@ export interface ReceivingLinkOptions {
   readonly answerTimeoutMs?: number
   /** Clock for timers and timestamps. */
   readonly clock: Clock
+  /** Logs missing SDK internals. */
+  readonly logger: Logger
   /** Called for each received message. */
   readonly onMessage: (held: HeldMessage) => void
   /** A message's lock was lost; the message will be redelivered. */
@@ -146,6 +154,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
   let absent = 0
   let goingBack = 0
   let attached = false
+  let isChecked = false
   let retiring: Promise<void> | undefined
   let isDrained = false
   let answerDue: Timer | undefined
@@ -234,6 +243,9 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
         places.push(resolve)
       })
       if (isSession && retiring !== undefined) return place
+      // The SDK exposes its link only after the attach.
+      if (attached && !isChecked) checkReceiver(receiver, message, options.logger)
+      isChecked = attached
       const entry = new HeldMessage(link, message, received)
       received += 1
       entry.holding = held.add(entry)

@@ -4,11 +4,16 @@ import type {
   ServiceBusReceivedMessage,
   ServiceBusReceiver,
 } from '@azure/service-bus'
+import type { Logger } from '@litebus/core'
+import { warnOfMissingInternal } from '@litebus/core/internal'
 
 /*
- * Access to SDK internals that have no public API. Each access is guarded: if an SDK version lacks a part, the only
- * cost is time. `sdk-internals.test.ts` fails when a new version moves one of them.
+ * Access to SDK internals that have no public API. Each access is guarded, and a missing part is logged once. The
+ * attach handlers have no fallback: without them, subscribing times out. `sdk-internals.test.ts` fails when a new
+ * version moves a part.
  */
+
+const sdk = '@azure/service-bus'
 
 interface SdkConnection {
   on?(event: 'connection_open' | 'disconnected', listener: () => void): void
@@ -27,14 +32,27 @@ export interface ConnectionWatch {
   readonly onDisconnected: () => void
   /** Aborts when the connection is no longer needed. */
   readonly ended: AbortSignal
+  /** Logs a connection that cannot be watched. */
+  readonly logger: Logger
 }
 
 /** Reports the loss of a client's connection, and aborts pending receiver attaches when `ended` aborts. */
-export function watchConnection(client: ServiceBusClient, { onDisconnected, ended }: ConnectionWatch): void {
+export function watchConnection(
+  client: ServiceBusClient,
+  { onDisconnected, ended, logger }: ConnectionWatch,
+): void {
   const { _connectionContext: context } = client as unknown as {
     readonly _connectionContext?: { readonly connection?: SdkConnection }
   }
   const connection = context?.connection
+  if (
+    connection?.on === undefined ||
+    connection.createReceiver === undefined ||
+    connection._connection === undefined
+  ) {
+    const effect = 'a lost connection is detected only by timeouts, and closing may take a minute'
+    warnOfMissingInternal(logger, { sdk, internal: '_connectionContext.connection', effect })
+  }
   connection?.on?.('disconnected', onDisconnected)
   connection?.on?.('connection_open', () => {
     if (connection._connection !== undefined) writeAtOnce(connection._connection)
@@ -152,6 +170,27 @@ export function forgetSettlements(receiver: object): void {
     Record<'_streamingReceiver' | '_messageSession', SettlingLink | undefined>
   >
   for (const { timer } of (streaming ?? session)?._deliveryDispositionMap?.values() ?? []) clearTimeout(timer)
+}
+
+/** Logs the missing internals of a receiver that has just delivered this message. */
+export function checkReceiver(receiver: object, message: ServiceBusReceivedMessage, logger: Logger): void {
+  const paths =
+    'sessionId' in receiver
+      ? ['_messageSession._deliveryDispositionMap']
+      : ['_deliveryDispositionMap', 'settleMessage', 'link.drainCredit'].map(
+          (name) => `_streamingReceiver.${name}`,
+        )
+  for (const internal of ['message.delivery.link.is_open', ...paths.map((path) => `receiver.${path}`)]) {
+    const found = internal
+      .split('.')
+      .reduce<unknown>((parent, name) => Reflect.get(Object(parent) as object, name), { receiver, message })
+    if (found === undefined)
+      warnOfMissingInternal(logger, {
+        sdk,
+        internal,
+        effect: 'settling and stopping are slower, and may cause redeliveries',
+      })
+  }
 }
 
 interface SettlingLink {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { ServiceBusSessionReceiver } from '@azure/service-bus'
 import { sleep, untilAborted, whenAborted } from '@litebus/core/adapter'
-import type { Clock } from '@litebus/core'
+import type { Clock, Logger } from '@litebus/core'
 import type { ClientGeneration } from './connection.ts'
 import { codeOf } from './errors.ts'
 import type { HeldLock, LockKeeper } from './lock-keeper.ts'
@@ -26,6 +26,8 @@ export interface SessionIntakeOptions {
   readonly locks: LockKeeper
   /** Clock for timers and timestamps. */
   readonly clock: Clock
+  /** Where log lines go. */
+  readonly logger: Logger
 }
 
 /** After this time a session is released if all slots are taken, since other sessions may be waiting. */
@@ -60,6 +62,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       credit: options.credit,
       answerTimeoutMs: options.answerTimeoutMs,
       clock,
+      logger: options.logger,
       onMessage: events.onMessage,
       onLockLost: events.onLockLost,
       onEnd: (error) => {

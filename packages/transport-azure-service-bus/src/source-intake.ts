@@ -32,8 +32,8 @@ export interface IntakeEvents {
   readonly onLink: (link: ReceivingLink) => void
   /** A link ended; its messages can no longer be settled. */
   readonly onLinkEnd: (link: ReceivingLink, error: unknown) => void
-  /** The intake stopped and must be reopened. Held messages stay valid. */
-  readonly onOver: (reason: string) => void
+  /** The intake stopped and must be reopened. Held messages stay valid. A precaution is not logged as a warning. */
+  readonly onOver: (reason: string, isPrecaution?: boolean) => void
 }
 
 type SequenceNumber = NonNullable<ServiceBusReceivedMessage['sequenceNumber']>

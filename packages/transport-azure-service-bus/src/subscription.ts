@@ -7,6 +7,7 @@ import {
   type SubscribeRequest,
 } from '@litebus/core/adapter'
 import { isLiteBusError } from '@litebus/core'
+import { maxBufferedBytes } from '@litebus/core/internal'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { isDeadLetterPath } from './entity-path.ts'
@@ -37,6 +38,8 @@ const mostCredit = 1000
 const holderCredit = 32
 /** Maximum delayed requeues that are held without occupying a slot. */
 const mostWaitingReturns = 1000
+/** Largest message of the Standard tier. */
+const standardTierBytes = 256 * 1024
 
 const complete: Settle = completeOnLink
 const abandon: Settle = (receiver, message) => receiver.abandonMessage(message)
@@ -123,28 +126,33 @@ export async function createServiceBusSubscription(
       for (const held of subscription.takeUnstarted())
         if (held.link !== ended) subscription.add(held, readDelivery(held.message, source))
     },
-    onOver(reason) {
+    onOver(reason, isPrecaution = false) {
       // With `holdsMany`, replacing links is routine.
-      logger[holdsMany ? 'debug' : 'warn']('a consumer is switching to a new link', { source, reason })
+      logger[holdsMany || isPrecaution ? 'debug' : 'warn']('a consumer is switching to a new link', {
+        source,
+        reason,
+      })
       subscription.cancelled()
     },
   }
+  const sessions = Math.min(options.maxConcurrentSessions, Math.max(request.maxInFlight, credit))
   const intake =
     entity?.sessions === true
       ? createSessionIntake(
           {
             path: source,
-            credit,
-            sessions: Math.min(options.maxConcurrentSessions, Math.max(request.maxInFlight, credit)),
+            credit: request.holdsMany === true ? credit : sessionCredit(credit, sessions, options),
+            sessions,
             idleMs: options.sessionIdleMs,
             answerTimeoutMs: options.answerTimeoutMs,
             lockDurationMs,
             locks,
+            logger,
             clock,
           },
           events,
         )
-      : createLinkIntake(source, credit, clock, events)
+      : createLinkIntake(source, credit, options, events)
 
   const follow = (generation: ClientGeneration): void => {
     if (followed.has(generation)) return
@@ -222,6 +230,17 @@ export async function createServiceBusSubscription(
   })
   await subscription.start()
   return subscription
+}
+
+/** Each session has its own link. With the message sizes of the Premium tier, the links share the credit. */
+function sessionCredit(
+  credit: number,
+  sessions: number,
+  { maxMessageBytes }: ResolvedServiceBusOptions,
+): number {
+  if (maxMessageBytes <= standardTierBytes) return credit
+  const total = credit + maxBufferedBytes / maxMessageBytes
+  return Math.min(credit, Math.ceil(total / sessions))
 }
 
 type DeadLetterOptions = Parameters<ServiceBusReceiver['deadLetterMessage']>[1]

@@ -20,8 +20,11 @@ import { createServiceBusSubscription } from './subscription.ts'
 export function azureServiceBusTransport(given: AzureServiceBusTransportOptions): Transport {
   const options = resolveServiceBusOptions(given)
   // Separate connections, so that publishing and consuming do not block each other.
-  const publishing = createServiceBusConnection(options)
   const consuming = createServiceBusConnection(options)
+  // A partitioned entity needs 15 s of a send's timeout to fail over to another partition.
+  const isPartitioned = options.entities.some(({ partitioned }) => partitioned === true)
+  const sendTimeoutMs = Math.max(options.answerTimeoutMs, isPartitioned ? options.publishTimeoutMs : 0)
+  const publishing = createServiceBusConnection(options, sendTimeoutMs)
   const consumer = createTransportConsumer('Service Bus', (request, onDelivery) =>
     createServiceBusSubscription({ options, connection: consuming, request, onDelivery }),
   )

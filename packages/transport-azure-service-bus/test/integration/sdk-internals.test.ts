@@ -1,5 +1,6 @@
 import { ServiceBusClient, type ServiceBusReceivedMessage } from '@azure/service-bus'
 import { describe, expect, jest, test } from '@jest/globals'
+import { silentLogger } from '@litebus/core'
 import { eventually, startServiceBus } from '../../../../integration-tests/support/services/index.ts'
 import {
   completeOnLink,
@@ -21,7 +22,7 @@ async function arrange() {
   resources.defer(() => client.close())
   const ended = new AbortController()
   let losses = 0
-  watchConnection(client, { ended: ended.signal, onDisconnected: () => (losses += 1) })
+  watchConnection(client, { logger: silentLogger, ended: ended.signal, onDisconnected: () => (losses += 1) })
   await client.createSender('q').sendMessages({ body: 1 })
   return {
     server,

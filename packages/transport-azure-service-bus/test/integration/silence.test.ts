@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { silentLogger } from '@litebus/core'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { arrange, outbound, untilDelivered } from '../support/arrange.ts'
 
@@ -22,7 +23,27 @@ describe('a consumer that would stall', () => {
       { expectation: 'what waited' },
     )
     for (const delivery of deliveries) expect(await delivery.accept()).toBe('settled')
-    expect(arranged.warnings).toContain('a consumer is switching to a new link')
+    expect(arranged.warnings).toContain('a link of a consumer had stalled and was replaced')
+  })
+
+  test('does not warn of a message that another replica holds and later requeues', async () => {
+    const warnings: string[] = []
+    const replaced = Promise.withResolvers<string>()
+    const logger = {
+      ...silentLogger,
+      debug: replaced.resolve,
+      warn: (line: string) => void warnings.push(line),
+    }
+    await using arranged = await arrange({}, { watchMs: 100, logger })
+    await arranged.transport.publisher.publish([outbound('held')])
+    const busy = await arranged.receive('q', { maxInFlight: 1 })
+    await untilDelivered(busy.deliveries, 1)
+    const idle = await arranged.receive('q')
+    expect(await replaced.promise).toBe('a consumer is switching to a new link')
+    await busy.subscription.pause()
+    await busy.deliveries[0]?.returnToQueue()
+    await untilDelivered(idle.deliveries, 1)
+    expect(warnings).toEqual([])
   })
 
   test('also detects a waiting message that it peeked earlier and has since requeued', async () => {
