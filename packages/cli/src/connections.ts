@@ -153,7 +153,7 @@ async function openBrokers({
   }
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
-    const { kafkaTransport } = await import('@litebus/transport-kafka').catch(notInstalled('kafkajs'))
+    const { kafkaTransport } = await import('@litebus/transport-kafka')
     // A dedicated consumer group; reading commits no offsets.
     const groupId = (topic: string): string => `litebus-redrive-${topic}`
     const transport = kafkaTransport({ ...address, groupId, logger, ...size })

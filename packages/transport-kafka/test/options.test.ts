@@ -4,7 +4,9 @@ import { kafkaTransport, type KafkaTransportOptions } from '@litebus/transport-k
 import kafkajs from 'kafkajs'
 import { safeText } from '../src/errors.ts'
 import { findStarts } from '../src/consuming/assign-partitions.ts'
+import { createKafkaJsDriver } from '../src/kafkajs/kafkajs-driver.ts'
 import { refusalOf } from '../src/kafkajs/kafkajs-errors.ts'
+import { resolveKafkaOptions } from '../src/options.ts'
 
 describe('options of the Kafka transport', () => {
   it('are all checked at once, without quoting client options', () => {
@@ -63,12 +65,19 @@ describe('options of the Kafka transport', () => {
     expect(() => kafkaTransport({ brokers: 'a:9092', fetchMaxWaitMs })).not.toThrow()
   })
 
-  it('refuse a compression without a codec, and accept a registered one', () => {
-    const make = (compression: number) => () => kafkaTransport({ brokers: 'a:9092', compression })
-    for (const missing of [kafkajs.CompressionTypes.Snappy, 9])
-      expect(make(missing)).toThrow(/codec for compression \d, found none; register it/u)
-    expect(make(kafkajs.CompressionTypes.GZIP)).not.toThrow()
-  })
+  it.each([kafkajs.CompressionTypes.Snappy, 9])(
+    'need the codec %d only when a producer is opened',
+    async (compression) => {
+      const driver = createKafkaJsDriver(
+        resolveKafkaOptions({ brokers: '127.0.0.1:9', compression }),
+        undefined,
+      )
+      await expect(driver.openProducer()).rejects.toThrow(
+        /codec for compression \d, found none; register it/u,
+      )
+      await driver.close()
+    },
+  )
 
   it('accept brokers as a list or a comma-separated string', () => {
     expect(() => kafkaTransport({ brokers: 'a:9092, b:9092' })).not.toThrow()

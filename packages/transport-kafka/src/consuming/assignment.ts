@@ -1,9 +1,10 @@
 import type { DeliveryFacts, ReturnOptions, SendResult, SubscribeOptions } from '@litebus/core/adapter'
+import { maxBufferedBytes } from '@litebus/core/internal'
 import type { FetchedBatch, FetchedRecord } from '../driver.ts'
 import type { Committer } from './committer.ts'
 import { readDelivery, readMessage } from './delivery-facts.ts'
 import { createKeyedLine } from './keyed-line.ts'
-import { createPartitionLine, type PartitionLine } from './partition-line.ts'
+import { createPartitionLine, type OnQueued, type PartitionLine } from './partition-line.ts'
 import type { PartitionProgress } from './partition-progress.ts'
 
 /** Identifies a record for settlement: its position, and the assignment that delivered it. */
@@ -48,7 +49,10 @@ export interface Assignment {
   take(batch: FetchedBatch): boolean
   /** The next deliverable record, round-robin across partitions; undefined if there is none. */
   next(nowMs: number): NextRecord | undefined
-  /** Number of buffered records of a partition; infinite if its position is too far ahead of the committable offset. */
+  /**
+   * Number of buffered records of a partition. Infinite if its position is too far ahead of the committable offset, or
+   * if the buffers of all partitions have reached their byte limit.
+   */
   waiting(partition: number): number
   /** Time until the next record becomes deliverable; undefined if waiting alone makes none deliverable. */
   waitMs(nowMs: number): number | undefined
@@ -99,16 +103,25 @@ export function createAssignment(
   progresses: ReadonlyMap<number, PartitionProgress>,
   committer: Committer,
 ): Assignment {
-  const newLine = (): PartitionLine<FetchedRecord> =>
-    orderOf === undefined
-      ? createPartitionLine()
-      : createKeyedLine((record) => orderOf({ message: readMessage(record, source) }))
+  /** Bytes of the records that wait to be handed out, in total and by partition. */
+  let queuedBytes = 0
+  const queuedBytesOf = new Map<number, number>()
+  const newLine = (partition: number): PartitionLine<FetchedRecord> => {
+    const count: OnQueued<FetchedRecord> = ({ value }, change) => {
+      const bytes = change * (value?.byteLength ?? 0)
+      queuedBytes += bytes
+      queuedBytesOf.set(partition, (queuedBytesOf.get(partition) ?? 0) + bytes)
+    }
+    return orderOf === undefined
+      ? createPartitionLine(count)
+      : createKeyedLine((record) => orderOf({ message: readMessage(record, source) }), count)
+  }
   const partitions = new Map(
     [...progresses].map(([partition, progress]): [number, AssignedPartition] => [
       partition,
       {
         progress,
-        line: newLine(),
+        line: newLine(partition),
         end: progress.position,
         misses: 0,
         beyond: undefined,
@@ -166,6 +179,9 @@ export function createAssignment(
     waiting(partition) {
       const { line, progress } = partitions.get(partition) ?? {}
       if (line === undefined || progress === undefined) return 0
+      // A partition with an empty buffer is always fetched, so that other partitions cannot starve it.
+      if (queuedBytes >= maxBufferedBytes && (queuedBytesOf.get(partition) ?? 0) > 0)
+        return Number.POSITIVE_INFINITY
       return progress.position - progress.committable > mostAhead ? Number.POSITIVE_INFINITY : line.waiting
     },
     waitMs(nowMs) {

@@ -1,4 +1,4 @@
-import type { LinedRecord, OffsetRecord, PartitionLine } from './partition-line.ts'
+import type { LinedRecord, OffsetRecord, OnQueued, PartitionLine } from './partition-line.ts'
 
 interface Entry<R> {
   readonly record: R
@@ -20,10 +20,11 @@ const mostHeld = 500
  */
 export function createKeyedLine<R extends OffsetRecord>(
   keyOf: (record: R) => string | undefined,
+  onQueued?: OnQueued<R>,
 ): PartitionLine<R> {
   /** Records not yet delivered, and not known to be blocked by another record. */
-  let fresh: Entry<R>[] = []
-  /** Index of the first record in `fresh`. */
+  let fresh: (Entry<R> | undefined)[] = []
+  /** Index of the first record in `fresh`. Earlier slots are cleared, so that they retain no bodies. */
   let head = 0
   /** By key: requeued records and those blocked behind them, in offset order. Empty until a record is requeued. */
   const held = new Map<string, Entry<R>[]>()
@@ -47,6 +48,7 @@ export function createKeyedLine<R extends OffsetRecord>(
   }
   const handOut = (entry: Entry<R>): LinedRecord<R> => {
     entry.handedOut += 1
+    onQueued?.(entry.record, -1)
     inFlight.set(entry.record.offset, entry)
     return entry
   }
@@ -71,6 +73,7 @@ export function createKeyedLine<R extends OffsetRecord>(
   }
   const takeFresh = (): Entry<R> | undefined => {
     for (let entry = fresh[head]; entry !== undefined; entry = fresh[head]) {
+      fresh[head] = undefined
       head += 1
       if (head === fresh.length || head > mostEmpty) {
         fresh = fresh.slice(head)
@@ -90,7 +93,10 @@ export function createKeyedLine<R extends OffsetRecord>(
       return inFlight.size
     },
     add(records) {
-      for (const record of records) fresh.push({ record, key: undefined, handedOut: 0, notBeforeMs: 0 })
+      for (const record of records) {
+        fresh.push({ record, key: undefined, handedOut: 0, notBeforeMs: 0 })
+        onQueued?.(record, 1)
+      }
     },
     take(nowMs) {
       const entry = (held.size === 0 ? undefined : takeHeld(nowMs)) ?? takeFresh()
@@ -109,11 +115,13 @@ export function createKeyedLine<R extends OffsetRecord>(
       if (entry === undefined) return
       inFlight.delete(offset)
       entry.notBeforeMs = notBeforeMs
+      onQueued?.(entry.record, 1)
       hold(entry)
     },
     rewind() {
       for (const entry of inFlight.values()) {
         entry.notBeforeMs = 0
+        onQueued?.(entry.record, 1)
         hold(entry)
       }
       inFlight.clear()

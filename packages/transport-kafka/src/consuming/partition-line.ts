@@ -4,6 +4,9 @@ export interface OffsetRecord {
   readonly offset: bigint
 }
 
+/** Called with 1 when a record is queued or requeued, and with -1 when it is handed out. */
+export type OnQueued<R> = (record: R, change: 1 | -1) => void
+
 /** A queued record. */
 export interface LinedRecord<R> {
   /** The record. */
@@ -49,8 +52,9 @@ interface Entry<R> {
 const mostEmpty = 1024
 
 /** Creates an empty queue. */
-export function createPartitionLine<R extends OffsetRecord>(): PartitionLine<R> {
-  let line: Entry<R>[] = []
+export function createPartitionLine<R extends OffsetRecord>(onQueued?: OnQueued<R>): PartitionLine<R> {
+  /** Slots before `head` are cleared, so that they retain no bodies. */
+  let line: (Entry<R> | undefined)[] = []
   /** Index of the first record in `line`. */
   let head = 0
   const inFlight = new Map<bigint, Entry<R>>()
@@ -62,7 +66,8 @@ export function createPartitionLine<R extends OffsetRecord>(): PartitionLine<R> 
   }
   const insert = (entry: Entry<R>): void => {
     closeUp()
-    const behind = line.findIndex(({ record }) => record.offset > entry.record.offset)
+    const behind = line.findIndex((other) => other !== undefined && other.record.offset > entry.record.offset)
+    onQueued?.(entry.record, 1)
     if (behind === -1) line.push(entry)
     else line.splice(behind, 0, entry)
   }
@@ -78,11 +83,16 @@ export function createPartitionLine<R extends OffsetRecord>(): PartitionLine<R> 
       return inFlight.size
     },
     add(records) {
-      for (const record of records) line.push({ record, handedOut: 0, notBeforeMs: 0 })
+      for (const record of records) {
+        line.push({ record, handedOut: 0, notBeforeMs: 0 })
+        onQueued?.(record, 1)
+      }
     },
     take(nowMs) {
       const first = line[head]
       if (draining || first === undefined || first.notBeforeMs > nowMs) return undefined
+      onQueued?.(first.record, -1)
+      line[head] = undefined
       head += 1
       if (head === line.length || head > mostEmpty) closeUp()
       first.handedOut += 1

@@ -1,4 +1,3 @@
-import kafkajs from 'kafkajs'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createAdminCalls } from '../admin-calls.ts'
 import {
@@ -12,28 +11,51 @@ import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
 import { isAnswer, protocolErrorOf, refusalOf } from './kafkajs-errors.ts'
+import { assertCodec, loadKafkaJs } from './load-kafkajs.ts'
 import { joinGroup } from './membership.ts'
 import { messageOf } from './records.ts'
-import { createClients } from './own-clients.ts'
+import { borrowClient, createClients, type KafkaJsClients } from './own-clients.ts'
 import { topicIdAdmin } from './topic-id.ts'
 import { watchAttempts } from './write-attempts.ts'
 
 /** Time allowed for a response beyond the broker's own timeout, in milliseconds. */
 const answerMs = 5000
 
-/** The driver for KafkaJS. It uses the given client, or creates its own. */
+/** The driver for KafkaJS. It uses the given client, or loads KafkaJS on first use and creates its own. */
 export function createKafkaJsDriver(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,
 ): KafkaDriver {
+  if (given !== undefined) return driverOf(options, borrowClient(given))
+  let loading: Promise<KafkaDriver> | undefined
+  const loaded = (): Promise<KafkaDriver> =>
+    (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs))))
+  return {
+    async openProducer() {
+      const driver = await loaded()
+      assertCodec(await loadKafkaJs(), options.compression)
+      return driver.openProducer()
+    },
+    join: async (...args) => (await loaded()).join(...args),
+    describeTopic: async (topic) => (await loaded()).describeTopic(topic),
+    replicasNeeded: async (topic) => (await loaded()).replicasNeeded(topic),
+    topicId: async (topic) => (await loaded()).topicId(topic),
+    committedOffsets: async (request) => (await loaded()).committedOffsets(request),
+    offsetBounds: async (topic) => (await loaded()).offsetBounds(topic),
+    refusalOf,
+    ping: async () => (await loaded()).ping(),
+    close: async () => (await loading)?.close(),
+  }
+}
+
+function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): KafkaDriver {
   const { clock, closeTimeoutMs: limitMs } = options
-  const clients = createClients(options, given)
   // Longer than the broker's wait for its replicas, so that its timeout response arrives first.
   const producing = clients.open({ requestTimeoutMs: options.publishTimeoutMs + answerMs })
   const asking = clients.open({ requestTimeoutMs: options.connectTimeoutMs })
   const limits = { clock, limitMs: options.joinTimeoutMs }
   const admin = createAdminCalls({ make: () => asking.client.admin(adminSettings()), isAnswer, limits })
-  const logs = createAdminCalls({ make: () => topicIdAdmin(asking.raw), isAnswer, limits })
+  const logs = createAdminCalls({ make: () => topicIdAdmin(asking.raw, options.logger), isAnswer, limits })
   const offsetBounds: KafkaDriver['offsetBounds'] = async (topic) => {
     const found = await admin.call((to) => to.fetchTopicOffsets(topic))
     return new Map(
@@ -48,7 +70,10 @@ export function createKafkaJsDriver(
       (to) => to.describeGroups?.([group]) ?? Promise.resolve({ groups: [] }),
     )
     const members = groups.flatMap((found) => found.members)
-    const topics = members.flatMap(({ memberMetadata }) => topicsIn(memberMetadata))
+    const { MemberMetadata } = (await loadKafkaJs()).AssignerProtocol
+    const topics = members.flatMap(
+      ({ memberMetadata }) => MemberMetadata.decode(memberMetadata)?.topics ?? [],
+    )
     return [...new Set(topics)].filter((name) => name !== topic)
   }
 
@@ -137,10 +162,6 @@ export function createKafkaJsDriver(
       clients.destroy()
     },
   }
-}
-
-function topicsIn(memberMetadata: Buffer): readonly string[] {
-  return kafkajs.AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics ?? []
 }
 
 /** Config resource type for topics in the Kafka protocol. */

@@ -1,6 +1,3 @@
-import kafkajs from 'kafkajs'
-import type { KafkaJsClient } from './client-shape.ts'
-
 /** Consumer options that must be set through the corresponding transport option instead. */
 const optionsOfTransport: Readonly<Record<string, string>> = {
   groupId: 'groupId',
@@ -11,8 +8,6 @@ const optionsOfTransport: Readonly<Record<string, string>> = {
 
 /** Transport options that are subject to KafkaJS limits. */
 interface JudgedOptions {
-  readonly client?: KafkaJsClient | object | undefined
-  readonly compression?: number | undefined
   readonly heartbeatIntervalMs: number
   readonly fetchMaxWaitMs: number
   readonly sessionTimeoutMs: number
@@ -38,23 +33,8 @@ export function kafkaJsFaults(options: JudgedOptions): readonly string[] {
     )
   if (consumerOptions['readUncommitted'] === true)
     faults.push('expected consumerOptions without readUncommitted: what may be aborted is not handed out')
-  // A user-supplied client may come from another copy of KafkaJS, whose codecs are not visible here.
-  const codec = options.client === undefined ? codecFault(options.compression) : undefined
-  if (codec !== undefined) faults.push(codec)
   const { retries = 1 } = (producerOptions['retry'] ?? {}) as { readonly retries?: unknown }
   if (typeof retries !== 'number' || !(retries >= 1))
     faults.push('expected producerOptions.retry.retries to be at least 1: an idempotent producer repeats')
   return faults
-}
-
-/** Checks the codec up front: a missing one would otherwise surface only at the first publish, and fail every publish. */
-function codecFault(compression = 0): string | undefined {
-  if (compression === 0) return undefined
-  const codecs = kafkajs.CompressionCodecs as Readonly<Record<number, (() => unknown) | undefined>>
-  try {
-    if (codecs[compression]?.() !== undefined) return undefined
-  } catch {
-    // KafkaJS lists the codec but does not implement it.
-  }
-  return `expected a codec for compression ${String(compression)}, found none; register it in CompressionCodecs of kafkajs before the transport is made`
 }

@@ -1,8 +1,9 @@
 import type { Logger } from '@litebus/core'
-import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
+import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
+import type { KafkaJs } from './load-kafkajs.ts'
 import {
   openSocket,
   watchSockets,
@@ -39,11 +40,14 @@ export interface KafkaJsClients {
   destroy(): void
 }
 
+/** Uses the application's client for everything. */
+export function borrowClient(client: KafkaJsClient): KafkaJsClients {
+  const nothing = (): void => undefined
+  return { open: () => ({ client, raw: client, release: nothing, destroy: nothing }), destroy: nothing }
+}
+
 /** Creates an empty set of clients. */
-export function createClients(
-  options: ResolvedKafkaOptions,
-  given: KafkaJsClient | undefined,
-): KafkaJsClients {
+export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }: KafkaJs): KafkaJsClients {
   const inUse = new Map<ClientInUse, WatchedSockets>()
   const make = (options.clientOptions['socketFactory'] as SocketFactory | undefined) ?? openSocket
 
@@ -75,10 +79,7 @@ export function createClients(
   }
 
   return {
-    open: (use) =>
-      given === undefined
-        ? openOwn(use)
-        : { client: given, raw: given, release: () => undefined, destroy: () => undefined },
+    open: openOwn,
     destroy() {
       for (const used of inUse.keys()) used.destroy()
     },

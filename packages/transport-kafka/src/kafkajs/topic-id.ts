@@ -1,3 +1,5 @@
+import type { Logger } from '@litebus/core'
+import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { KafkaJsClient } from './client-shape.ts'
 
 /** Looks up topic ids. KafkaJS has no API for this, so a raw protocol request is sent over its connection. */
@@ -38,8 +40,12 @@ interface ProtocolRequest {
 const metadata = { apiKey: 3, apiVersion: 10, apiName: 'Metadata' } as const
 
 /** Relies on the cluster internals of KafkaJS 2; with any other client, topic ids are undefined. */
-export function topicIdAdmin(client: KafkaJsClient): TopicIdAdmin {
+export function topicIdAdmin(client: KafkaJsClient, logger: Logger): TopicIdAdmin {
   const cluster = clusterOf(client)
+  if (cluster === undefined) {
+    const effect = 'a topic that was deleted and recreated is detected only by its offsets'
+    warnOfMissingInternal(logger, { sdk: 'kafkajs', internal: 'private:Kafka:createCluster', effect })
+  }
   return {
     async connect() {
       await cluster?.connect()

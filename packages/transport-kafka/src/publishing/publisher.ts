@@ -5,7 +5,7 @@ import type { DescribedPartition, KafkaDriver } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { chainOf, OutstandingPublish, type KeyChain } from './key-chains.ts'
-import { createProducers } from './producers.ts'
+import { createProducers, ProducerUnavailable } from './producers.ts'
 import { createRecordPreparation, placeRecord } from './produced-record.ts'
 import { createPublishBatcher, type PublishBatcher } from './publish-batcher.ts'
 import { failureOf } from './refusals.ts'
@@ -66,7 +66,8 @@ export function createKafkaPublisher(
         topics.forget(topic)
         const count = throttle(topic)
         if (count === 0) return
-        const fields = { topic, reason: safeText(error, options), count, times: count }
+        const cause = error instanceof ProducerUnavailable ? (error.cause ?? error) : error
+        const fields = { topic, reason: safeText(cause, options), count, times: count }
         logger.warn('writes failed; the producer is replaced after each failure', fields)
       },
       maxPartitionBytes: options.maxMessageBytes,
