@@ -76,11 +76,12 @@ export async function consumeDelivery(
   const { attempt, metadata } = admitted
   context.tellOmitted(metadata, messageId)
   if (isOverLimit) return park(delivery, { ...attempt, messageId, failure: overLimit, delayMs: 0 }, context)
-  const { suspects, stopping } = context
+  const { suspects } = context
   const revoked = context.revoked()
-  const endTurn = suspects.includes(delivery)
-    ? await suspects.turn(delivery, AbortSignal.any([stopping, revoked]))
-    : undefined
+  const isSuspect = suspects.includes(delivery)
+  // A requeue would dead-letter a last delivery, so it keeps its turn during the grace period of a stop.
+  const stopping = isSuspect && suspects.isLast(delivery) ? context.forcing : context.stopping
+  const endTurn = isSuspect ? await suspects.turn(delivery, AbortSignal.any([stopping, revoked])) : undefined
   try {
     // A stop ends the wait of all suspects at once.
     if (endTurn !== undefined && stopping.aborted)

@@ -28,6 +28,7 @@ import {
   type TransportCapabilities,
 } from '@litebus/core/adapter'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
+import { assumedCapabilities } from './assumed-capabilities.ts'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
 
 /** Options of {@link createConsumer}. */
@@ -189,7 +190,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     resolved.retry.deadLetterDestination !== resolved.source,
     `expected deadLetterDestination other than the source, found ${resolved.source} for both: dead letters would come back`,
   )
-  const capabilities = resolved.transport.capabilitiesOf(resolved.source)
+  const capabilities = assumedCapabilities(resolved).capabilitiesOf(resolved.source)
   const { retryDestination, deadLetterDestination } = resolved.retry
   checks.that(
     retryDestination === undefined || retryDestination !== deadLetterDestination,

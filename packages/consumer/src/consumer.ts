@@ -15,11 +15,12 @@ import {
   type StopOptions,
   createStoreOutage,
 } from '@litebus/delivery'
+import { assumedCapabilities } from './assumed-capabilities.ts'
 import type { ConsumeContext } from './consume-context.ts'
 import { consumeDelivery } from './consume-delivery.ts'
 import { resolveConsumerOptions, type ConsumerOptions } from './consumer-options.ts'
 import { countContractFaults } from './contract-faults.ts'
-import { createDeduplication, type Deduplication } from './deduplication.ts'
+import { createDeduplication } from './deduplication.ts'
 import { createDependencyOutage } from './dependency-outage.ts'
 import { forgetOldKeys } from './dedup-retention.ts'
 import { createMissingPlace } from './missing-place.ts'
@@ -41,7 +42,7 @@ export interface Consumer extends AsyncDisposable {
   counts(): SettlementCounts
   /** Why intake is paused; empty if it is not. */
   readonly pausedBy: readonly PauseReason[]
-  /** Subscribes. Also resolves if the broker is unreachable; retries then continue in the background. */
+  /** Subscribes. Also resolves if the broker or `dedup` store is unreachable; retries then continue in the background. */
   start(): Promise<void>
   /**
    * Stops intake, lets handlers finish within the grace period, then aborts their signal. Deliveries that are unsettled
@@ -77,18 +78,22 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     timeouts === undefined
       ? undefined
       : createDependencyOutage({ ...options, intake, stopping, budget: timeouts })
-  const deduplication = (): Deduplication | undefined => {
-    const { dedup } = options
-    if (dedup === undefined) return undefined
-    const { store } = dedup
-    const storeOutage = createStoreOutage({ ...options, store, probe: () => store.probe(), intake, stopping })
-    return createDeduplication({ options, dedup, handlers, outage: storeOutage, stopping })
+  const { dedup } = options
+  const stored = dedup && {
+    dedup,
+    outage: createStoreOutage({
+      ...options,
+      store: dedup.store,
+      probe: () => dedup.store.probe(),
+      intake,
+      stopping,
+    }),
   }
   const context: Omit<ConsumeContext, 'takenAtMs'> = {
     options,
     retry: resolveRetryProfile(options.retry),
     handlers,
-    dedup: deduplication(),
+    dedup: stored && createDeduplication({ ...stored, options, handlers, stopping }),
     timeouts,
     outage,
     carries: headerRuleOf(options.deadLetterHeaders),
@@ -103,7 +108,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
       givenUp,
       lines,
     }),
-    missingPlace: createMissingPlace({ ...options, intake }),
+    missingPlace: createMissingPlace({ ...options, transport: assumedCapabilities(options), intake }),
     stopping,
     forcing,
     revoked,
@@ -123,6 +128,10 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
       return intake.reasons
     },
     async start() {
+      if (stored !== undefined && intake.state === 'idle') {
+        await stored.outage.suspendUnlessAvailable()
+        if (stopping.aborted) return
+      }
       await pipeline.start()
       void forgetOldKeys(options, stopping)
       void checkCopyPlaces(options, {
@@ -131,7 +140,11 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
       })
       tellOvertakenRetries(options)
       await assertSeenPlaces(
-        { ...options, parks: options.retry.deadLetterDestination === undefined },
+        {
+          ...options,
+          transport: assumedCapabilities(options),
+          parks: options.retry.deadLetterDestination === undefined,
+        },
         pipeline,
       )
     },

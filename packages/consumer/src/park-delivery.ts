@@ -9,6 +9,7 @@ import {
   reportGivenUp,
   settleDelivery,
 } from '@litebus/delivery'
+import { assumedCapabilities } from './assumed-capabilities.ts'
 import type { ConsumeContext } from './consume-context.ts'
 import { referringHandoff } from './reference-copy.ts'
 
@@ -36,7 +37,8 @@ export function park(
   context: ParkContext & { readonly nativeFirst?: boolean },
 ): Promise<SettlementTerminal> {
   const { options, budget, givenUp, missingPlace } = context
-  const { transport, source, holdLimitMs } = options
+  const { source, holdLimitMs } = options
+  const transport = assumedCapabilities(options)
   return parkDelivery(
     delivery,
     {
@@ -76,7 +78,8 @@ export async function handOff(
   context: ParkContext,
 ): Promise<SettlementTerminal> {
   const { options, handoff, budget, takenAtMs, givenUp } = context
-  const { transport, source, holdLimitMs } = options
+  const { source, holdLimitMs } = options
+  const transport = assumedCapabilities(options)
   const copyOf = (hop: Hop): OutboundMessage => hopCopy(delivery.message, request.failed.messageId, hop)
   const deadLetter = deadLetterHop(request.failed, context)
   const parksNatively = transport.capabilitiesOf(source).nativeDeadLetter

@@ -9,6 +9,8 @@ import type { ResolvedConsumerOptions } from './consumer-options.ts'
 export interface Suspects {
   /** Whether a delivery has to wait for its turn. */
   includes(delivery: Delivery): boolean
+  /** Whether the broker would not deliver the message again. */
+  isLast(delivery: Delivery): boolean
   /**
    * Waits for the turn, for half the hold limit at most, or until `signal` aborts. Returns an idempotent function that
    * ends the turn.
@@ -42,6 +44,8 @@ export function createSuspects(options: ResolvedConsumerOptions): Suspects {
       const { deliveryLimit = maxDeliveries } = transport.capabilitiesOf(source)
       return deliveryCount > Math.min(maxDeliveries, deliveryLimit + 1) - lastDeliveries
     },
+    isLast: ({ deliveryCount = 1 }) =>
+      deliveryCount > (transport.capabilitiesOf(source).deliveryLimit ?? Infinity),
     async turn({ deliveryCount = 1 }, signal) {
       const called = new AbortController()
       const { promise: ended, resolve } = Promise.withResolvers<undefined>()

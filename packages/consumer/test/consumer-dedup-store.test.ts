@@ -177,3 +177,23 @@ it('an in-progress duplicate causes no tight redelivery loop with a hold limit o
   expect(runs()).toBe(1)
   await subject.stop()
 })
+
+describe('a dedup store that is unavailable at the start', () => {
+  it('defers the subscription, so that restarts cost no deliveries', async () => {
+    const { clock, create, faulty, order } = dedupBench()
+    const { handlers, runs } = counting()
+    let isDown = true
+    const store = faulty({
+      probe: () => (isDown ? Promise.reject(new StoreUnavailableError('down')) : Promise.resolve()),
+    })
+    const subject = create({ handlers, dedup: { store } })
+    order('a')
+    await subject.start()
+    await clock.advance(60_000)
+    expect([subject.state, subject.counts().deliveries]).toEqual(['suspended', 0])
+    isDown = false
+    await clock.advance(10_000)
+    expect(runs()).toBe(1)
+    await subject.stop()
+  })
+})

@@ -19,7 +19,9 @@ export function lossyLimitFaults({ transport, source, allowLossyLimit }: LossyLi
   const {
     deliveryLimit,
     nativeDeadLetter,
-    parksBeyondLimit = nativeDeadLetter,
+    // The transport warns of an unverified target.
+    unverifiedDeadLetter = false,
+    parksBeyondLimit = nativeDeadLetter || unverifiedDeadLetter,
   } = transport.capabilitiesOf(source)
   if (deliveryLimit === undefined || parksBeyondLimit || allowLossyLimit) return []
   return [

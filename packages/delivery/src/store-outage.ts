@@ -2,12 +2,14 @@ import type { Clock, Logger } from '@litebus/core'
 import {
   absenceOf,
   backoffDelayMs,
+  errorFields,
   isolateLogger,
   portRules,
   readOptions,
   sleep,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { createGivingUp } from './giving-up.ts'
 import { untilProbed, type Intake } from './intake.ts'
 
@@ -23,6 +25,11 @@ export interface StoreOutage {
   wait(hold: HoldStep): Promise<void>
   /** A delivery reached its hold limit: requeues all held deliveries and suspends intake until the store recovers. */
   giveUp(): void
+  /**
+   * Call before intake starts: probes the store, and defers subscribing until it is available. Each subscription counts
+   * as a delivery of every prefetched message, so restarts during an outage would exceed the broker's delivery limit.
+   */
+  suspendUnlessAvailable(): Promise<void>
 }
 
 /** One wait of a held delivery. */
@@ -66,6 +73,8 @@ const shape: OptionShape<StoreOutageOptions> = {
   random: 'function',
 }
 
+/** How long a start waits for the first probe of the store. */
+const firstProbeMs = 5000
 const waits = { initialDelayMs: 100, multiplier: 2, maxDelayMs: 5000, jitter: 'equal' } as const
 
 /** Creates the outage state of one source; the store is assumed to be available. */
@@ -99,6 +108,19 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
       logger[level]('store is unavailable: intake is paused, deliveries are held', { source })
     },
     ended,
+    async suspendUnlessAvailable() {
+      if (probe === undefined) return
+      try {
+        await withTimeout(probe(), { clock, limitMs: firstProbeMs, signal: stopping })
+      } catch (error) {
+        if (stopping.aborted) return
+        const level = !absence.isReported() && absence.isNews(error) ? 'error' : 'info'
+        logger[level]('store is unavailable: subscribing when it is back', { source, ...errorFields(error) })
+        intake.suspend(async (signal) => {
+          await untilProbed({ probe, waits: { ...waits, maxDelayMs: 2000 }, clock, random }, signal)
+        })
+      }
+    },
     wait: ({ attempt, leftMs, givenUp }) =>
       sleep(
         clock,

@@ -23,7 +23,7 @@ import { ingestDelivery, type IngestContext, type Ingesting } from './ingest-del
 import { createDeliveryMapping } from './map-delivery.ts'
 import { createRequeueLog } from './requeue-log.ts'
 import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
-import { suspendWithoutStore, warnOfLossyDiscards } from './start-checks.ts'
+import { warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
 
 /** Takes broker deliveries into an inbox. */
@@ -130,7 +130,7 @@ export function createIngress(given: IngressOptions): Ingress {
     counts: () => pipeline.counts(),
     async start() {
       if (options.probe !== undefined && intake.state === 'idle') {
-        await suspendWithoutStore(options, intake, stopping)
+        await context.outage.suspendUnlessAvailable()
         if (stopping.aborted) return
       }
       await pipeline.start()

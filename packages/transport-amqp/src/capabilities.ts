@@ -7,7 +7,7 @@ import { queueDefaults, keepsItsOrder, type AmqpQueue } from './topology/topolog
 /** Facts that capabilities depend on, besides the queue's declaration. */
 export interface LimitFacts {
   /** Whether discarded messages have a dead-letter target. */
-  readonly deadLetters: Pick<DeadLetters, 'areKept'>
+  readonly deadLetters: Pick<DeadLetters, 'areKept' | 'areUnverified'>
   /** The server's default delivery limit. */
   readonly defaultLimit: DefaultLimit
 }
@@ -24,8 +24,10 @@ export function amqpCapabilities(
   const isKept = deadLetters.areKept(queue)
   // A default limit without a dead-letter target only causes a warning: whether a subscription is refused must not
   // depend on whether the server version is known yet.
-  const deliveryLimit = queue?.deliveryLimit ?? (isKept ? defaultLimit.of(queue) : undefined)
-  const atWorst = deliveryLimit ?? defaultLimit.atWorst(queue ?? { name: destination })
+  // So does a limit in `arguments`, since a policy may supply the target.
+  const ownLimit = options.limitsInArguments.has(destination) ? undefined : queue?.deliveryLimit
+  const deliveryLimit = isKept ? (queue?.deliveryLimit ?? defaultLimit.of(queue)) : ownLimit
+  const atWorst = queue?.deliveryLimit ?? defaultLimit.atWorst(queue ?? { name: destination })
   return {
     orderedStream: queue !== undefined && keepsItsOrder(queue),
     // RabbitMQ cannot pause part of a queue or hold a requeued message for a delay, and prefetched messages overtake a
@@ -34,6 +36,7 @@ export function amqpCapabilities(
     delayedDelivery: delays.length > 0,
     maxDelayMs: Math.max(0, ...delays),
     nativeDeadLetter: isKept,
+    ...(deadLetters.areUnverified(queue) ? { unverifiedDeadLetter: true } : {}),
     perMessageAck: true,
     deliveryCount: kind === 'quorum',
     ...(deliveryLimit === undefined ? {} : { deliveryLimit }),

@@ -1,5 +1,8 @@
 import nodeModule from 'node:module'
 import { dirname, join } from 'node:path'
+import type { Logger } from '@litebus/core'
+import { warnOfMissingInternal } from '@litebus/core/internal'
+import { connect } from 'amqplib'
 
 /** The part of the client's own connection that matters here; the client does not export it. */
 interface ClientConnection {
@@ -8,7 +11,8 @@ interface ClientConnection {
   open: (this: ClientConnection, fields: unknown, opened?: (error: unknown, reply?: unknown) => void) => void
 }
 
-let isHeard = false
+/** Undefined before the first attempt to patch. */
+let isPatched: boolean | undefined
 
 /**
  * Fails a connection attempt when the broker's open-ok and close arrive in the same socket read.
@@ -17,11 +21,17 @@ let isHeard = false
  * listener yet. An `error` event then crashes the process; without one, the caller gets a closed connection that never
  * reports it. This patch listens from the start. Other amqplib users in this process also see a rejected attempt.
  */
-export function hearEarlyClose(): void {
-  if (isHeard) return
-  isHeard = true
-  const prototype = findConnection()
-  if (prototype === undefined) return
+export function hearEarlyClose(logger: Logger): void {
+  isPatched ??= patch()
+  if (isPatched) return
+  const effect = 'a connection that the broker closes during the handshake can crash the process'
+  warnOfMissingInternal(logger, { sdk: 'amqplib', internal: 'Connection.prototype.open', effect })
+}
+
+function patch(): boolean {
+  const installed = findInstalled()
+  if (installed === undefined) return false
+  const { prototype } = installed
   const { open } = prototype
   prototype.open = function (fields, opened) {
     let end: { readonly reason: unknown } | undefined
@@ -38,16 +48,19 @@ export function hearEarlyClose(): void {
       opened?.(error ?? end?.reason ?? null, reply)
     })
   }
+  // A bundle has its own copy, even if another one is installed next to it.
+  return installed.connect === connect
 }
 
 /** Undefined if amqplib is bundled or structured differently; it is then left unpatched. */
-function findConnection(): ClientConnection | undefined {
+function findInstalled(): { readonly prototype: ClientConnection; readonly connect: unknown } | undefined {
   try {
     // Not imported by name: bundles commonly get a banner that declares `createRequire`.
     const require = nodeModule.createRequire(import.meta.url)
     const file = join(dirname(require.resolve('amqplib')), 'lib', 'connection.js')
     const { Connection } = require(file) as { readonly Connection?: { readonly prototype: ClientConnection } }
-    return typeof Connection?.prototype.open === 'function' ? Connection.prototype : undefined
+    if (typeof Connection?.prototype.open !== 'function') return undefined
+    return { prototype: Connection.prototype, connect: (require('amqplib') as { connect: unknown }).connect }
   } catch {
     return undefined
   }

@@ -13,7 +13,7 @@ import {
 } from '@litebus/core/adapter'
 import type { AmqpDriverConnection } from './driver.ts'
 import { topologyFaults } from './topology/check-topology.ts'
-import { withNamedQueueArguments } from './topology/named-arguments.ts'
+import { limitsInArguments, withNamedQueueArguments } from './topology/named-arguments.ts'
 import type { AmqpTopology } from './topology/topology.ts'
 
 /** The role of a connection. A transport has two, so that a blocked publisher cannot hold up acknowledgements. */
@@ -95,7 +95,10 @@ type Optional = 'url' | 'connection' | 'connect'
 
 /** Options with their defaults filled in. */
 export type ResolvedAmqpOptions = Required<Omit<AmqpTransportOptions, Optional>> &
-  Pick<AmqpTransportOptions, Optional>
+  Pick<AmqpTransportOptions, Optional> & {
+    /** Queues whose delivery limit was given in `arguments`. */
+    readonly limitsInArguments: ReadonlySet<string>
+  }
 
 const shape: OptionShape<AmqpTransportOptions> = {
   url: optional.that(optional.kind('text?', undefined), isAmqpUrl, 'to be an amqp:// or amqps:// URL'),
@@ -142,6 +145,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
   return {
     ...resolved,
     topology: withNamedQueueArguments(resolved.topology),
+    limitsInArguments: limitsInArguments(resolved.topology),
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
     reconnect: resolveReconnect(resolved.reconnect),

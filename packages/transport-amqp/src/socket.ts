@@ -1,3 +1,5 @@
+import type { Logger } from '@litebus/core'
+import { warnOfMissingInternal } from '@litebus/core/internal'
 import { connect as connectAmqplib } from 'amqplib'
 import type { AmqpDriverConnection } from './driver.ts'
 import { hearEarlyClose } from './early-close.ts'
@@ -12,7 +14,7 @@ export function dial(
   signal: AbortSignal,
 ): Promise<AmqpDriverConnection> {
   if (options.connect !== undefined) return options.connect(role)
-  hearEarlyClose()
+  hearEarlyClose(options.logger)
   const socket = { noDelay: true, timeout: options.connectTimeoutMs, signal, ...options.socketOptions }
   if (options.url !== undefined) return connectAmqplib(withHeartbeat(options.url, options), socket)
   return connectAmqplib({ heartbeat: options.heartbeatSeconds, ...options.connection }, socket)
@@ -70,6 +72,17 @@ export interface SocketLike {
 export function socketOf(connection: AmqpDriverConnection): SocketLike | undefined {
   const { connection: inner } = connection as { readonly connection?: { readonly stream?: SocketLike } }
   return inner?.stream
+}
+
+/** Logs a connection that hides its socket or frame size. */
+export function checkInternals(connection: AmqpDriverConnection, logger: Logger): void {
+  if (socketOf(connection) !== undefined && Number.isFinite(frameMaxOf(connection))) return
+  const effect = 'acks count as sent before they are flushed, and oversized headers close the connection'
+  warnOfMissingInternal(logger, {
+    sdk: 'amqplib',
+    internal: 'connection.stream, connection.frameMax',
+    effect,
+  })
 }
 
 /** Largest frame that broker and client agreed on; no limit for a client that hides it. */

@@ -1,4 +1,5 @@
 import type { Logger } from '@litebus/core'
+import type { DeliveryFacts } from '@litebus/core/adapter'
 import type { OpenConnection } from './connection.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from './server-close.ts'
@@ -29,11 +30,31 @@ export async function checkSource(
 
 /** Logs guarantees that a new subscription's queue lacks or that could not be checked. */
 export function tellOfSource(
-  { options: { topology, logger }, defaultLimit, deadLetters, request: { source } }: SubscriptionSetup,
+  {
+    options: { topology, logger, limitsInArguments },
+    defaultLimit,
+    deadLetters,
+    request: { source },
+  }: SubscriptionSetup,
   declared: AmqpQueue | undefined,
 ): void {
   const limit = defaultLimit.of(declared)
-  if (limit !== undefined && !deadLetters.areKept(declared)) {
+  if (deadLetters.areUnverified(declared)) {
+    logger.warn(
+      'the dead-letter target of this queue cannot be verified: the broker drops dead letters that no queue accepts',
+      {
+        source,
+        advice:
+          "declare the bindings to a dead-letter queue that accepts every message, or use strategy: 'at-least-once'",
+      },
+    )
+  } else if (limitsInArguments.has(source) && !deadLetters.areKept(declared)) {
+    logger.warn('the broker drops messages of this queue that exceed its x-delivery-limit', {
+      source,
+      limit: declared?.deliveryLimit,
+      advice: 'declare the queue with a deadLetter, unless a policy gives it a dead-letter exchange',
+    })
+  } else if (limit !== undefined && !deadLetters.areKept(declared)) {
     logger.warn('the broker drops messages of this queue that exceed its default delivery limit', {
       source,
       limit,
@@ -45,6 +66,33 @@ export function tellOfSource(
       source,
       needs: 'x-single-active-consumer, and x-delivery-limit on a quorum queue',
     })
+  }
+}
+
+/**
+ * Warns once if an undeclared queue may have the default delivery limit. AMQP does not report a queue's type, but only
+ * quorum queues count redeliveries.
+ */
+export function createLimitCheck({
+  options,
+  defaultLimit,
+  request: { source },
+}: SubscriptionSetup): (facts: DeliveryFacts) => void {
+  let isDone = false
+  return ({ deliveryCount }) => {
+    if (isDone || deliveryCount === undefined) return
+    isDone = true
+    const limit = defaultLimit.atWorst({ name: source })
+    if (limit === undefined) return
+    options.logger.warn(
+      'the broker may drop messages of this undeclared quorum queue at its default delivery limit',
+      {
+        source,
+        limit,
+        advice:
+          'give the queue a dead-letter exchange or a higher delivery limit, and list it in topology.queues',
+      },
+    )
   }
 }
 

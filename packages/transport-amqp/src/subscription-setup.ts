@@ -16,7 +16,7 @@ export interface SubscriptionSetup {
   /** Whether discarded deliveries have a dead-letter target. */
   readonly deadLetters: DeadLetters
   /** The server's default delivery limit. */
-  readonly defaultLimit: Pick<DefaultLimit, 'of'>
+  readonly defaultLimit: Pick<DefaultLimit, 'of' | 'atWorst'>
   /** Options of this subscription. */
   readonly request: SubscribeRequest
   /** Receives the deliveries. */

@@ -8,7 +8,7 @@ import { closedTransport } from './errors.ts'
 import { createOrderCheck } from './order-check.ts'
 import type { ServerClose } from './server-close.ts'
 import { createSettlements, type Held } from './settlements.ts'
-import { checkSource, tellOfClose, tellOfSource } from './source-check.ts'
+import { checkSource, createLimitCheck, tellOfClose, tellOfSource } from './source-check.ts'
 import { createSpareRoom } from './spare-room.ts'
 import type { SubscriptionSetup } from './subscription-setup.ts'
 import { isSingleActiveConsumer, keepsItsOrder, needsConsumer } from './topology/topology.ts'
@@ -33,6 +33,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   /** The broker would delete the queue if a pause cancelled its consumer. */
   const keepsQueue = declared !== undefined && needsConsumer(declared)
   const checkOrder = declared !== undefined && keepsItsOrder(declared) ? undefined : createOrderCheck(setup)
+  const checkLimit = declared === undefined ? createLimitCheck(setup) : undefined
   let open: OpenConnection | undefined
   let channel: ConsumeChannel | undefined
   /** The broker cancelled the consumers of the current channel. */
@@ -64,7 +65,9 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         checkOrder?.(message)
         // The client needs only the delivery tag to settle.
         const kept = request.scans ? { fields: message.fields, content: noBody, properties: {} } : message
-        subscription.add({ channel, message: kept }, readDelivery(message, source, declared?.kind))
+        const facts = readDelivery(message, source, declared?.kind)
+        checkLimit?.(facts)
+        subscription.add({ channel, message: kept }, facts)
       },
       onCancelled,
       onEnd,

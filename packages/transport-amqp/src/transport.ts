@@ -14,8 +14,9 @@ import { resolveAmqpOptions, type AmqpConnectionRole, type AmqpTransportOptions 
 import { createAmqpPublisher } from './publisher.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { mayNotLook, readServerClose } from './server-close.ts'
-import { secretsOf, virtualHostOf } from './socket.ts'
+import { checkInternals, secretsOf, virtualHostOf } from './socket.ts'
 import { startAmqpSubscription } from './subscription.ts'
+import { warnOfIgnoredSettings } from './topology/check-topology.ts'
 import { createDeadLetters } from './topology/dead-letters.ts'
 import { createDefaultLimit } from './topology/default-limit.ts'
 import { waitingPlace } from './topology/delay-queues.ts'
@@ -33,9 +34,11 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   const { clock, telemetry } = options
   let closing: Promise<void> | undefined
 
+  warnOfIgnoredSettings(options.topology, options.logger)
   const topology = createTopologyState(options)
   const defaultLimit = createDefaultLimit()
   const prepare = (driver: AmqpDriverConnection, role: AmqpConnectionRole): Promise<void> => {
+    checkInternals(driver, options.logger)
     defaultLimit.see(driver)
     return topology.apply(driver, role)
   }

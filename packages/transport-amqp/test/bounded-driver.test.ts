@@ -46,12 +46,12 @@ const questions: readonly [string, (channel: AmqpDriverChannel) => Promise<unkno
 
 it.each(questions)('%s rejects on connection loss and on timeout', async (_name, ask) => {
   const lost = new AbortController()
-  const patient = { lost: lost.signal, clock: systemClock, limitMs: 600_000 }
+  const patient = { signal: lost.signal, clock: systemClock, limitMs: 600_000 }
   const asked = ask(await boundDriver(silentDriver(), patient, 600_000).createChannel())
   lost.abort(new Error('the connection is lost'))
   await expect(asked).rejects.toThrow('the connection is lost')
 
-  const hasty = { ...patient, lost: new AbortController().signal, limitMs: 1 }
+  const hasty = { ...patient, signal: new AbortController().signal, limitMs: 1 }
   await expect(ask(await boundDriver(silentDriver(), hasty, 1).createConfirmChannel())).rejects.toThrow(
     /no answer within 1 ms/u,
   )
@@ -61,7 +61,7 @@ it('closes a channel that opens after the timeout', async () => {
   const { promise, resolve } = Promise.withResolvers<AmqpDriverChannel>()
   const closed = Promise.withResolvers<string>()
   const driver = { ...silentDriver(), createChannel: () => promise }
-  const hasty = { lost: new AbortController().signal, clock: systemClock, limitMs: 1 }
+  const hasty = { signal: new AbortController().signal, clock: systemClock, limitMs: 1 }
   await expect(boundDriver(driver, hasty, 1).createChannel()).rejects.toThrow(/no answer/u)
   resolve({
     ...(await silentDriver().createChannel()),

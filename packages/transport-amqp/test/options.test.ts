@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpTransportOptions } from '@litebus/transport-amqp'
+import { silentLogger } from '@litebus/core'
 import { safeText } from '../src/errors.ts'
 import { carriedBytes, readHeaders } from '../src/headers.ts'
 import { topologyFaults } from '../src/topology/check-topology.ts'
@@ -32,24 +33,34 @@ describe('options of the AMQP transport', () => {
       { name: 'q', overflow: 'reject-publish-dlx', deadLetter: { strategy: 'at-least-once' } },
       /found reject-publish-dlx/u,
     ],
-    [{ name: 'q', overflow: 'reject-publish-dlx' }, /'drop-head' or 'reject-publish'.*drops the oldest/u],
     [
       { name: 'q', kind: 'classic', overflow: 'reject-publish', deadLetter: { strategy: 'at-least-once' } },
       /quorum queue: only they/u,
     ],
     [{ name: 'q', ordered: true, singleActiveConsumer: false }, /without a single active consumer/u],
     [{ name: 'q', maxLength: 5, arguments: { 'x-max-length': 6 } }, /x-max-length/u],
-    [
-      {
-        name: 'q',
-        arguments: { 'x-dead-letter-exchange': '', 'x-dead-letter-strategy': 'at-least-once' },
-      },
-      /reject-publish.*found nothing/u,
-    ],
     [{ name: 'q', kind: 'classic', arguments: { 'x-delivery-limit': 3 } }, /without deliveryLimit/u],
-    [{ name: 'q', arguments: { 'x-overflow': 'reject-publish-dlx' } }, /drops the oldest/u],
   ] as const)('refuse the queue %j', (queue, fault) => {
     expect(topologyFaults({ queues: [queue] }).join('; ')).toMatch(fault)
+  })
+
+  it.each([
+    [{ overflow: 'reject-publish-dlx' }, 'drops its oldest'],
+    [{ arguments: { 'x-overflow': 'reject-publish-dlx' } }, 'drops its oldest'],
+    [
+      { arguments: { 'x-dead-letter-exchange': 'x', 'x-dead-letter-strategy': 'at-least-once' } },
+      'at most once',
+    ],
+  ] as const)('warn of settings that the broker ignores: %j', (queue, text) => {
+    const warnings: string[] = []
+    const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) }
+    const transport = amqpTransport({
+      url: 'amqp://localhost',
+      topology: { queues: [{ name: 'q', ...queue }] },
+      logger,
+    })
+    expect(warnings).toEqual([expect.stringContaining(text)])
+    expect(transport.capabilitiesOf('q').nativeDeadLetter).toBe(false)
   })
 
   it('refuse duplicate names and bindings without a target', () => {
@@ -88,7 +99,11 @@ describe('options of the AMQP transport', () => {
   })
 
   it.each([
-    [{ 'x-delivery-limit': 2 }, { deliveryLimit: 2, nativeDeadLetter: false }],
+    [{ 'x-delivery-limit': 2 }, { undeclaredDeliveryLimit: 2, nativeDeadLetter: false }],
+    [
+      { 'x-delivery-limit': 2, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'dead' },
+      { deliveryLimit: 2 },
+    ],
     [{ 'x-delivery-limit': -1 }, { nativeDeadLetter: false, orderedStream: false }],
     [{ 'x-single-active-consumer': true, 'x-delivery-limit': 9 }, { orderedStream: true }],
     [{ 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'dead' }, { nativeDeadLetter: true }],

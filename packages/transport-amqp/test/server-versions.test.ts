@@ -93,6 +93,24 @@ describe('RabbitMQ 4', () => {
     },
   )
 
+  it.each([
+    ['4.0.2', { 'x-delivery-count': 1 }, 1],
+    ['4.0.2', {}, 0],
+    ['3.13.7', { 'x-delivery-count': 1 }, 0],
+  ])(
+    'causes one warning when an undeclared queue counts redeliveries: version %s, headers %j',
+    async (version, headers, count) => {
+      const warnings: string[] = []
+      const broker = scriptBroker({ version })
+      const { transport } = await consume(broker, {
+        logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+      })
+      for (let time = 0; time < 2; time++) broker.deliver({ redelivered: true, headers })
+      expect(warnings.filter((text) => text.includes('default delivery limit'))).toHaveLength(count)
+      await transport.close()
+    },
+  )
+
   it('may limit the deliveries of a queue that this transport does not declare', async () => {
     const { transport } = await consume(scriptBroker({ version: '4.0.2' }), {})
     expect(transport.capabilitiesOf('orders')).toMatchObject({ undeclaredDeliveryLimit: 20 })
@@ -203,6 +221,20 @@ describe('an exclusive queue', () => {
     await transport.consumer.subscribe({ source: 'orders', maxInFlight: 1 }, () => undefined)
     const second = broker.asked.filter(({ connection }) => connection === 2)
     expect(second.map(({ method, name }) => `${method} ${name}`)).toContain('bindQueue orders')
+    await transport.close()
+  })
+})
+
+describe('a client that hides its socket', () => {
+  it('is logged once for both connections', async () => {
+    const warnings: unknown[] = []
+    const broker = scriptBroker({ version: '3.13.0' })
+    const { transport } = await consume(broker, {
+      connect: async () => Object.assign(await broker.connect(), { connection: {} }),
+      logger: { ...silentLogger, warn: (_, fields) => void warnings.push(fields) },
+    })
+    await transport.probe()
+    expect(warnings).toMatchObject([{ sdk: 'amqplib' }])
     await transport.close()
   })
 })

@@ -1,3 +1,4 @@
+import type { Logger } from '@litebus/core'
 import { checkOptions, rangeFaults, type OptionChecks } from '@litebus/core/adapter'
 import { allQueues } from './delay-queues.ts'
 import { withNamedArguments } from './named-arguments.ts'
@@ -43,6 +44,20 @@ export function topologyFaults(topology: AmqpTopology): readonly string[] {
   return checks.faults
 }
 
+/** Logs settings that the broker accepts but ignores. An existing queue cannot be redeclared without them. */
+export function warnOfIgnoredSettings({ queues = [] }: AmqpTopology, logger: Logger): void {
+  for (const { name, kind = queueDefaults.kind, overflow, deadLetter } of queues) {
+    const fields = { queue: name, advice: "set overflow to 'reject-publish'" }
+    if (kind === 'quorum' && overflow === 'reject-publish-dlx')
+      logger.warn(
+        "a full quorum queue ignores overflow 'reject-publish-dlx' and drops its oldest messages",
+        fields,
+      )
+    if (deadLetter?.strategy === 'at-least-once' && overflow !== 'reject-publish')
+      logger.warn('this queue dead-letters at most once, unless a policy sets its overflow', fields)
+  }
+}
+
 function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void {
   checkArguments(checks, path, given)
   const queue = withNamedArguments(given)
@@ -66,14 +81,10 @@ function checkQueue(checks: OptionChecks, path: string, given: AmqpQueue): void 
     queue.ordered !== true || queue.singleActiveConsumer !== false,
     `expected ${path} to be ordered, or without a single active consumer: several at a time keep no order`,
   )
-  checks.that(
-    !quorum || queue.overflow !== 'reject-publish-dlx',
-    `expected ${path}.overflow to be 'drop-head' or 'reject-publish', found 'reject-publish-dlx': on a quorum queue the broker accepts it and drops the oldest messages instead`,
-  )
   if (queue.deadLetter?.strategy === 'at-least-once') {
     checks.that(quorum, `expected ${path} to be a quorum queue: only they dead-letter at least once`)
     checks.that(
-      queue.overflow === 'reject-publish',
+      queue.overflow === 'reject-publish' || given.deadLetter?.strategy === undefined,
       `expected ${path}.overflow to be 'reject-publish' together with deadLetter.strategy 'at-least-once', found ` +
         `${queue.overflow ?? 'nothing'}: the broker accepts that and silently dead-letters at most once`,
     )

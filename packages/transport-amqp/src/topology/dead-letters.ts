@@ -15,6 +15,11 @@ export interface DeadLetters {
    */
   areKept(queue: AmqpQueue | undefined): boolean
   /**
+   * Whether the queue's dead-letter target is neither known to keep messages nor known to be missing: it is bound
+   * elsewhere, may not be inspected, or rejects messages when it is full.
+   */
+  areUnverified(queue: AmqpQueue | undefined): boolean
+  /**
    * Checks that this queue's dead-letter targets exist, and declares or verifies the routes to them.
    *
    * @throws TopologyMismatchError when none of them exists, or their exchange does not.
@@ -40,6 +45,8 @@ type Sight = 'there' | 'exclusive' | 'missing' | 'unseen'
 /** Creates the tracker; no target has been checked yet. */
 export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOptions): DeadLetters {
   const seen = new Map<string, Sight>()
+  /** Queues without known targets whose dead-letter exchange does not exist. */
+  const withoutExchange = new Set<string>()
   /** Checks in progress, shared because many deliveries may be discarded at once. */
   const looks = new Map<string, Promise<void>>()
 
@@ -74,6 +81,10 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
   const lookForAny = async (driver: AmqpDriverConnection, queue: AmqpQueue): Promise<void> => {
     const { exchange = deadLetterDefaults.exchange } = queue.deadLetter ?? {}
     const targets = deadLetterTargets(topology, queue)
+    if (targets.length === 0 && exchange !== '') {
+      if (await isMissingExchange(driver, exchange)) withoutExchange.add(queue.name)
+      else withoutExchange.delete(queue.name)
+    }
     let blocked: TopologyMismatchError | undefined
     for (const target of targets) {
       const sight = await lookFor(driver, target)
@@ -86,24 +97,31 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
       throw blocked ?? missingDeadLetterTarget(queue.name, targets)
   }
   const look: DeadLetters['look'] = (driver, queue) => {
-    if (queue?.deadLetter === undefined || queue.deadLetter.strategy === 'at-least-once')
-      return Promise.resolve()
+    if (queue?.deadLetter === undefined || isAtLeastOnce(queue)) return Promise.resolve()
     const underWay = looks.get(queue.name)
     if (underWay !== undefined) return underWay
     const look = lookForAny(driver, queue).finally(() => looks.delete(queue.name))
     looks.set(queue.name, look)
     return look
   }
+  const areKept: DeadLetters['areKept'] = (queue) => {
+    if (queue?.deadLetter === undefined) return false
+    const { exchange = deadLetterDefaults.exchange } = queue.deadLetter
+    // The source queue keeps a dead letter until a target has accepted it.
+    if (isAtLeastOnce(queue)) return true
+    if (problemOf([exchange]) !== undefined) return false
+    return deadLetterTargets(topology, queue).some(
+      (target) => isThere(seen.get(target)) && !refusesWhenFull(topology, target),
+    )
+  }
   return {
-    areKept(queue) {
-      if (queue?.deadLetter === undefined) return false
-      const { exchange = deadLetterDefaults.exchange, strategy } = queue.deadLetter
-      // The source queue keeps a dead letter until a target has accepted it.
-      if (strategy === 'at-least-once') return true
-      if (problemOf([exchange]) !== undefined) return false
-      return deadLetterTargets(topology, queue).some(
-        (target) => isThere(seen.get(target)) && !refusesWhenFull(topology, target),
-      )
+    areKept,
+    areUnverified(queue) {
+      if (queue?.deadLetter === undefined || areKept(queue)) return false
+      const { exchange = deadLetterDefaults.exchange } = queue.deadLetter
+      if (problemOf([exchange]) !== undefined || withoutExchange.has(queue.name)) return false
+      const targets = deadLetterTargets(topology, queue)
+      return targets.length === 0 ? exchange !== '' : targets.some((target) => seen.get(target) !== 'missing')
     },
     async lookAgain(driver, queue) {
       try {
@@ -114,6 +132,18 @@ export function createDeadLetters({ topology, problemOf, logger }: DeadLettersOp
     },
     look,
   }
+}
+
+/** With any other overflow, the broker silently dead-letters at most once. */
+function isAtLeastOnce({ deadLetter, overflow }: AmqpQueue): boolean {
+  return deadLetter?.strategy === 'at-least-once' && overflow === 'reject-publish'
+}
+
+function isMissingExchange(driver: AmqpDriverConnection, exchange: string): Promise<boolean> {
+  return onScratchChannel(driver, (channel) => channel.checkExchange(exchange)).then(
+    () => false,
+    (error: unknown) => readServerClose(error).code === 404,
+  )
 }
 
 function isThere(sight: Sight = 'there'): boolean {

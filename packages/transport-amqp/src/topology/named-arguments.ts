@@ -44,3 +44,10 @@ export function withNamedQueueArguments(topology: AmqpTopology): AmqpTopology {
   const { queues } = topology
   return queues === undefined ? topology : { ...topology, queues: queues.map(withNamedArguments) }
 }
+
+/** Names of the queues whose delivery limit is an argument rather than the option. */
+export function limitsInArguments({ queues = [] }: AmqpTopology): ReadonlySet<string> {
+  return new Set(
+    queues.filter((queue) => isCount(queue.arguments?.['x-delivery-limit'])).map(({ name }) => name),
+  )
+}

@@ -119,7 +119,7 @@ export function scriptBroker({
       const owner = new EventEmitter()
       return Promise.resolve(
         Object.assign(owner, {
-          connection: { serverProperties: { version } },
+          connection: { serverProperties: { version }, stream: {}, frameMax: 131_072 },
           createChannel: () => Promise.resolve(openChannel(number, owner)),
           createConfirmChannel: () => Promise.resolve(openChannel(number, owner)),
           close() {
