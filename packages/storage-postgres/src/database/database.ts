@@ -1,8 +1,8 @@
 import { InvalidOperationError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
-import { createPlaces } from './places.ts'
-import { createRareWarning } from './rare-warning.ts'
+import { createConnectionSemaphore } from './connection-semaphore.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import type { Row, Run } from './statement.ts'
 import { sqlStateOf } from './translate-error.ts'
@@ -25,6 +25,8 @@ export interface Database {
     work: (run: Run, lent: LentTransaction) => Promise<T>,
     signal?: AbortSignal,
   ): Promise<T>
+  /** Whether {@link Database.transactionOf} has lent this client to a handler. */
+  hasLent(client: object): boolean
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /**
@@ -54,13 +56,18 @@ export const isMarked = "current_setting('litebus.work', true) = 'open'"
 export function createDatabase(source: ConnectionSource): Database {
   // Whether the default isolation level is READ COMMITTED; otherwise each statement needs BEGIN and COMMIT around it.
   let readCommitted = true
+  const lentClients = new WeakSet()
   const limitMs = Math.ceil(source.statementTimeoutMs)
   const idleMs = String(Math.min(limitMs, longestIdleMs))
   // Sets server-side timeouts too, so that no lock outlives an abandoned statement or a client that vanished between
   // statements. Takes one round trip, like BEGIN alone.
   const beginBounded = `${begin}; set local statement_timeout = ${String(limitMs)}; set local idle_in_transaction_session_timeout = ${idleMs}`
-  const warn = createRareWarning(source)
-  const places = createPlaces({ ...source, limitMs: source.connectTimeoutMs })
+  const throttle = createLogThrottle(source.clock, 60_000)
+  const warn = (text: string): void => {
+    const count = throttle(text)
+    if (count > 0) source.logger.warn(text, { count })
+  }
+  const semaphore = createConnectionSemaphore({ ...source, limitMs: source.connectTimeoutMs })
   const read: Database['read'] = (doing, text, values) =>
     withConnection(source, doing, async ({ run }) => (await run(text, values)).rows)
   const transaction: Database['transaction'] = (doing, work) =>
@@ -73,7 +80,7 @@ export function createDatabase(source: ConnectionSource): Database {
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
     transactionOf(doing, work, signal) {
-      if (places.takesAll) {
+      if (semaphore.takesAll) {
         warn(
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
@@ -89,18 +96,20 @@ export function createDatabase(source: ConnectionSource): Database {
             'statement of a handler refused: its transaction had ended; await everything that a handler starts',
           )
         })
+        lentClients.add(lent.client)
         return inTransaction(connection, beginMarked, (run) => work(run, lent)).finally(() => {
           lent.settled()
           signal?.removeEventListener('abort', onAbort)
         })
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
-      const inPlace = (): ReturnType<typeof work> => {
+      const inSlot = (): ReturnType<typeof work> => {
         signal?.throwIfAborted()
         return untilAborted(withConnection(source, doing, inConnection), signal)
       }
-      return untilAborted(places.within(doing, inPlace), signal)
+      return untilAborted(semaphore.within(doing, inSlot), signal)
     },
+    hasLent: (client) => lentClients.has(client),
     expectOtherIsolation() {
       readCommitted = false
     },
