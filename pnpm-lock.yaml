@@ -12,7 +12,7 @@ importers:
         specifier: ^3.572.0
         version: 3.1183.0
       '@azure/service-bus':
-        specifier: '>=7.9.5'
+        specifier: ^7.9.5
         version: 7.10.0(supports-color@8.1.1)
       '@opentelemetry/api':
         specifier: ^1.9.0
@@ -21,16 +21,16 @@ importers:
         specifier: ^1.1.0
         version: 1.1.0
       amqplib:
-        specifier: '>=0.10.9'
+        specifier: '>=0.10.9 <3'
         version: 2.3.1
       commander:
         specifier: ^15.1.0
         version: 15.1.0
       kafkajs:
-        specifier: '>=2.2.4'
+        specifier: ^2.2.4
         version: 2.2.4
       pg:
-        specifier: '>=8.12'
+        specifier: ^8.12.0
         version: 8.23.1
     devDependencies:
       '@swc/core':
