@@ -144,3 +144,37 @@ describe('all packages', () => {
     120_000,
   )
 })
+
+describe.each([
+  ['without', ['@litebus/transport-kafka'], /^(OPTIONS_INVALID.*npm install kafkajs.*\n){2}$/u],
+  // The command-line tool installs KafkaJS.
+  ['with', ['@litebus/cli'], /^(TRANSPORT_UNAVAILABLE.*(?:Closed connection|Connection error).*\n){2}$/u],
+])('the Kafka transport %s KafkaJS installed', (label, installed, printed) => {
+  const folder = (): string => consumerOf(`${label}-kafkajs`)
+  const connect = `
+    const server = process.getBuiltinModule('net').createServer((socket) => socket.destroy())
+    server.listen(0, '127.0.0.1', async () => {
+      const transport = kafkaTransport({ brokers: '127.0.0.1:' + server.address().port, groupId: 'g' })
+      const print = (error) => console.log(error.code, error.message)
+      await transport.probe().catch(print)
+      await transport.consumer.subscribe({ source: 't', maxInFlight: 1 }, () => {}).catch(print)
+      await transport.close()
+      server.close()
+    })`
+  beforeAll(() => installConsumer({ folder: folder(), names: installed, packed }), 120_000)
+
+  test.each(['esm', 'cjs'] as const)(
+    'looks for it on first use in a bundle, as %s',
+    async (format) => {
+      const bundled = `import { kafkaTransport } from '@litebus/transport-kafka'${connect}`
+      expect(await runBundled(folder(), bundled, format)).toMatch(printed)
+    },
+    60_000,
+  )
+
+  test('looks for it on first use in the CommonJS build', async () => {
+    const script = `const { kafkaTransport } = require('@litebus/transport-kafka')${connect}`
+    const args = ['--no-experimental-require-module', '--input-type=commonjs', '--eval', script]
+    expect(await runCommand(process.execPath, args, { cwd: folder() })).toMatch(printed)
+  }, 60_000)
+})
