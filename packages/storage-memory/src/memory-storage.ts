@@ -56,7 +56,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   })
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
-  const subscriptions = createMemorySubscriptions()
+  const subscriptions = createMemorySubscriptions(resolved.clock)
   const services = new Map<string, MemoryStorage>()
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({

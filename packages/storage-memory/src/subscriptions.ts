@@ -1,13 +1,20 @@
+import type { Clock } from '@litebus/core'
 import type { GroupSubscription, SubscriptionStore } from '@litebus/core/adapter'
 
 /** Creates an empty list of subscriptions. */
-export function createMemorySubscriptions(): SubscriptionStore {
-  const rows = new Map<string, GroupSubscription>()
+export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
+  const rows = new Map<string, GroupSubscription & { readonly addedAt: number }>()
   const keyOf = ({ contract, group }: GroupSubscription): string => `${contract} ${group}`
   return {
-    list: () => Promise.resolve([...rows.values()]),
+    list() {
+      const now = clock.monotonic()
+      return Promise.resolve(
+        [...rows.values()].map(({ addedAt, ...row }) => ({ ...row, ageMs: now - addedAt })),
+      )
+    },
     add(subscriptions) {
-      for (const subscription of subscriptions) rows.set(keyOf(subscription), subscription)
+      const addedAt = clock.monotonic()
+      for (const row of subscriptions) if (!rows.has(keyOf(row))) rows.set(keyOf(row), { ...row, addedAt })
       return Promise.resolve()
     },
     remove(subscriptions) {

@@ -46,7 +46,7 @@ import { Wakers } from './signal/wakers.ts'
 import { createAxisSignal } from './signal/work-signal.ts'
 import { createStore } from './store.ts'
 
-/** Inbox and outbox on PostgreSQL. */
+/** Inbox and outbox on PostgreSQL. {@link postgresStorage} returns all members; a wrapper may omit the optional ones. */
 export interface PostgresStorage extends AsyncDisposable {
   /** Store of the inbox. */
   readonly inbox: MessageStore<PostgresTransaction>
@@ -57,16 +57,16 @@ export interface PostgresStorage extends AsyncDisposable {
   /** The redrive audit, written by `@litebus/redrive`. */
   readonly redriveAudit: RedriveAudit
   /** The buses that use this schema. */
-  readonly instances: InstanceRegistry
+  readonly instances?: InstanceRegistry
   /** The contracts that each handler group gets. */
-  readonly subscriptions: SubscriptionStore
+  readonly subscriptions?: SubscriptionStore
   /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
-  transaction<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
+  transaction?<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
   /**
    * The storage of a named service, on the same pool; a bus calls this. Without an explicit `schema` or `tablePrefix`,
    * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
    */
-  forService(profile: ServiceProfile): PostgresStorage & { readonly claim: ServiceClaim }
+  forService?(profile: ServiceProfile): Required<PostgresStorage> & { readonly claim: ServiceClaim }
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
   /** Ends the listener and, where the storage made it, the pool. Idempotent. */
@@ -78,13 +78,13 @@ export interface PostgresStorage extends AsyncDisposable {
  *
  * @throws OptionsError that names every fault of the options.
  */
-export function postgresStorage(options: PostgresStorageOptions): PostgresStorage {
+export function postgresStorage(options: PostgresStorageOptions): Required<PostgresStorage> {
   const resolved = resolvePostgresOptions(options)
   return openStorage(resolved, (options.schema ?? options.tablePrefix ?? undefined) !== undefined)
 }
 
 /** `isPlaced`: the application has chosen the schema or the table prefix. */
-function openStorage(resolved: ResolvedOptions, isPlaced: boolean): PostgresStorage {
+function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<PostgresStorage> {
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix)
   const { pool, ownPool } = openPools(resolved)
@@ -261,7 +261,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): PostgresStor
   shareAbsence(pool, [...Object.values(stores), schema])
   const migrated = (): Promise<void> =>
     ready((text, values) => housekeeping.database.read('read the schema', text, values))
-  const forService: PostgresStorage['forService'] = (profile) => {
+  const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
     const own = isPlaced ? storage : openStorage({ ...resolved, pool, schema: ownNames.schemaName }, true)
     // Until `locate` has run, calls go to the service's own schema. If that is the wrong one, it does not exist.
@@ -284,7 +284,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): PostgresStor
     }
     return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }
-  const storage: PostgresStorage = {
+  const storage: Required<PostgresStorage> = {
     ...stores,
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),

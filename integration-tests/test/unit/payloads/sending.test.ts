@@ -78,7 +78,7 @@ describe('a sender', () => {
     const { send, warnings } = sender(z.number())
     await send(1, options)
     await send(2, options)
-    expect(warnings).toEqual(texts.map((text) => expect.stringContaining(text)))
+    expect(warnings).toEqual(texts.map((text): unknown => expect.stringContaining(text)))
   })
 
   it('compiles only payloads that match the input of the contract', async () => {

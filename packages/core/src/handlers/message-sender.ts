@@ -11,7 +11,7 @@ export interface SendReceipt {
 
 /** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
 export type SendMessage<TTransaction> = <T, TInput = T>(
-  contract: MessageContract<T> | ContractWithInput<T, TInput>,
+  contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
   message: Payload<TInput>,
   options?: TransactionalWriteOptions<TTransaction>,
 ) => Promise<SendReceipt>

@@ -8,8 +8,8 @@ export interface GroupSubscription {
 
 /** The subscriptions of all releases of a service. They stay until they are removed, also while no instance runs. */
 export interface SubscriptionStore {
-  /** All subscriptions. */
-  list(): Promise<readonly GroupSubscription[]>
+  /** All subscriptions, with the milliseconds since each was added. Those of one `add` have the same age. */
+  list(): Promise<readonly (GroupSubscription & { readonly ageMs: number })[]>
   /** Adds those that are missing. */
   add(subscriptions: readonly GroupSubscription[]): Promise<void>
   /** Removes those that exist. */

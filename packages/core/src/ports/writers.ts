@@ -93,7 +93,7 @@ export interface Inbox<TTransaction = unknown> {
   readonly requiresTransaction?: boolean
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
   accept<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<InboxReceipt>
@@ -108,7 +108,7 @@ export interface Inbox<TTransaction = unknown> {
 export interface Outbox<TTransaction = unknown> {
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
   enqueue<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<OutboxReceipt>

@@ -22,7 +22,8 @@ export function withTimeout<T>(
   { clock, limitMs, signal, onLate }: Timeout,
   release?: (late: T) => unknown,
 ): Promise<T> {
-  const result = new Promise<T>((resolve, reject: (error: unknown) => void) => {
+  const result = new Promise<T>((resolve, reject) => {
+    const fail: (error: unknown) => void = reject
     const timer = clock.schedule(limitMs, () => {
       reject(onLate?.() ?? new Error(`no answer within ${String(limitMs)} ms`))
     })
@@ -33,7 +34,7 @@ export function withTimeout<T>(
       },
       (error: unknown) => {
         timer.cancel()
-        reject(error)
+        fail(error)
       },
     )
   })

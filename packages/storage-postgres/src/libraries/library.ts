@@ -45,19 +45,16 @@ export interface TransactionLibrary<TTransaction> {
 }
 
 /** A storage whose stores take the transactions of a library. Disposing of it closes the underlying storage. */
-export interface LibraryStorage<TTransaction> extends AsyncDisposable {
+export interface LibraryStorage<TTransaction>
+  extends AsyncDisposable, Pick<PostgresStorage, 'instances' | 'subscriptions'> {
   /** Store of the inbox. */
   readonly inbox: MessageStore<TTransaction>
   /** Store of the outbox. */
   readonly outbox: MessageStore<TTransaction>
   /** Deduplication for consumers without an inbox. */
   readonly dedup: DedupStore<TTransaction>
-  /** The buses that use the underlying storage. */
-  readonly instances: PostgresStorage['instances']
-  /** The subscriptions of the underlying storage. */
-  readonly subscriptions: PostgresStorage['subscriptions']
   /** The storage of a named service; see `PostgresStorage.forService`. */
-  forService(profile: ServiceProfile): LibraryStorage<TTransaction> & { readonly claim: ServiceClaim }
+  forService?(profile: ServiceProfile): LibraryStorage<TTransaction> & { readonly claim?: ServiceClaim }
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -126,14 +123,14 @@ export function storageFor<TTransaction extends object>(
       completeIn: async (lease, transaction) => store.completeIn?.(lease, clientOf(transaction)),
     }
   }
-  const { dedup } = storage
+  const { dedup, instances, subscriptions } = storage
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
-    instances: storage.instances,
-    subscriptions: storage.subscriptions,
+    ...(instances && { instances }),
+    ...(subscriptions && { subscriptions }),
     forService(profile) {
-      const own = storage.forService(profile)
-      return { ...storageFor(own, library), claim: own.claim }
+      const own = storage.forService?.(profile)
+      return own === undefined ? wrapped : { ...storageFor(own, library), claim: own.claim }
     },
     [Symbol.asyncDispose]: () => storage.close(),
     inbox: storeOf(storage.inbox),

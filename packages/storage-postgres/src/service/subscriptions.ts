@@ -22,10 +22,14 @@ export function createSubscriptionStore(
       await ready()
       const rows = await database.read(
         'list subscriptions',
-        `select contract_name, group_name from ${table}`,
+        `select contract_name, group_name, (date_part('epoch', now() - added_at) * 1000)::text from ${table}`,
         [],
       )
-      return rows.map(([contract, group]) => ({ contract: String(contract), group: String(group) }))
+      return rows.map(([contract, group, age]) => ({
+        contract: String(contract),
+        group: String(group),
+        ageMs: Math.max(0, Number(age)),
+      }))
     },
     // Sorted, so that instances that start together cannot deadlock.
     add: (rows) =>
