@@ -3,20 +3,27 @@ import {
   type AnyMessageHandler,
   type Clock,
   type ErrorListener,
+  type HandlerMiddleware,
   type IgnoredContracts,
   type Logger,
   type MessageContract,
   type MessageStore,
+  type SendReceipt,
   type Telemetry,
+  type TransactionalWriteOptions,
   type Transport,
 } from '@litebus/core'
 import {
   defaultsOf,
+  definedOptions,
   optional,
   portRules,
   resolveOptions,
   type InstanceRegistry,
   type OptionShape,
+  type ServiceClaim,
+  type ServiceProfile,
+  type SubscriptionStore,
 } from '@litebus/core/adapter'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
@@ -30,12 +37,56 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly outbox: MessageStore<TTransaction>
   /** The buses that use the storage; without it, a second service on the same tables is not noticed. */
   readonly instances?: InstanceRegistry
+  /** The contracts that each handler group gets; needed for `service` and for handler groups. */
+  readonly subscriptions?: SubscriptionStore
+  /** The storage of a named service, separate from that of other services. @defaultValue this storage */
+  forService?(profile: ServiceProfile): BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  /** Runs `work` in a transaction. */
+  transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
 }
 
+/** Options of the inbox processors of a bus. */
+export type WorkerOptions<TTransaction> = Omit<
+  InboxProcessorOptions<TTransaction>,
+  'store' | 'handlers' | 'group' | 'groupsOf'
+>
+
+/** Options of one handler group. They override those of `worker`. */
+export interface GroupOptions<TTransaction> extends WorkerOptions<TTransaction> {
+  /** For a renamed group: its first name, under which its messages are stored. @defaultValue its name */
+  readonly storedAs?: string
+  /** For a group whose handlers were removed: it gets no more messages. @defaultValue false */
+  readonly removed?: boolean
+}
+
+/** A message on its way into the storage. */
+export interface OutgoingMessage<TTransaction = unknown> {
+  /** The method that was called. */
+  readonly kind: 'send' | 'publish'
+  /** Its contract. */
+  readonly contract: MessageContract<unknown>
+  /** Its payload. */
+  readonly message: unknown
+  /** The options of the call. */
+  readonly options: TransactionalWriteOptions<TTransaction>
+}
+
+/** Runs around each send and publish. Options passed to `next` override those of the call; headers are merged. */
+export type SendMiddleware<TTransaction = unknown> = (
+  outgoing: OutgoingMessage<TTransaction>,
+  next: (options?: TransactionalWriteOptions<TTransaction>) => Promise<SendReceipt>,
+) => Promise<SendReceipt>
+
 /** Options of {@link createBus}. */
 export interface BusOptions<TTransaction> {
+  /**
+   * Name of the service: up to 40 lower-case letters, digits and hyphens. The service gets its own tables, and its
+   * queues and subscriptions follow from this name and its handlers.
+   * @defaultValue none: name queues with `source` and `routing`
+   */
+  readonly service?: string
   /** The storage; closed when the bus has stopped. A pool that was given to it stays open. */
   readonly storage: BusStorage<TTransaction>
   /** Handlers of this service. @defaultValue none */
@@ -45,15 +96,35 @@ export interface BusOptions<TTransaction> {
    * @defaultValue none: sent messages go to this service's own handlers
    */
   readonly transport?: Transport
-  /** Queue, topic or subscription from which the handlers get their messages; needs a transport. */
-  readonly source?: string
+  /** Existing queues, topics or subscriptions from which the handlers get messages; needs a transport. */
+  readonly source?: string | readonly string[]
+  /** Events that this service publishes. With a transport, each contract needs a `stream`. @defaultValue none */
+  readonly publishes?: readonly MessageContract<unknown>[]
+  /** Options by handler group. Handlers without a group are in `default`. @defaultValue those of `worker` */
+  readonly groups?: Readonly<Record<string, GroupOptions<TTransaction>>>
+  /** Runs around each handler, the first outermost. @defaultValue none */
+  readonly middleware?: readonly HandlerMiddleware<TTransaction>[]
+  /** Runs around each send and publish, the first outermost. @defaultValue none */
+  readonly sendMiddleware?: readonly SendMiddleware<TTransaction>[]
+  /** Sends and publishes, but leaves receiving and the handlers to another process. @defaultValue false */
+  readonly sendOnly?: boolean
+  /**
+   * What a start does with the topology of `service` on the broker: `create` adds what is missing, `verify` fails if
+   * something is missing, and `assume` does nothing.
+   * @defaultValue 'create'
+   */
+  readonly topology?: 'create' | 'verify' | 'assume'
   /**
    * Contracts that arrive at `source` but that this service does not handle: they are acked and counted. A message of
    * any other contract without a handler waits in the inbox, and so do the later messages of its ordering key.
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
-  /** Contracts that this service sends over the transport. @defaultValue none */
+  /**
+   * Commands that this service sends over the transport: to the contract's `receiver`, or else as `routing` says.
+   * Without a transport: jobs that another process of this service handles.
+   * @defaultValue none
+   */
   readonly sends?: readonly MessageContract<unknown>[]
   /** Chooses the destination of sent messages. @defaultValue the message's topic, else its contract name */
   readonly routing?: NonNullable<OutboxProcessorOptions<TTransaction>['routing']>
@@ -80,14 +151,14 @@ export interface BusOptions<TTransaction> {
   /** Called with each error that a handler throws, for example to report it to Sentry. */
   readonly onError?: ErrorListener
   /** Additional options for the inbox processor, which runs the handlers. */
-  readonly worker?: Omit<InboxProcessorOptions<TTransaction>, 'store' | 'handlers'>
+  readonly worker?: WorkerOptions<TTransaction>
   /** Additional options for the outbox processor, which publishes messages. */
   readonly relay?: Omit<
     OutboxProcessorOptions<TTransaction>,
-    'store' | 'transport' | 'dispatcher' | 'routing'
+    'store' | 'transport' | 'dispatcher' | 'routing' | 'group'
   >
   /** Additional options for the ingress, which receives messages from the broker. */
-  readonly ingress?: Omit<IngressOptions, 'transport' | 'source' | 'inbox' | 'contracts'>
+  readonly ingress?: Omit<IngressOptions, 'transport' | 'source' | 'inbox' | 'contracts' | 'refresh'>
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
   /** Receives the metrics and spans of all parts. @defaultValue none */
@@ -96,11 +167,28 @@ export interface BusOptions<TTransaction> {
   readonly clock?: Clock
 }
 
+const functionsRule = optional.where(
+  optional.kind('list?', []),
+  (list: readonly unknown[]) => list.every((entry) => typeof entry === 'function'),
+  'to be a list of functions',
+)
+
 const shape: OptionShape<BusOptions<never>> = {
   storage: { members: ['inbox', 'outbox'] },
   handlers: optional.kind('list?', []),
   transport: { ...portRules.transport, optional: true },
-  source: 'text?',
+  service: 'text?',
+  source: optional.where(
+    optional.any(undefined),
+    (source: unknown) => [source].flat().every((name) => typeof name === 'string'),
+    'to be text or a list of texts',
+  ),
+  publishes: optional.kind('list?', []),
+  groups: optional.kind('object?', {}),
+  middleware: functionsRule,
+  sendMiddleware: functionsRule,
+  sendOnly: optional.kind('boolean?', false),
+  topology: optional.oneOf('create', ['create', 'verify', 'assume']),
   sends: optional.kind('list?', []),
   routing: 'object?',
   shutdownBudgetMs: optional.duration(25_000),
@@ -134,6 +222,12 @@ export const partDefaults = defaultsOf({
 type Defaulted =
   | 'handlers'
   | 'sends'
+  | 'publishes'
+  | 'groups'
+  | 'middleware'
+  | 'sendMiddleware'
+  | 'sendOnly'
+  | 'topology'
   | 'requireTransaction'
   | 'strictPayloads'
   | 'migrate'
@@ -160,19 +254,17 @@ export function readBusOptions<TTransaction>(
       shape,
     },
   )
-  const { transport, source, sends, handlers } = options
-  const { faults } = checks
-  if (transport === undefined) {
-    if (source !== undefined) faults.push('expected a transport for source, found none')
-    if (sends.length > 0)
-      faults.push('expected a transport for sends, found none: what handlers here take can be sent without')
-  } else {
-    if (source === undefined && handlers.length > 0)
-      faults.push('expected source, the queue from which the handlers get their messages, found none')
-    if (source !== undefined && handlers.length === 0)
-      faults.push('expected handlers for what comes from source, found none')
-  }
-  if (handlers.length === 0 && sends.length === 0) faults.push('expected handlers or sends, found neither')
-  if (faults.length > 0) throw new OptionsError('bus', faults)
+  if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
   return options
+}
+
+/** The named options that are set, to pass on to a part. */
+export function pick<TTransaction, Name extends keyof BusOptions<TTransaction>>(
+  options: BusOptions<TTransaction>,
+  ...names: readonly Name[]
+): Pick<BusOptions<TTransaction>, Name> {
+  return definedOptions<object>(Object.fromEntries(names.map((name) => [name, options[name]]))) as Pick<
+    BusOptions<TTransaction>,
+    Name
+  >
 }

@@ -1,158 +1,214 @@
 import {
+  InvalidOperationError,
   isLiteBusError,
   StoreUnavailableError,
-  type AnyMessageHandler,
   type ContractWithInput,
-  type Payload,
+  type Logger,
   type MessageContract,
+  type Payload,
+  type SendReceipt,
   type TransactionalWriteOptions,
 } from '@litebus/core'
-import { createHandlerRegistry, definedOptions, isolateLogger, toCaller } from '@litebus/core/adapter'
-import { createHost, type Host, type HostedPart, type HostOptions, type StopBudget } from '@litebus/host'
-import { createInbox, createInboxProcessor } from '@litebus/inbox'
-import { createIngress, type Ingress } from '@litebus/ingress'
-import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
-import {
-  partDefaults,
-  readBusOptions,
-  type BusOptions,
-  type BusStorage,
-  type ResolvedBusOptions,
-} from './bus-options.ts'
-import { createSchemaPart } from './schema-part.ts'
+import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
+import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
+import { countBacklog, drainAll, type Backlog } from './backlog.ts'
+import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
+import { enginePart, stopShares } from './engine-part.ts'
+import { createIngresses, createRelays, createWorkers } from './engines.ts'
+import { planBus, type BusPlan } from './plan.ts'
+import { createWrite, sendersOf, type Write } from './sending.ts'
 import { createServicePart } from './service-part.ts'
+import { createStartStep, type StartStep } from './start-step.ts'
+import { createSubscriptions, type Subscriptions } from './subscriptions.ts'
 
-/** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */
-const stopShares = { worker: 0.85, relay: 0.6 } as const
-/** Additional time for releasing the messages of aborted handlers. */
-const releaseMs = 2000
-
-/** Confirms that a message is stored, not that it was handled. */
-export interface SendReceipt {
-  /** Id of the message. */
-  readonly id: string
-  /** `alreadySent`: a message of the same id or idempotency key was there before. */
-  readonly outcome: 'sent' | 'alreadySent'
+/** The result of stopping a bus. */
+export interface BusStopReport extends ShutdownReport {
+  /** The messages left for the next instance. Counted if this bus has sent any and the database responds in time. */
+  readonly left?: Backlog
 }
 
 /** Sends and handles messages, and starts and stops all the components needed for that. */
 export interface Bus<TTransaction> extends Host {
-  /** Stores a message in your transaction, or in one of its own; it is delivered to a handler after the commit. */
+  /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
+  readonly storage: BusStorage<TTransaction>
+  /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
   send<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<T, TInput>,
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
+  /** Like `send`, for an event: every subscriber gets it, and having none is no error. */
+  publish<T, TInput = T>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
+    message: Payload<TInput>,
+    options?: TransactionalWriteOptions<TTransaction>,
+  ): Promise<SendReceipt>
+  /** Runs `work` in a transaction, and commits unless it throws. Pass the transaction to `send` and `publish`. */
+  transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /**
-   * Stops receiving and lets running handlers finish, while `send` and publishing continue until `stop`. For frameworks
+   * Starts the bus if necessary, handles and publishes all stored messages that are due, and returns what is left. It
+   * does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and serverless functions.
+   */
+  drain(timeoutMs?: number): Promise<Backlog>
+  /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
+  topology(): readonly TopologyResource[]
+  /**
+   * Stops receiving and lets running handlers finish, while sending and publishing continue until `stop`. For frameworks
    * that close the dependencies of handlers before the HTTP server, as NestJS does.
    */
   stopHandlers(): Promise<void>
+  /** Stops all parts within one deadline. Idempotent: every call gets the same report. */
+  stop(): Promise<BusStopReport>
 }
 
 /**
  * Puts inbox, outbox, ingress and host together for a service that handles messages, sends them, or both. Without a
- * transport, sent messages go to its own handlers.
+ * transport, messages go to its own handlers.
  *
  * @throws OptionsError naming every fault.
  */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TTransaction> {
-  const options = readBusOptions(given)
-  const { clock, logger, exitAfterMs } = options
-  const storageState = { isClosed: false }
-  const handling = handlingParts(options)
-  const parts = [...connectionParts(options, storageState), ...relayOf(options), ...handling]
-  const shutdownBudgetMs = parts.reduce(
-    (sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs,
-    options.shutdownBudgetMs,
-  )
-  const host = createHost(
-    definedOptions<HostOptions>({ parts, shutdownBudgetMs, exitAfterMs, clock, logger }),
-  )
-  const send = createSend(options)
-  const explain = (cause: unknown): never => {
-    if (!storageState.isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
-    throw new StoreUnavailableError(
-      'expected a running bus, found it stopped and its storage closed; close the HTTP server first, as in run({ beforeStop })',
-      { cause },
-    )
+  const plan = planBus(given)
+  const { options, storage } = plan
+  const { clock, transport, shutdownBudgetMs } = options
+  const logger = isolateLogger(options.logger)
+  const subscriptions = createSubscriptions(plan)
+  const state: { writes: number; isClosed: boolean; left?: Backlog | undefined } = {
+    writes: 0,
+    isClosed: false,
   }
+
+  const store = createWrite(plan, subscriptions)
+  const write: Write<TTransaction> = async (outgoing) => {
+    try {
+      const receipt = await store(outgoing)
+      state.writes += 1
+      return receipt
+    } catch (cause) {
+      if (!state.isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
+      throw new StoreUnavailableError(
+        'expected a running bus, found it stopped and its storage closed; close the HTTP server first, as in run({ beforeStop })',
+        { cause },
+      )
+    }
+  }
+  const relays = createRelays(plan)
+  const ingresses = createIngresses(plan, subscriptions)
+  const workers = createWorkers(plan, {
+    subscriptions,
+    ingresses,
+    extend: (context) => sendersOf(write, context),
+  })
+  const { schema, topology } = startSteps(plan, subscriptions, logger)
+  const service = storage.instances && createServicePart(storage.instances, plan, { subscriptions, logger })
+
+  const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+    if (state.writes > 0)
+      state.left = await withTimeoutOr(
+        countBacklog(storage),
+        { clock, limitMs: Math.min(1000, budgetMs / 3) },
+        undefined,
+      )
+    if ((state.left?.unpublished ?? 0) > 0 && service?.hasPeers() !== true)
+      logger.warn(
+        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
+        { ...state.left },
+      )
+    state.isClosed = true
+    await storage[Symbol.asyncDispose]?.()
+  }
+  const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger }
+  const onBroker = { ...onStorage, after: topology ?? onStorage.after }
+  const handling = [
+    ...enginePart('worker', workers, onStorage),
+    ...enginePart(
+      'ingress',
+      [...ingresses.values()].map((engine) => ({ engine })),
+      onBroker,
+    ),
+  ]
+  // In start order: dependencies first.
+  const parts: HostedPart[] = [
+    { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
+    schema?.part,
+    service?.part,
+    transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
+    topology?.part,
+    ...enginePart('relay', relays, onBroker),
+    ...handling,
+  ].filter((part) => part !== undefined)
+  const host = createHost({
+    ...pick(options, 'exitAfterMs', 'clock', 'logger'),
+    parts,
+    shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
+  })
+  let draining: Promise<unknown> = Promise.resolve()
+
   return {
     ...host,
-    send: (contract, message, write) => toCaller(send(contract, message, write).catch(explain)),
+    ...sendersOf(write),
+    storage,
+    topology: () => plan.topology?.resources ?? [],
+    async transaction(work) {
+      if (storage.transaction !== undefined) return storage.transaction(work)
+      throw new InvalidOperationError(
+        'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
+      )
+    },
+    async drain(timeoutMs = 30_000) {
+      const deadline = clock.monotonic() + timeoutMs
+      await host.start()
+      const processors = [...workers, ...relays].map(({ engine }) => engine)
+      // One at a time: the end of a drain would interrupt another.
+      const drained = draining.then(() =>
+        drainAll(processors, { clock, deadline, writes: () => state.writes }),
+      )
+      draining = drained.catch(() => undefined)
+      await drained
+      return countBacklog(storage)
+    },
     async stopHandlers() {
-      const budgetMs = options.shutdownBudgetMs * stopShares.worker
+      const budgetMs = shutdownBudgetMs * stopShares.worker
       const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
-      // Both parts keep their result, which `stop` reports.
+      // The engines keep their results, which `stop` reports.
       await Promise.allSettled(handling.map((part) => Promise.resolve(part.stop?.(budget))))
+    },
+    async stop() {
+      const report = await host.stop()
+      return state.left === undefined ? report : Object.assign(report, { left: state.left })
     },
   }
 }
 
-/** Options passed to every part. */
-function commonOf<TTransaction>({ clock, logger, telemetry }: BusOptions<TTransaction>) {
-  return definedOptions<Pick<BusOptions<TTransaction>, 'clock' | 'logger' | 'telemetry'>>({
-    clock,
+/** Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive. */
+function startSteps<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
+  logger: Logger,
+): Partial<Record<'schema' | 'topology', StartStep>> {
+  const { storage, topology, sharesSubscriptions } = plan
+  const { clock, transport, migrate, topology: mode } = plan.options
+  if (!sharesSubscriptions && !(migrate && storage.schema !== undefined)) return {}
+  const schema = createStartStep({
+    name: 'schema',
+    resource: storage.schema ?? storage.inbox,
+    async work(signal) {
+      await storage.claim?.locate()
+      if (migrate) await storage.schema?.migrate()
+      await storage.claim?.record()
+      if (!sharesSubscriptions) return
+      await subscriptions.record(signal)
+      void subscriptions.follow(signal)
+    },
     logger,
-    telemetry,
+    clock,
   })
-}
-
-type Send<TTransaction> = (
-  contract: MessageContract<unknown>,
-  message: unknown,
-  options?: TransactionalWriteOptions<TTransaction>,
-) => Promise<SendReceipt>
-
-function createSend<TTransaction>(options: ResolvedBusOptions<TTransaction>): Send<TTransaction> {
-  const { storage, transport, handlers, sends, requireTransaction, strictPayloads } = options
-  const writer = { requireTransaction, strictPayloads, ...sizeLimitOf(options), ...writerOf(options) }
-  if (transport === undefined) {
-    const contracts = handlers.map(({ contract }) => contract)
-    const inbox = createInbox({ ...writer, store: storage.inbox, contracts })
-    return async (contract, message, write) => {
-      const { id, outcome } = await inbox.accept(contract, message, write)
-      return { id, outcome: outcome === 'accepted' ? 'sent' : 'alreadySent' }
-    }
-  }
-  const outbox = createOutbox({ ...writer, store: storage.outbox, contracts: sends })
-  return async (contract, message, write) => {
-    const { id, outcome } = await outbox.enqueue(contract, message, write)
-    return { id, outcome: outcome === 'enqueued' ? 'sent' : 'alreadySent' }
-  }
-}
-
-/** The parts that the others depend on, in start order. */
-function connectionParts<TTransaction>(
-  options: ResolvedBusOptions<TTransaction>,
-  storageState: { isClosed: boolean },
-): readonly HostedPart[] {
-  const { storage, transport, migrate, clock, logger } = options
-  const closeStorage = (): unknown => {
-    storageState.isClosed = true
-    return storage[Symbol.asyncDispose]?.()
-  }
-  const parts: HostedPart[] = [{ name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) }]
-  if (migrate && storage.schema !== undefined) {
-    parts.push({
-      name: 'schema',
-      ...createSchemaPart(storage.schema, { clock, logger: isolateLogger(logger) }),
-    })
-  }
-  if (storage.instances !== undefined)
-    parts.push(
-      createServicePart(storage.instances, profileOf(options), { clock, logger: isolateLogger(logger) }),
-    )
-  if (transport !== undefined)
-    parts.push({ name: 'transport', stop: () => transport.close(), probe: () => transport.probe() })
-  return parts
-}
-
-function profileOf<TTransaction>({ transport, source, handlers, sends }: ResolvedBusOptions<TTransaction>) {
+  if (topology === undefined || transport === undefined || mode === 'assume') return { schema }
+  const work = (): Promise<void> => (mode === 'create' ? topology.apply() : topology.verify())
   return {
-    sources: source === undefined ? [] : [transport?.readerOf?.(source) ?? source],
-    handles: handlers.map(({ contract }) => contract.name),
-    sends: sends.map(({ name }) => name),
+    schema,
+    topology: createStartStep({ name: 'topology', resource: transport, work, after: schema, logger, clock }),
   }
 }
 
@@ -162,107 +218,4 @@ async function probeStorage<TTransaction>({
 }: BusStorage<TTransaction>): Promise<'degraded' | undefined> {
   await inbox.probe()
   return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
-}
-
-/** Wraps a processor or an ingress as a part that the host starts, stops and probes. */
-function partFor(
-  name: string,
-  part: { start(): unknown; stop(budget: StopBudget): unknown; probe(): unknown },
-): HostedPart {
-  return { name, start: () => part.start(), stop: (budget) => part.stop(budget), probe: () => part.probe() }
-}
-
-/** A processor with a `graceMs` keeps it and its `abortWaitMs`, instead of the share that the host would give it. */
-function processorPart(
-  name: keyof typeof stopShares,
-  processor: Parameters<typeof partFor>[1],
-  {
-    graceMs,
-    abortWaitMs = partDefaults.abortWaitMs,
-  }: { readonly graceMs?: number; readonly abortWaitMs?: number } = {},
-): HostedPart {
-  const part = partFor(name, processor)
-  if (graceMs === undefined) return { ...part, stopShare: stopShares[name] }
-  return {
-    ...part,
-    stopBudgetMs: graceMs + abortWaitMs + releaseMs,
-    stop: ({ budgetMs }) => processor.stop({ budgetMs, graceMs, abortWaitMs }),
-  }
-}
-
-function relayOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, transport, sends, routing, relay: more } = options
-  if (transport === undefined || sends.length === 0) return []
-  const relay = createOutboxProcessor({
-    retention: partDefaults.retention,
-    ...commonOf(options),
-    ...more,
-    store: storage.outbox,
-    transport,
-    ...(routing === undefined ? {} : { routing }),
-  })
-  return [processorPart('relay', relay, more)]
-}
-
-/** The worker and, if there is a source, the ingress. */
-function handlingParts<TTransaction>(options: ResolvedBusOptions<TTransaction>): readonly HostedPart[] {
-  const { storage, handlers, onError, worker: more } = options
-  if (handlers.length === 0) return []
-  // Report faults of the handlers before their contracts are read.
-  createHandlerRegistry(handlers)
-  const ignore = options.ingress?.ignore ?? options.ignore ?? []
-  const ingress = ingressOf({ ...options, ignore })
-  const builtIn: readonly AnyMessageHandler[] =
-    ingress?.unreadableHandler === undefined ? [] : [ingress.unreadableHandler]
-  const worker = createInboxProcessor({
-    retention: partDefaults.retention,
-    unknownContractWaitMs: partDefaults.unknownContractWaitMs,
-    ignore,
-    ...commonOf(options),
-    ...(onError === undefined ? {} : { onError }),
-    ...more,
-    ...(more?.contracts === undefined
-      ? {}
-      : { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }),
-    store: storage.inbox,
-    handlers: [...handlers, ...builtIn],
-  })
-  return [
-    processorPart('worker', worker, more),
-    ...(ingress === undefined ? [] : [partFor('ingress', ingress)]),
-  ]
-}
-
-function ingressOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): Ingress | undefined {
-  const { storage, transport, source, handlers, ignore = [], ingress: more } = options
-  if (transport === undefined || source === undefined) return undefined
-  const contracts = handlers.map(({ contract }) => contract)
-  return createIngress({
-    // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
-    identity: 'message',
-    probe: () => storage.inbox.probe(),
-    ...commonOf(options),
-    ...sizeLimitOf(options),
-    ...more,
-    storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
-    ignore,
-    transport,
-    source,
-    contracts,
-    inbox: createInbox({
-      store: storage.inbox,
-      contracts,
-      allowUnknownContracts: true,
-      ...writerOf(options),
-    }),
-  })
-}
-
-function sizeLimitOf<TTransaction>({ maxMessageBytes }: BusOptions<TTransaction>) {
-  return maxMessageBytes === undefined ? {} : { maxMessageBytes }
-}
-
-/** Options passed to every writer. */
-function writerOf<TTransaction>({ logger, telemetry }: BusOptions<TTransaction>) {
-  return definedOptions<Pick<BusOptions<TTransaction>, 'logger' | 'telemetry'>>({ logger, telemetry })
 }

@@ -1,2 +1,11 @@
-export { createBus, type Bus, type SendReceipt } from './bus.ts'
-export { type BusOptions, type BusStorage } from './bus-options.ts'
+export { type SendReceipt } from '@litebus/core'
+export { type Backlog } from './backlog.ts'
+export { createBus, type Bus, type BusStopReport } from './bus.ts'
+export {
+  type BusOptions,
+  type BusStorage,
+  type GroupOptions,
+  type OutgoingMessage,
+  type SendMiddleware,
+  type WorkerOptions,
+} from './bus-options.ts'

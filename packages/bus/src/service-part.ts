@@ -1,41 +1,64 @@
-import { uuidV7, type Clock, type Logger } from '@litebus/core'
+import { uuidV7, type Logger } from '@litebus/core'
 import { errorFields, sleep, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
+import { valuesOf, type BusPlan } from './plan.ts'
+import type { Subscriptions } from './subscriptions.ts'
 
 const renewMs = 15_000
 const retryMs = 3000
 const ttlMs = 45_000
+const remindMs = 600_000
 /** Neither a start nor a stop waits longer for the registry. */
 const limitMs = 1000
+
+/** The registration of a bus. */
+export interface ServicePart {
+  readonly part: HostedPart
+  /** Whether another instance was running at the last check. */
+  hasPeers(): boolean
+}
 
 /**
  * Registers a bus with its storage. Its health is degraded while another service uses the same tables, since the worker
  * and the relay of each would take messages of the other.
  */
-export function createServicePart(
+export function createServicePart<TTransaction>(
   registry: InstanceRegistry,
-  profile: Omit<ServiceInstance, 'id'>,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-): HostedPart {
-  const own: ServiceInstance = { id: uuidV7(), ...profile }
+  plan: BusPlan<TTransaction>,
+  { subscriptions, logger }: { readonly subscriptions: Subscriptions; readonly logger: Logger },
+): ServicePart {
+  const { clock } = plan.options
+  const own = instanceOf(plan)
+  const throttle = createLogThrottle(clock, remindMs)
+  let others: readonly ServiceInstance[] = []
   const stopping = new AbortController()
   let isShared = false
   let running: Promise<void> | undefined
 
+  const warnOfIdleGroups = (): void => {
+    for (const group of subscriptions.foreignGroups) {
+      if (others.some(({ groups }) => groups?.includes(group) === true) || throttle(group) === 0) continue
+      logger.warn(
+        'a handler group gets messages, but no instance runs it: start one, or set removed or storedAs in groups',
+        { group },
+      )
+    }
+  }
   /** Returns the time until the next check. */
   const check = async (): Promise<number> => {
     try {
-      const others = await registry.announce(own, ttlMs)
+      others = await registry.announce(own, ttlMs)
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
         logger.error(
-          "another service uses the same schema, so each takes messages of the other: give each service its own, as in postgresStorage({ schema: 'billing' })",
+          "another service uses the same schema, so each takes messages of the other: name each with createBus({ service }), or give each its own with postgresStorage({ schema: 'billing' })",
           { thisService: describe(own), otherService: describe(other) },
         )
       }
       if (other === undefined && isShared) logger.info('no other service uses the schema any more')
       isShared = other !== undefined
+      if (own.handles.length > 0) warnOfIdleGroups()
       return renewMs
     } catch (error) {
       // The worker and the relay report an unavailable store.
@@ -48,7 +71,7 @@ export function createServicePart(
     while (!stopping.signal.aborted) await sleep(clock, await check(), stopping.signal)
     await registry.withdraw(own.id)
   }
-  return {
+  const part: HostedPart = {
     name: 'service',
     probe: () => (isShared ? 'degraded' : undefined),
     async start() {
@@ -62,13 +85,27 @@ export function createServicePart(
         await withTimeoutOr(running, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
     },
   }
+  return { part, hasPeers: () => others.length > 0 }
+}
+
+function instanceOf<TTransaction>(plan: BusPlan<TTransaction>): ServiceInstance {
+  const { service, transport, publishes, sendOnly } = plan.options
+  return {
+    id: uuidV7(),
+    ...(service === undefined ? {} : { service }),
+    groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
+    handles: sendOnly ? [] : valuesOf(plan.handled, 'name'),
+    sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
+  }
 }
 
 /**
- * Releases of one service overlap in their sources, handlers or sends. The first of these that both instances have
+ * Without a name, releases of one service are recognized by an overlap in their sources, handlers or sends. The first of these that both instances have
  * decides. Instances without a common role, such as a web process and a worker, take nothing from each other.
  */
 function isOtherService(a: ServiceInstance, b: ServiceInstance): boolean {
+  if (a.service !== undefined && b.service !== undefined) return a.service !== b.service
   const role = (['sources', 'handles', 'sends'] as const).find(
     (name) => a[name].length > 0 && b[name].length > 0,
   )

@@ -200,7 +200,6 @@ describe('options of a bus', () => {
   it.each([
     ['nothing to do', {}, 'expected handlers or sends, found neither'],
     ['a source without a transport', { handlers, source: 'a' }, 'expected a transport for source'],
-    ['contracts without a transport', { handlers, sends: [orderPlaced] }, 'expected a transport for sends'],
     ['handlers without a source', { handlers, transport }, 'expected source, the queue'],
     ['a source without handlers', { transport, source: 'a', sends: [orderPlaced] }, 'expected handlers for'],
     ['a misspelt name', { handler: [handler] }, 'did you mean handlers'],

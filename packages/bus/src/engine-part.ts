@@ -1,0 +1,90 @@
+import type { Logger } from '@litebus/core'
+import { errorFields } from '@litebus/core/adapter'
+import type { HostedPart, StopBudget } from '@litebus/host'
+import { partDefaults } from './bus-options.ts'
+import type { StartStep } from './start-step.ts'
+
+/** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */
+export const stopShares = { worker: 0.85, relay: 0.6 } as const
+/** Additional time for releasing the messages of aborted handlers. */
+const releaseMs = 2000
+
+/** The fields of a stop report from which the host derives its outcome. */
+interface EngineReport {
+  readonly graceful?: boolean
+  readonly outcome?: string
+  readonly unsettled?: number
+  readonly unresolved: readonly unknown[]
+}
+
+/** A processor or an ingress. With a `graceMs`, it gets that time at a stop instead of a share of the budget. */
+interface Member {
+  readonly engine: {
+    start(): unknown
+    stop(budget: StopBudget): Promise<EngineReport>
+    probe(): Promise<void>
+  }
+  readonly graceMs?: number | undefined
+  readonly abortWaitMs?: number | undefined
+}
+
+interface PartOptions {
+  /** The engines start when this step is done. */
+  readonly after: StartStep | undefined
+  readonly shutdownBudgetMs: number
+  readonly logger: Logger
+}
+
+/** Wraps the engines of one kind as one part, so that they stop concurrently. Returns no part for no engines. */
+export function enginePart(
+  name: 'relay' | 'worker' | 'ingress',
+  members: readonly Member[],
+  { after, shutdownBudgetMs, logger }: PartOptions,
+): HostedPart[] {
+  if (members.length === 0) return []
+  let isStopped = false
+  const start = async (): Promise<void> => {
+    if (!isStopped) await Promise.all(members.map(({ engine }) => Promise.resolve(engine.start())))
+  }
+  const part: HostedPart = {
+    name,
+    start() {
+      if (after?.isDone !== false) return start()
+      after.done.then(start).catch((error: unknown) => {
+        logger.error('a part failed to start', { part: name, ...errorFields(error) })
+      })
+      return undefined
+    },
+    async probe() {
+      after?.probe()
+      await Promise.all(members.map(({ engine }) => engine.probe()))
+    },
+    async stop(budget) {
+      isStopped = true
+      const reports = await Promise.all(
+        members.map(({ engine, graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
+          engine.stop(graceMs === undefined ? budget : { ...budget, graceMs, abortWaitMs }),
+        ),
+      )
+      return reports.length === 1 ? reports[0] : merge(reports)
+    },
+  }
+  if (name === 'ingress') return [part]
+  if (members.every(({ graceMs }) => graceMs === undefined)) return [{ ...part, stopShare: stopShares[name] }]
+  const budgets = members.map(({ graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
+    graceMs === undefined ? shutdownBudgetMs * stopShares[name] : graceMs + abortWaitMs + releaseMs,
+  )
+  return [{ ...part, stopBudgetMs: Math.max(...budgets) }]
+}
+
+function merge(reports: readonly EngineReport[]): object {
+  const outcomes = reports.map(
+    ({ outcome, graceful }) => outcome ?? (graceful === false ? 'forced' : 'graceful'),
+  )
+  return {
+    outcome: ['incomplete', 'failed', 'forced'].find((outcome) => outcomes.includes(outcome)) ?? 'graceful',
+    unsettled: reports.reduce((sum, { unsettled = 0 }) => sum + unsettled, 0),
+    unresolved: reports.flatMap(({ unresolved }) => unresolved),
+    reports,
+  }
+}

@@ -1,0 +1,136 @@
+import { withMiddleware, type AnyMessageHandler, type BusContext, type HandlerContext } from '@litebus/core'
+import { defaultGroup } from '@litebus/core/internal'
+import { createInbox, createInboxProcessor } from '@litebus/inbox'
+import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
+import { createOutboxProcessor } from '@litebus/outbox'
+import { partDefaults, pick } from './bus-options.ts'
+import type { BusPlan } from './plan.ts'
+import { serviceGroup, serviceRouteOf } from './sending.ts'
+import type { Subscriptions } from './subscriptions.ts'
+
+export type Processor = ReturnType<typeof createInboxProcessor>
+
+/** A processor, with the stop times that its options set. */
+export interface ConfiguredProcessor {
+  readonly engine: Processor
+  readonly graceMs?: number | undefined
+  readonly abortWaitMs?: number | undefined
+}
+
+/** Creates the relay of `routing`, and that of events and commands, as far as the bus needs them. */
+export function createRelays<TTransaction>({
+  options,
+  storage,
+  routed,
+  topology,
+}: BusPlan<TTransaction>): ConfiguredProcessor[] {
+  const { transport, relay: more } = options
+  if (transport === undefined) return []
+  const common = {
+    retention: partDefaults.retention,
+    ...pick(options, 'clock', 'logger', 'telemetry'),
+    ...more,
+    store: storage.outbox,
+    transport,
+  }
+  const engines: Processor[] = []
+  // A service keeps both relays, for the rows that its earlier releases have left.
+  if (routed.length > 0 || topology !== undefined)
+    engines.push(createOutboxProcessor({ ...common, ...pick(options, 'routing') }))
+  if (topology !== undefined) {
+    engines.push(
+      createOutboxProcessor({
+        ...common,
+        name: `${more?.name ?? 'outbox'}-${serviceGroup}`,
+        retention: false,
+        group: serviceGroup,
+        routing: { resolve: (message) => serviceRouteOf(message, topology) },
+      }),
+    )
+  }
+  return engines.map((engine) => ({ engine, graceMs: more?.graceMs, abortWaitMs: more?.abortWaitMs }))
+}
+
+/** Creates one ingress per source. */
+export function createIngresses<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  { groupsOf, isIgnored, refresh }: Subscriptions,
+): ReadonlyMap<string, Ingress> {
+  const { options, storage, sources, handled: contracts, topology } = plan
+  const { transport, ingress: more } = options
+  if (transport === undefined || options.sendOnly || contracts.length === 0) return new Map()
+  const events = topology?.eventSources ?? []
+  const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
+  const inbox = createInbox({
+    ...pick(options, 'logger', 'telemetry'),
+    store: storage.inbox,
+    contracts,
+    allowUnknownContracts: true,
+    groupsOf,
+  })
+  const ingressOf = (source: string): Ingress =>
+    createIngress({
+      // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
+      identity: 'message',
+      probe: () => storage.inbox.probe(),
+      trustTenant: derived.includes(source),
+      ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
+      ...more,
+      storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
+      ignore: events.includes(source) ? (name) => groupsOf(name).length === 0 : isIgnored,
+      refresh,
+      transport,
+      source,
+      contracts,
+      inbox,
+    })
+  return new Map([...new Set([...sources, ...derived])].map((source) => [source, ingressOf(source)]))
+}
+
+interface WorkerParts<TTransaction> {
+  readonly subscriptions: Subscriptions
+  readonly ingresses: ReadonlyMap<string, Ingress>
+  /** The members that the bus adds to the context of a handler. */
+  readonly extend: (context: HandlerContext<TTransaction>) => BusContext<TTransaction>
+}
+
+/**
+ * Creates one processor per handler group. The default group has one even without handlers: it runs retention, forwards
+ * messages to other groups, and dead-letters unreadable deliveries.
+ */
+export function createWorkers<TTransaction>(
+  { options, storage, groups }: BusPlan<TTransaction>,
+  { subscriptions, ingresses, extend }: WorkerParts<TTransaction>,
+): ConfiguredProcessor[] {
+  if (options.sendOnly || options.handlers.length === 0) return []
+  const unreadable = combineUnreadableHandlers(
+    new Map([...ingresses].map(([source, ingress]) => [source, ingress.unreadableHandler])),
+  )
+  const wrap = (handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction> => {
+    const wrapped = withMiddleware(handler, options.middleware)
+    return {
+      ...wrapped,
+      handle: (message, context) => wrapped.handle(message, Object.assign(context, extend(context))),
+    }
+  }
+  return groups.flatMap(({ name, handlers, options: more, ignores }) => {
+    const isDefault = name === defaultGroup
+    if (!isDefault && handlers.length === 0) return []
+    const builtIn = isDefault && (ingresses.size > 0 || handlers.length === 0) ? [unreadable] : []
+    const engine = createInboxProcessor({
+      retention: partDefaults.retention,
+      unknownContractWaitMs: partDefaults.unknownContractWaitMs,
+      ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
+      ...more,
+      ...(Array.isArray(more.contracts)
+        ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
+        : {}),
+      ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
+      ignore: (contract) => contract !== unreadable.contract.name && ignores(contract),
+      groupsOf: subscriptions.groupsOf,
+      store: storage.inbox,
+      handlers: [...handlers.map(wrap), ...builtIn],
+    })
+    return [{ engine, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]
+  })
+}

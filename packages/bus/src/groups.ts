@@ -1,0 +1,88 @@
+import { OptionsError, type AnyMessageHandler } from '@litebus/core'
+import { createHandlerRegistry, rangeFaults } from '@litebus/core/adapter'
+import { copyHandler, defaultGroup, handlerFaults, ignoredNames, ignoreRule } from '@litebus/core/internal'
+import type { ResolvedBusOptions, WorkerOptions } from './bus-options.ts'
+
+/** One handler group of a bus. */
+export interface HandlerGroup<TTransaction> {
+  /** The name under which its messages are stored. */
+  readonly name: string
+  readonly handlers: readonly AnyMessageHandler<TTransaction>[]
+  /** Options of its processor. */
+  readonly options: WorkerOptions<TTransaction>
+  /** Whether the options say that the group no longer gets a contract. */
+  readonly ignores: (contractName: string) => boolean
+}
+
+/** The rule for names of services, streams and groups, which every broker and PostgreSQL can carry. */
+export function nameFaults(what: string, name: string): string[] {
+  if (name.length <= 40 && /^[a-z][a-z\d]*(?:-[a-z\d]+)*$/u.test(name)) return []
+  return [
+    `expected ${what} to be up to 40 lower-case letters, digits and single hyphens, such as order-history, found ${JSON.stringify(name.slice(0, 80))}`,
+  ]
+}
+
+/**
+ * Sorts the handlers into their groups, the default one first.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function readGroups<TTransaction>(
+  bus: ResolvedBusOptions<TTransaction>,
+): readonly HandlerGroup<TTransaction>[] {
+  // The registry reports malformed handlers with their position.
+  if (bus.handlers.some((handler) => handlerFaults(handler).length > 0)) createHandlerRegistry(bus.handlers)
+  const configured = new Map(Object.entries(bus.groups))
+  const labels = new Set([
+    defaultGroup,
+    ...bus.handlers.map(({ group = defaultGroup }) => group),
+    ...configured.keys(),
+  ])
+  const faults: string[] = []
+  const groups = [...labels].map((label) => {
+    const { storedAs: name = label, removed = false, ...own } = configured.get(label) ?? {}
+    const handlers = bus.handlers
+      .filter(({ group = defaultGroup }) => group === label)
+      .map((handler) => ({ ...copyHandler(handler), group: name }))
+    const ignoreLists = [bus.ignore, bus.ingress?.ignore, bus.worker?.ignore, own.ignore].filter(
+      (list) => list !== undefined,
+    )
+    faults.push(
+      ...nameFaults('a group name', name),
+      ...duplicateFaults(label, handlers),
+      ...ignoreLists.flatMap((ignore) => rangeFaults('', { ignore }, { ignore: ignoreRule })),
+    )
+    if (removed && handlers.length > 0)
+      faults.push(`expected no handlers in the removed group ${label}, found ${String(handlers.length)}`)
+    if (!removed && handlers.length === 0 && label !== defaultGroup)
+      faults.push(
+        `expected a handler with group: '${label}', found none; correct the name in groups, or set removed: true`,
+      )
+    return { name, handlers, options: { ...bus.worker, ...own }, removed, ignoreLists }
+  })
+  for (const { name } of groups.filter(
+    (group, index) => groups.findIndex((other) => other.name === group.name) < index,
+  ))
+    faults.push(`expected one group stored as ${name}, found several; correct storedAs`)
+  if (faults.length > 0) throw new OptionsError('bus', [...new Set(faults)])
+  return groups.map(({ removed, ignoreLists, ...group }) => {
+    if (group.handlers.length > 0) createHandlerRegistry(group.handlers)
+    const tests = ignoreLists.map((list) =>
+      ignoredNames(
+        list,
+        group.handlers.map(({ contract }) => contract),
+      ),
+    )
+    return { ...group, ignores: (contractName) => removed || tests.some((test) => test(contractName)) }
+  })
+}
+
+function duplicateFaults(group: string, handlers: readonly Pick<AnyMessageHandler, 'contract'>[]): string[] {
+  const labels = handlers.map(({ contract }) => `${contract.name} version ${String(contract.version)}`)
+  return labels
+    .filter((label, index) => labels.indexOf(label) < index)
+    .map(
+      (label) =>
+        `expected one handler of ${label} in group ${group}, found several; give each its own group, as in defineHandler({ group: 'mail', … })`,
+    )
+}

@@ -1,0 +1,150 @@
+import { OptionsError, type AnyMessageHandler, type MessageContract } from '@litebus/core'
+import { createContractRegistry, type ServiceClaim, type ServiceTopology } from '@litebus/core/adapter'
+import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
+import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
+
+type Contracts = readonly MessageContract<unknown>[]
+
+/** What follows from the options of a bus, before anything connects. */
+export interface BusPlan<TTransaction> {
+  readonly options: ResolvedBusOptions<TTransaction>
+  /** The service's own storage. */
+  readonly storage: BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  /** All handler groups, the default one first. */
+  readonly groups: readonly HandlerGroup<TTransaction>[]
+  /** The sources that the options name. */
+  readonly sources: readonly string[]
+  /** Contracts of the handlers. */
+  readonly handled: Contracts
+  /** Contracts that `send` writes to the service's own inbox. */
+  readonly jobs: Contracts
+  /** Contracts that `send` delivers to their `receiver`. */
+  readonly commands: Contracts
+  /** Contracts that `send` delivers as `routing` says. */
+  readonly routed: Contracts
+  /** Present for a named service with a transport. */
+  readonly topology: ServiceTopology | undefined
+  /** Whether the bus records its subscriptions, and follows those of other instances in the background. */
+  readonly sharesSubscriptions: boolean
+}
+
+/**
+ * Validates the options of a bus, and decides where each contract goes.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
+  const options = readBusOptions(given)
+  const { service, transport, sends, publishes, handlers } = options
+  const groups = readGroups(options)
+  createContractRegistry(sends)
+  createContractRegistry(publishes)
+  const sources = [...new Set([options.source ?? []].flat())]
+  const handled = distinct(handlers.map(({ contract }: AnyMessageHandler<TTransaction>) => contract))
+  const remote =
+    transport === undefined
+      ? []
+      : sends.filter(({ receiver }) => service === undefined || receiver !== service)
+  const commands = remote.filter(({ receiver }) => service !== undefined && receiver !== undefined)
+  const jobs = distinct([...handled, ...sends]).filter(
+    ({ name }) => !remote.some((sent) => sent.name === name),
+  )
+  const sharesSubscriptions =
+    service !== undefined || groups.length > 1 || publishes.length > 0 || sends.length > remote.length
+  const faults = [...shapeFaults(options, sources), ...serviceFaults(options, handled)]
+  if (sharesSubscriptions && options.storage.subscriptions === undefined)
+    faults.push(
+      'expected a storage with subscriptions for service, groups or publishes, found one without; update the storage package',
+    )
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+
+  const routed = remote.filter((contract) => !commands.includes(contract))
+  const plan = { options, groups, sources, handled, jobs, commands, routed, sharesSubscriptions }
+  if (service === undefined) return { ...plan, storage: options.storage, topology: undefined }
+  const topology = transport?.topologyOf?.({
+    service,
+    publishes: valuesOf(publishes, 'stream'),
+    subscribes: valuesOf(handled, 'stream').map((stream) => ({
+      stream,
+      contracts: valuesOf(
+        handled.filter((contract) => contract.stream === stream),
+        'name',
+      ),
+    })),
+    sendsTo: valuesOf(commands, 'receiver'),
+    receivesCommands: handled.some(({ receiver }) => receiver === service),
+  })
+  const profile = {
+    service,
+    sources,
+    handles: valuesOf([...handled, ...jobs], 'name'),
+    sends: valuesOf([...remote, ...publishes], 'name'),
+  }
+  return { ...plan, storage: options.storage.forService?.(profile) ?? options.storage, topology }
+}
+
+function shapeFaults<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  sources: readonly string[],
+): string[] {
+  const { service, transport, handlers, sends, publishes } = options
+  const isSender = sends.length + publishes.length > 0
+  if (handlers.length === 0 && !isSender && sources.length === 0)
+    return ['expected handlers or sends, found neither']
+  if (transport === undefined)
+    return sources.length > 0 ? ['expected a transport for source, found none'] : []
+  if (sources.length > 0 && handlers.length === 0)
+    return ['expected handlers for what comes from source, found none']
+  if (service !== undefined) return []
+  if (publishes.length > 0) return ['expected service, the name of this service, for publishes, found none']
+  const expectsDeliveries =
+    !isSender || handlers.some(({ contract }) => (contract.stream ?? contract.receiver) !== undefined)
+  return sources.length === 0 && expectsDeliveries
+    ? [
+        'expected source, the queue from which the handlers get their messages, found none; or set service to subscribe to their streams',
+      ]
+    : []
+}
+
+function serviceFaults<TTransaction>(
+  { service, transport, sends, publishes }: ResolvedBusOptions<TTransaction>,
+  handled: Contracts,
+): string[] {
+  if (service === undefined) return []
+  const faults = nameFaults('service', service)
+  if (transport === undefined) return faults
+  const all = distinct([...handled, ...sends, ...publishes])
+  for (const { name, stream, receiver } of all) {
+    if (stream !== undefined) faults.push(...nameFaults(`the stream of ${name}`, stream))
+    if (receiver !== undefined) faults.push(...nameFaults(`the receiver of ${name}`, receiver))
+  }
+  for (const { name } of publishes.filter(({ stream }) => stream === undefined))
+    faults.push(
+      `expected a stream in the contract of event ${name}, found none; add one, such as stream: '${service}'`,
+    )
+  for (const { name, receiver } of handled.filter((contract) => (contract.receiver ?? service) !== service))
+    faults.push(
+      `expected the receiver of ${name} to be ${service}, which has its handler, found ${String(receiver)}`,
+    )
+  if (
+    transport.topologyOf === undefined &&
+    all.some(({ stream, receiver }) => (stream ?? receiver) !== undefined)
+  )
+    faults.push(
+      'expected a transport with streams, found one without topologyOf; update its package, or use source and routing',
+    )
+  return faults
+}
+
+/** The first contract of each name and version. */
+export function distinct(contracts: Contracts): Contracts {
+  const keyOf = ({ name, version }: MessageContract<unknown>): string => `${name} ${String(version)}`
+  return [
+    ...new Map(contracts.toReversed().map((contract) => [keyOf(contract), contract])).values(),
+  ].reverse()
+}
+
+/** The distinct values of one field of the contracts. */
+export function valuesOf(contracts: Contracts, field: 'name' | 'stream' | 'receiver'): string[] {
+  return [...new Set(contracts.flatMap((contract) => contract[field] ?? []))]
+}

@@ -1,0 +1,163 @@
+import {
+  ArgumentError,
+  MessageContractNotRegisteredError,
+  uuidV7,
+  type BusContext,
+  type HandlerContext,
+  type MessageContract,
+  type SendMessage,
+  type SendReceipt,
+  type StoredMessage,
+} from '@litebus/core'
+import {
+  createMessageWriter,
+  encodeMessage,
+  toCaller,
+  type MessageWriter,
+  type ServiceRoute,
+  type ServiceTopology,
+} from '@litebus/core/adapter'
+import { pick, type OutgoingMessage } from './bus-options.ts'
+import { distinct, type BusPlan } from './plan.ts'
+import type { Subscriptions } from './subscriptions.ts'
+
+/** The outbox group of events and commands. Relays that know no streams do not lease it. */
+export const serviceGroup = 'service'
+const streamTopic = 'stream:'
+const receiverTopic = 'service:'
+
+/** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
+export function serviceRouteOf(
+  { topic = '', contractName }: StoredMessage,
+  topology: ServiceTopology,
+): ServiceRoute {
+  return topic.startsWith(streamTopic)
+    ? topology.eventRoute(topic.slice(streamTopic.length), contractName)
+    : topology.commandRoute(topic.slice(receiverTopic.length))
+}
+
+/** Stores an outgoing message. */
+export type Write<TTransaction> = (outgoing: OutgoingMessage<TTransaction>) => Promise<SendReceipt>
+
+/** Creates the write of a bus: it passes the middleware, and goes to the inbox or the outbox as the plan says. */
+export function createWrite<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
+): Write<TTransaction> {
+  return plan.options.sendMiddleware.reduceRight<Write<TTransaction>>(
+    (write, middleware) => async (outgoing) => {
+      const { options } = outgoing
+      let inner: Promise<SendReceipt> | undefined
+      const receipt = (await middleware(outgoing, (more = {}) => {
+        const headers = more.headers === undefined ? {} : { headers: { ...options.headers, ...more.headers } }
+        inner = write({ ...outgoing, options: { ...options, ...more, ...headers } })
+        inner.catch(() => undefined)
+        return inner
+      })) as SendReceipt | undefined
+      const result = receipt ?? inner
+      if (result !== undefined) return result
+      throw new ArgumentError(
+        'expected send middleware to return next(), found that it did not call it; nothing was written',
+      )
+    },
+    createRoutedWrite(plan, subscriptions),
+  )
+}
+
+function createRoutedWrite<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
+): Write<TTransaction> {
+  const { options, storage, jobs, commands, routed } = plan
+  const { publishes, transport } = options
+  const { groupsOf } = subscriptions
+  const settings = pick(
+    options,
+    'requireTransaction',
+    'strictPayloads',
+    'maxMessageBytes',
+    'logger',
+    'telemetry',
+  )
+  const inbox = createMessageWriter('inbox', {
+    ...settings,
+    store: storage.inbox,
+    contracts: distinct([...jobs, ...publishes]),
+    groupsOf,
+  })
+  const outbox = (contracts: typeof jobs, group?: { readonly group: string }): MessageWriter<TTransaction> =>
+    createMessageWriter('outbox', {
+      ...settings,
+      ...group,
+      store: storage.outbox,
+      contracts: distinct(contracts),
+    })
+
+  const local: Write<TTransaction> = async (outgoing) => {
+    if (plan.sharesSubscriptions && !subscriptions.isLoaded) await subscriptions.refresh()
+    if (outgoing.kind === 'send' || groupsOf(outgoing.contract.name).length > 0) return store(inbox, outgoing)
+    await encodeMessage(outgoing.contract, outgoing.message)
+    return { id: outgoing.options.messageId ?? uuidV7(), outcome: 'sent' }
+  }
+  const writes = {
+    send: new Map<string, Write<TTransaction>>(),
+    publish: new Map<string, Write<TTransaction>>(),
+  }
+  // With a broker, an event that is only sent to the own handlers would silently miss its other subscribers.
+  for (const { name, stream } of jobs)
+    if (transport === undefined || stream === undefined) writes.send.set(name, local)
+  if (transport === undefined) for (const { name } of [...jobs, ...publishes]) writes.publish.set(name, local)
+  else {
+    const plain = outbox(routed)
+    const named = outbox([...commands, ...publishes], { group: serviceGroup })
+    const to =
+      (topic: string): Write<TTransaction> =>
+      async (outgoing) => {
+        if ('topic' in outgoing.options)
+          throw new ArgumentError(
+            `expected no topic for ${outgoing.contract.name}, found one; its contract says where it goes`,
+          )
+        return store(named, { ...outgoing, options: { ...outgoing.options, topic } })
+      }
+    for (const { name } of routed) writes.send.set(name, (outgoing) => store(plain, outgoing))
+    for (const { name, receiver = '' } of commands) writes.send.set(name, to(receiverTopic + receiver))
+    for (const { name, stream = '' } of publishes) writes.publish.set(name, to(streamTopic + stream))
+  }
+  return async (outgoing) => {
+    const { kind } = outgoing
+    const name = (outgoing.contract as Partial<MessageContract<unknown>> | null | undefined)?.name
+    // The writer reports a value that is not a contract.
+    if (typeof name !== 'string') return store(inbox, outgoing)
+    const write = writes[kind].get(name)
+    if (write !== undefined) return write(outgoing)
+    const isEvent = kind === 'publish' || outgoing.contract.stream !== undefined
+    const remedy = isEvent
+      ? 'list the event in publishes, and call publish'
+      : 'list it in sends, or add its handler'
+    throw new MessageContractNotRegisteredError(
+      `expected a registered contract, found ${name}, which this bus does not ${kind}; ${remedy}`,
+    )
+  }
+}
+
+async function store<TTransaction>(
+  writer: MessageWriter<TTransaction>,
+  { contract, message, options }: OutgoingMessage<TTransaction>,
+): Promise<SendReceipt> {
+  const { receipt, status } = await writer.writeOne(contract, message, options)
+  return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+}
+
+/** `send` and `publish` of a bus or, with `from`, of a handler's context. */
+export function sendersOf<TTransaction>(
+  write: Write<TTransaction>,
+  from?: HandlerContext<TTransaction>,
+): BusContext<TTransaction> {
+  const method =
+    (kind: OutgoingMessage['kind']): SendMessage<TTransaction> =>
+    (contract, message, options = {}) =>
+      toCaller(
+        write({ kind, contract, message, options: from === undefined ? options : { from, ...options } }),
+      )
+  return { send: method('send'), publish: method('publish') }
+}
