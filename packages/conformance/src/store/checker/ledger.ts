@@ -11,6 +11,8 @@ export interface Entry {
   state: 'open' | 'committed' | 'rolledBack' | 'done'
   /** Tick at which its latest successful handler run began. */
   effectAt?: number
+  /** The message before it in that run. The store chose this order, even if their transactions overlapped. */
+  previousId?: string | undefined
 }
 
 /** A run of one key in one worker. */
@@ -114,9 +116,11 @@ export class Ledger {
   }
 
   /** The handler that starts now will succeed. */
-  takingEffect(id: string): void {
+  takingEffect(id: string, previousId: string | undefined): void {
     const entry = this.entries.get(id)
-    if (entry !== undefined) entry.effectAt = ++this.#tick
+    if (entry === undefined) return
+    entry.effectAt = ++this.#tick
+    entry.previousId = previousId
     this.unsettled.add(id)
   }
 
@@ -130,12 +134,17 @@ export class Ledger {
     const handled = [...this.entries.values()].filter(({ effectAt }) => effectAt !== undefined)
     const newest = new Map<string, Entry>()
     for (const entry of handled.sort((a, b) => (a.effectAt ?? 0) - (b.effectAt ?? 0))) {
+      const previous = this.entries.get(entry.previousId ?? '')
+      if (previous !== undefined && (previous.effectAt ?? 0) > (entry.effectAt ?? 0))
+        this.#outOfOrder(previous, entry)
       const before = newest.get(entry.key)
       if (before === undefined || before.startedAt < entry.startedAt) newest.set(entry.key, entry)
-      else if (entry.committedAt < before.startedAt) {
-        this.#fault(`key ${entry.key}: the last effect of ${entry.id} follows that of the later ${before.id}`)
-      }
+      else if (entry.committedAt < before.startedAt) this.#outOfOrder(entry, before)
     }
+  }
+
+  #outOfOrder(earlier: Entry, later: Entry): void {
+    this.#fault(`key ${earlier.key}: the last effect of ${earlier.id} follows that of the later ${later.id}`)
   }
 
   /** It has been handled. */

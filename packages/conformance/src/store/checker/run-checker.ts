@@ -198,8 +198,9 @@ async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun):
     ledger.handling(envelope.message.id, mine, fixture.now())
     if (dies) break
     const fails = keyRun.isInterrupted !== true && random(6) === 0
-    if (!fails) ledger.takingEffect(envelope.message.id)
-    if (random(2) === 0) await fixture.pass(random(plan.handlingMs))
+    if (!fails) ledger.takingEffect(envelope.message.id, outcomes.at(-1)?.lease.id)
+    // An interrupted worker needs time to report before the others have repeated its whole run.
+    if (plan.interruption !== undefined || random(2) === 0) await fixture.pass(random(plan.handlingMs))
     if (fails) {
       failed = envelope
       ledger.retried(envelope.message.id)
