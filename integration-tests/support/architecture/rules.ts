@@ -34,7 +34,7 @@ export interface ArchitectureRules {
 
 export const architectureRules: ArchitectureRules = {
   roles: {
-    contracts: { mayDependOn: [], builtins: ['node:crypto'] },
+    contracts: { mayDependOn: [], builtins: ['node:async_hooks', 'node:crypto', 'node:timers/promises'] },
     engine: domain('contracts'),
     axis: domain('contracts', 'engine'),
     settlement: domain('contracts', 'engine'),

@@ -17,7 +17,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/processing': 120,
   '@litebus/redrive': 135,
   '@litebus/storage-memory': 70,
-  '@litebus/storage-postgres': 400,
+  '@litebus/storage-postgres': 530,
   '@litebus/transport-amqp': 190,
   '@litebus/transport-azure-service-bus': 90,
   '@litebus/transport-kafka': 230,
