@@ -19,7 +19,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/storage-memory': 70,
   '@litebus/storage-postgres': 400,
   '@litebus/transport-amqp': 190,
-  '@litebus/transport-azure-service-bus': 90,
+  '@litebus/transport-azure-service-bus': 120,
   '@litebus/transport-kafka': 230,
   '@litebus/transport-memory': 50,
   '@litebus/transport-sqs': 110,

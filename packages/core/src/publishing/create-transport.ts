@@ -1,9 +1,9 @@
-import { setImmediate } from 'node:timers/promises'
 import { createTransportConsumer, type Subscribe } from '../deliveries/transport-consumer.ts'
 import { transportClosed } from '../errors/transport-errors.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { OutboundMessage } from '../ports/transport-message.ts'
 import type { PublishOutcome, Transport, TransportCapabilities } from '../ports/transport.ts'
+import { sleep } from '../time/sleep.ts'
 import { systemClock } from '../time/system-clock.ts'
 import { untilAborted } from '../time/until-aborted.ts'
 import { createPublishCall, PendingPublish } from './publish-call.ts'
@@ -64,7 +64,7 @@ export function createTransport(broker: SimpleBroker): Transport {
     })
     await untilAborted(outcomes, signal).catch(async () => {
       // `send` may react to the signal first: only it knows whether its message has left the process.
-      await setImmediate()
+      await sleep(systemClock, 0)
       call.end(publishFailures.cancelled)
     })
     return await outcomes
