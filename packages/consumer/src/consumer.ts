@@ -129,7 +129,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     },
     async start() {
       if (stored !== undefined && intake.state === 'idle') {
-        await stored.outage.suspendUnlessAvailable()
+        await stored.outage.suspendUnlessAvailable?.()
         if (stopping.aborted) return
       }
       await pipeline.start()

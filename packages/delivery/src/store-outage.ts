@@ -29,7 +29,7 @@ export interface StoreOutage {
    * Call before intake starts: probes the store, and defers subscribing until it is available. Each subscription counts
    * as a delivery of every prefetched message, so restarts during an outage would exceed the broker's delivery limit.
    */
-  suspendUnlessAvailable(): Promise<void>
+  suspendUnlessAvailable?(): Promise<void>
 }
 
 /** One wait of a held delivery. */

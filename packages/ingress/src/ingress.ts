@@ -130,7 +130,7 @@ export function createIngress(given: IngressOptions): Ingress {
     counts: () => pipeline.counts(),
     async start() {
       if (options.probe !== undefined && intake.state === 'idle') {
-        await context.outage.suspendUnlessAvailable()
+        await context.outage.suspendUnlessAvailable?.()
         if (stopping.aborted) return
       }
       await pipeline.start()

@@ -68,7 +68,9 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
         )
       await bus.start()
       await untilDown(
-        isCutOff ? ['storage', 'transport', 'relay', 'worker', 'ingress'] : ['storage', 'relay', 'worker'],
+        isCutOff
+          ? ['storage', 'transport', 'relay', 'worker', 'ingress']
+          : ['storage', 'relay', 'worker', 'ingress'],
       )
 
       toDatabase.accept()
@@ -83,7 +85,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
   )
 
   test.each([
-    ['database', /PostgreSQL/, 'store is unavailable: intake is paused, deliveries are held'],
+    ['database', /PostgreSQL/, 'store is unavailable: subscribing when it is back'],
     ['broker', /AMQP|broker/, 'destination is unavailable: its messages wait'],
   ])(
     'lacks its %s while a message waits: still logs one line',
