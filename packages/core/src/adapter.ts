@@ -148,6 +148,7 @@ export {
   type LeaseGuard,
   type LeaseRequest,
   type LeaseBatch,
+  type LeaseFeature,
   type OpenCompletion,
   type ParkedMessage,
   type RenewResult,

@@ -24,3 +24,4 @@ export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers
 export { readForeign, type Recognized } from './foreign/foreign-message.ts'
 export { copyForGroup, defaultGroup, type GroupsOf } from './messages/group-copy.ts'
 export { copyHandler, handlerFaults } from './handlers/handler-faults.ts'
+export { leaseFeatureShape } from './stores/lease-request.ts'

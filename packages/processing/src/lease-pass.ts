@@ -11,6 +11,7 @@ import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
+import { leaseFeaturesOf } from './lease-features.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
 import type { ErrorLog } from './error-log.ts'
@@ -83,6 +84,7 @@ export async function leasePass<TTransaction>(
     maxAttempts,
     maxPerKey: hasLargeQueue(held, options.maxHeldBytes) ? 1 : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
+    ...leaseFeaturesOf(options),
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })

@@ -24,13 +24,15 @@ import {
   resolveTimeoutBudget,
   retentionShape,
   timeoutBudgetRule,
+  type LeaseFeature,
   type LeaseRequest,
   type OptionChecks,
   type OptionShape,
   type PortRule,
 } from '@litebus/core/adapter'
-import { warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
+import { leaseFeatureShape, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
+import { leaseFeaturesOf } from './lease-features.ts'
 
 /** Options that every processor takes. */
 export interface ProcessorTuning {
@@ -72,6 +74,8 @@ export interface ProcessorTuning {
   readonly maxPerKey?: number
   /** How a dead letter affects later messages of its ordering key. @defaultValue 'block' */
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
+  /** The handler group whose messages it leases. @defaultValue 'default' */
+  readonly group?: string
   /** Only messages of these tenants; the empty string selects messages without a tenant. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
@@ -189,6 +193,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   timeoutBudget: timeoutBudgetRule,
   maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
+  ...leaseFeatureShape,
   tenants: filterRule,
   contracts: filterRule,
   keepErrorText: optional.any(true),
@@ -268,6 +273,12 @@ export function resolveProcessorOptions<TTransaction>(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
   )
+  for (const feature of Object.keys(leaseFeaturesOf(resolved)) as LeaseFeature[]) {
+    checks.that(
+      resolved.store.leaseFeatures?.[feature] === true,
+      `expected a store that supports ${feature}, found one without it in leaseFeatures: upgrade the storage package`,
+    )
+  }
   if (checks.faults.length > 0) throw new OptionsError('processor', checks.faults)
   warnOfUndefinedProcessorFilters('processor', given)
   const logger = isolateLogger(resolved.logger)

@@ -8,6 +8,7 @@ import type {
   StatusCounts,
 } from '@litebus/core'
 import { leaseExpired, type ResolvedMessageQuery } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { digestOf } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { dueAtOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
@@ -84,7 +85,9 @@ export function statusCounts(state: AxisState, now: number): StatusCounts {
     counts[at] += 1
     if (row.place === 'queue' && isDue(row, now)) oldest = Math.min(oldest, dueAtOf(row))
   }
-  const keysBlocked = [...state.lanes.values()].filter((lane) => lane.letters.size > 0).length
+  const keysBlocked = [...state.groups.values()]
+    .flatMap(({ lanes }) => [...lanes.values()])
+    .filter((lane) => lane.letters.size > 0).length
   return { ...counts, keysBlocked, ...(oldest <= now ? { oldestDueAgeMs: now - oldest } : {}) }
 }
 
@@ -137,6 +140,7 @@ function select(state: AxisState, filter: MessageFilter, now: number): Row[] {
         (states?.includes(stateOf(row, now)) ?? true) &&
         (contracts?.includes(row.message.contractName) ?? true) &&
         (tenants?.includes(tenantOf(row)) ?? true) &&
+        (filter.groups?.includes(row.message.group ?? defaultGroup) ?? true) &&
         (orderingKey === undefined || row.message.orderingKey === orderingKey) &&
         (failureCode === undefined || (row.place === 'dead' && row.failures.at(-1)?.code === failureCode)) &&
         (createdFrom === undefined || row.createdAt >= createdFrom.getTime()) &&

@@ -15,6 +15,7 @@ import {
   type NewMessage,
   type StoredReceipt,
 } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
 import type { Row } from './row.ts'
@@ -126,6 +127,7 @@ function newRow({ state, now }: AppendContext, message: NewMessage): Row {
   // `idIsNew` is a hint for the write and is not stored.
   const written: Mutable<NewMessage> = metadata
   delete written.idIsNew
+  if (written.group === defaultGroup) delete written.group
   const stored: StoredMessage = {
     ...written,
     body: Uint8Array.from(message.body),

@@ -1,7 +1,8 @@
 import type { Failure, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
 import { failureHistoryLength } from '@litebus/core/adapter'
-import { DueHeap } from './due-heap.ts'
+import { defaultGroup } from '@litebus/core/internal'
+import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'
 
@@ -10,13 +11,7 @@ export class AxisState {
   readonly axis: Axis
   readonly byId: Map<string, Row> = new Map<string, Row>()
   readonly byKey: Map<string, Row> = new Map<string, Row>()
-  /** Rows without ordering key that wait; may contain rows that have left, see {@link AxisState.takeDue}. */
-  readonly due: DueHeap = new DueHeap()
-  /** Leased rows without ordering key. */
-  readonly leased: Set<Row> = new Set<Row>()
-  /** Rows without ordering key that wait after they lost a lease. */
-  readonly lost: Set<Row> = new Set<Row>()
-  readonly lanes: Map<string, Lane> = new Map<string, Lane>()
+  readonly groups: Map<string, GroupQueue> = new Map<string, GroupQueue>()
   queued = 0
   #sequence = 0
   #generation = 0
@@ -36,6 +31,13 @@ export class AxisState {
     return String(++this.#generation)
   }
 
+  /** The queue of the group of a message or a lease request. */
+  queueOf({ group = defaultGroup }: { readonly group?: string }): GroupQueue {
+    const queue = this.groups.get(group) ?? new GroupQueue()
+    this.groups.set(group, queue)
+    return queue
+  }
+
   /** Makes a new row visible. */
   insert(row: Row): void {
     this.byId.set(row.message.id, row)
@@ -52,8 +54,8 @@ export class AxisState {
     this.queued += 1
     const lane = this.laneOf(row)
     if (lane !== undefined) insertInOrder(lane.rows, row)
-    else if (row.losses > 0) this.lost.add(row)
-    else this.due.push(row)
+    else if (row.losses > 0) this.queueOf(row.message).lost.add(row)
+    else this.queueOf(row.message).due.push(row)
   }
 
   /** Takes a row out of the queue. */
@@ -62,14 +64,14 @@ export class AxisState {
     row.place = place
     row.lease = undefined
     row.lostLease = undefined
-    this.leased.delete(row)
-    this.lost.delete(row)
+    this.queueOf(row.message).leased.delete(row)
+    this.queueOf(row.message).lost.delete(row)
     const lane = this.laneOf(row)
     if (lane === undefined) return
     lane.leased.delete(row)
     const index = lane.rows.indexOf(row)
     if (index >= 0) lane.rows.splice(index, 1)
-    this.dropIfEmpty(lane)
+    this.dropIfEmpty(row, lane)
   }
 
   /** Parks a waiting or leased row. */
@@ -98,25 +100,25 @@ export class AxisState {
   /** Removes a dead letter from those that block its key. */
   unpark(row: Row): void {
     const id = laneIdOf(row.message)
-    const lane = id === undefined ? undefined : this.lanes.get(id)
+    const lane = id === undefined ? undefined : this.queueOf(row.message).lanes.get(id)
     if (lane === undefined) return
     lane.letters.delete(row)
-    this.dropIfEmpty(lane)
+    this.dropIfEmpty(row, lane)
   }
 
   /** The lane of a row, made when there is none; absent without an ordering key. */
   laneOf(row: Row): Lane | undefined {
     const id = laneIdOf(row.message)
     if (id === undefined) return undefined
-    const known = this.lanes.get(id)
+    const known = this.queueOf(row.message).lanes.get(id)
     if (known !== undefined) return known
     const lane: Lane = { id, rows: [], leased: new Set(), letters: new Set() }
-    this.lanes.set(id, lane)
+    this.queueOf(row.message).lanes.set(id, lane)
     return lane
   }
 
-  private dropIfEmpty(lane: Lane): void {
-    if (lane.rows.length === 0 && lane.letters.size === 0) this.lanes.delete(lane.id)
+  private dropIfEmpty(row: Row, lane: Lane): void {
+    if (lane.rows.length === 0 && lane.letters.size === 0) this.queueOf(row.message).lanes.delete(lane.id)
   }
 }
 

@@ -12,12 +12,15 @@ export interface Lane {
   readonly letters: Set<Row>
 }
 
-/** Names the lane of a message: an ordering key is scoped to its tenant. */
+/** Names the lane of a message: an ordering key is scoped to its group and tenant. */
 export function laneIdOf(message: {
+  readonly group?: string
   readonly tenantId?: string
   readonly orderingKey?: string
 }): string | undefined {
-  return message.orderingKey === undefined ? undefined : `${message.tenantId ?? ''}\0${message.orderingKey}`
+  return message.orderingKey === undefined
+    ? undefined
+    : `${message.group ?? ''}\0${message.tenantId ?? ''}\0${message.orderingKey}`
 }
 
 /** Inserts a row in sequence order: late commits and requeued dead letters may precede existing rows. */

@@ -10,12 +10,14 @@ import {
   type SeparateLease,
 } from '@litebus/core/adapter'
 import { recordFailure, type AxisState } from './axis-state.ts'
+import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
 import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
 import { leasedLike } from './settle.ts'
 
 interface Pass {
   readonly state: AxisState
+  readonly queue: GroupQueue
   readonly request: LeaseRequest
   readonly now: number
   readonly taken: Row[]
@@ -24,18 +26,12 @@ interface Pass {
   readonly parked: ParkedMessage[]
 }
 
-/**
- * Leases due messages that are not suspects. `lanesFirst` alternates, so keyed and unkeyed rows cannot starve each
- * other.
- */
-export function leaseOrdinary(
-  state: AxisState,
-  request: LeaseRequest,
-  { now, lanesFirst }: LeaseTime,
-): SeparateLease {
-  const pass: Pass = { state, request, now, taken: [], bytes: 0, parked: [] }
-  endLostLeases(state, now)
+/** Leases due messages that are not suspects. */
+export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
+  const pass: Pass = { state, queue: state.queueOf(request), request, now, taken: [], bytes: 0, parked: [] }
+  endLostLeases(pass)
   parkExhausted(pass)
+  const lanesFirst = (pass.queue.lanesFirst = !pass.queue.lanesFirst)
   if (lanesFirst) takeLanes(pass)
   takeUnordered(pass)
   if (!lanesFirst) takeLanes(pass)
@@ -47,8 +43,8 @@ export function leaseOrdinary(
 
 /** Leases exactly one suspect, when there is one. */
 export function leaseSuspect(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
-  const pass: Pass = { state, request, now, taken: [], bytes: 0, parked: [] }
-  endLostLeases(state, now)
+  const pass: Pass = { state, queue: state.queueOf(request), request, now, taken: [], bytes: 0, parked: [] }
+  endLostLeases(pass)
   parkExhausted(pass)
   const row = findSuspect(pass)
   const envelopes = row === undefined ? [] : [take(pass, row)]
@@ -58,19 +54,13 @@ export function leaseSuspect(state: AxisState, request: LeaseRequest, now: numbe
   }
 }
 
-/** When a lease call happens. */
-export interface LeaseTime {
-  readonly now: number
-  readonly lanesFirst: boolean
-}
-
-function take({ state, request, now }: Pass, row: Row): LeasedEnvelope {
+function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
   const suspect = isSuspect(row, request.maxAttempts)
   const generation = state.nextGeneration()
   row.lease = { owner: request.owner, generation, expiresAt: now + request.leaseMs }
   row.lostLease = undefined
   row.attempts += 1
-  state.lost.delete(row)
+  queue.lost.delete(row)
   leasedLike(state, row).add(row)
   return {
     lease: { id: row.message.id, sequence: String(row.sequence), owner: request.owner, generation },
@@ -85,14 +75,14 @@ function take({ state, request, now }: Pass, row: Row): LeasedEnvelope {
  * Requeues rows whose lease has expired. A row of an ordering key that runs again must be followed by all later rows of
  * its run, so these are fenced from the last one backwards, up to the first that its owner has renewed.
  */
-function endLostLeases(state: AxisState, now: number): void {
-  for (const row of state.leased) {
+function endLostLeases({ state, queue, now }: Pass): void {
+  for (const row of queue.leased) {
     if (isHeld(row, now)) continue
     row.lostLease = row.lease
     endLease(state, row, now)
-    state.lost.add(row)
+    queue.lost.add(row)
   }
-  for (const lane of state.lanes.values()) {
+  for (const lane of queue.lanes.values()) {
     for (const row of [...lane.leased].reverse()) {
       if (isHeld(row, now)) break
       endLease(state, row, now)
@@ -118,25 +108,25 @@ function select(pass: Pass, row: Row): void {
 }
 
 function takeUnordered(pass: Pass): void {
-  const { state, request, now } = pass
-  for (const row of state.lost) {
+  const { queue, request, now } = pass
+  for (const row of queue.lost) {
     if (isFull(pass)) return
     if (isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)) select(pass, row)
   }
   const foreign: Row[] = []
-  for (let row = state.due.first; row !== undefined && row.dueAt <= now; row = state.due.first) {
+  for (let row = queue.due.first; row !== undefined && row.dueAt <= now; row = queue.due.first) {
     if (isFull(pass)) break
-    state.due.pop()
+    queue.due.pop()
     if (row.place !== 'queue' || row.lease !== undefined) continue
     if (matches(request, row)) select(pass, row)
     else foreign.push(row)
   }
-  for (const row of foreign) state.due.push(row)
+  for (const row of foreign) queue.due.push(row)
 }
 
 function takeLanes(pass: Pass): void {
-  const { state, request } = pass
-  for (const lane of [...state.lanes.values()]) {
+  const { queue, request } = pass
+  for (const lane of [...queue.lanes.values()]) {
     if (isFull(pass)) return
     if (!isOpen(pass, lane)) continue
     const before = pass.taken.length
@@ -148,8 +138,8 @@ function takeLanes(pass: Pass): void {
       select(pass, row)
     }
     if (pass.taken.length > before) {
-      state.lanes.delete(lane.id)
-      state.lanes.set(lane.id, lane)
+      queue.lanes.delete(lane.id)
+      queue.lanes.set(lane.id, lane)
     }
   }
 }
@@ -169,24 +159,24 @@ function isOpen(pass: Pass, lane: Lane): boolean {
 }
 
 function parkExhausted(pass: Pass): void {
-  const { state, request, now } = pass
-  const heads = [...state.lanes.values()]
+  const { queue, request, now } = pass
+  const heads = [...queue.lanes.values()]
     .filter((lane) => isOpen(pass, lane))
     .map((lane) => lane.rows[0])
     .filter((row) => row !== undefined)
-  for (const row of [...state.lost, ...heads]) {
+  for (const row of [...queue.lost, ...heads]) {
     if (!isExhausted(row, request.maxAttempts) || !matches(request, row)) continue
-    state.bury(row, now)
+    pass.state.bury(row, now)
     pass.parked.push(parkedMessage(row, leaseExpired))
   }
 }
 
 function findSuspect(pass: Pass): Row | undefined {
-  const { state, request, now } = pass
+  const { queue, request, now } = pass
   const waits = (row: Row): boolean =>
     isDue(row, now) && isSuspect(row, request.maxAttempts) && matches(request, row)
-  for (const row of state.lost) if (waits(row)) return row
-  for (const lane of state.lanes.values()) {
+  for (const row of queue.lost) if (waits(row)) return row
+  for (const lane of queue.lanes.values()) {
     const head = lane.rows[0]
     if (head !== undefined && waits(head) && isOpen(pass, lane)) return head
   }
@@ -202,13 +192,13 @@ function matches({ tenants, contracts }: LeaseRequest, row: Row): boolean {
 }
 
 function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean): LeaseBatch {
-  const { state, now, parked } = pass
+  const { queue, now, parked } = pass
   const more = full && hasDue(pass)
   const next = Math.min(
-    state.due.first?.dueAt ?? Infinity,
-    ...(state.lanes.size > 1000
+    queue.due.first?.dueAt ?? Infinity,
+    ...(queue.lanes.size > 1000
       ? []
-      : [...state.lanes.values()].map((lane) => lane.rows[0]?.dueAt ?? Infinity)),
+      : [...queue.lanes.values()].map((lane) => lane.rows[0]?.dueAt ?? Infinity)),
   )
   return {
     envelopes,
@@ -220,14 +210,14 @@ function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean
 }
 
 function hasDue(pass: Pass): boolean {
-  const { state, now, request } = pass
-  const first = state.due.first
+  const { queue, now, request } = pass
+  const first = queue.due.first
   if (first !== undefined && first.dueAt <= now) return true
   const { maxAttempts } = request
-  for (const row of state.lost) {
+  for (const row of queue.lost) {
     if (isDue(row, now) && !isSuspect(row, maxAttempts) && matches(request, row)) return true
   }
-  for (const lane of state.lanes.values()) {
+  for (const lane of queue.lanes.values()) {
     const head = lane.rows[0]
     if (head === undefined || !isDue(head, now) || isSuspect(head, maxAttempts) || !matches(request, head))
       continue

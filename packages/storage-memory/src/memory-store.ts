@@ -43,6 +43,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   return {
     axis,
     isVolatile: true,
+    leaseFeatures: { group: true },
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
@@ -83,10 +84,9 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
 function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
   const { state, signal, transactions, options } = parts
   const { clock } = options
-  let turn = 0
   return {
     leaseOrdinary(request) {
-      return attempt(() => leaseOrdinary(state, request, { now: clock.now(), lanesFirst: ++turn % 2 === 0 }))
+      return attempt(() => leaseOrdinary(state, request, clock.now()))
     },
     leaseSuspect(request) {
       return attempt(() => leaseSuspect(state, request, clock.now()))
@@ -98,7 +98,7 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         settleOptions?.signal?.throwIfAborted()
         const now = clock.now()
         const results = outcomes.map((outcome) => settle(state, outcome, now))
-        if (state.lanes.size > 0) signal.raise()
+        if ([...state.groups.values()].some(({ lanes }) => lanes.size > 0)) signal.raise()
         return results
       })
     },

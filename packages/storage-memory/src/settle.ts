@@ -49,7 +49,7 @@ export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewR
     row.lease = row.lostLease
     row.lostLease = undefined
     row.losses -= 1
-    state.lost.delete(row)
+    state.queueOf(row.message).lost.delete(row)
     leasedLike(state, row).add(row)
   }
   if (row.lease !== undefined) row.lease.expiresAt = expiresAt
@@ -70,12 +70,12 @@ function wait(state: AxisState, row: Row, dueAt: number): void {
   row.dueAt = dueAt
   leasedLike(state, row).delete(row)
   if (row.message.orderingKey !== undefined) return
-  state.lost.delete(row)
-  if (row.losses > 0) state.lost.add(row)
-  else state.due.push(row)
+  state.queueOf(row.message).lost.delete(row)
+  if (row.losses > 0) state.queueOf(row.message).lost.add(row)
+  else state.queueOf(row.message).due.push(row)
 }
 
 /** The set that holds this row while it is leased: its lane's, or the one for rows without an ordering key. */
 export function leasedLike(state: AxisState, row: Row): Set<Row> {
-  return state.laneOf(row)?.leased ?? state.leased
+  return state.laneOf(row)?.leased ?? state.queueOf(row.message).leased
 }

@@ -54,6 +54,7 @@ function faultOf(message: NewMessage): string | undefined {
   if (!Number.isInteger(version) || version < 1 || version > 2_147_483_647) {
     return `expected contractVersion to be a positive integer, found ${String(version)}`
   }
+  if (message.group !== undefined && !isGroupName(message.group)) return `expected group ${groupNameFormat}`
   return (
     textFault('contractName', message.contractName, { min: 1, max: storeLimits.contractNameLength }) ??
     textFault('tenantId', message.tenantId, { min: 0, max: storeLimits.tenantLength }) ??
@@ -87,4 +88,12 @@ function visibilityFault({ visibility }: NewMessage): string | undefined {
   return visibility.afterMs >= 0 && visibility.afterMs <= storeLimits.delayMs
     ? undefined
     : `expected visibility.afterMs between 0 and 100 years, found ${String(visibility.afterMs)}`
+}
+
+/** The format of a group name, for error messages. */
+export const groupNameFormat = 'of 1 to 40 lower-case letters, digits and hyphens'
+
+/** Whether a value is the name of a handler group. */
+export function isGroupName(name: unknown): boolean {
+  return typeof name === 'string' && /^[a-z0-9-]{1,40}$/.test(name)
 }

@@ -68,6 +68,8 @@ export interface LeaseRequest {
    * @defaultValue 'block'
    */
   readonly onKeyDeadLetter?: 'block' | 'park' | 'skip'
+  /** Only messages of this handler group. Requires the lease feature `group`. @defaultValue 'default' */
+  readonly group?: string
   /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
@@ -75,6 +77,9 @@ export interface LeaseRequest {
   /** Aborts the call. */
   readonly signal?: AbortSignal
 }
+
+/** An optional member of {@link LeaseRequest} that a store must declare in `leaseFeatures`. */
+export type LeaseFeature = 'group'
 
 /** A message that a lease call parked. */
 export interface ParkedMessage extends Failure {

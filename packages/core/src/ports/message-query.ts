@@ -12,6 +12,8 @@ export interface MessageFilter {
   readonly contracts?: readonly string[]
   /** Any of these tenants; the empty string is the unscoped partition. */
   readonly tenants?: readonly string[]
+  /** Any of these handler groups. `default` also matches every message whose payload retention has deleted. */
+  readonly groups?: readonly string[]
   /** This ordering key. */
   readonly orderingKey?: string
   /** This code of the last failure (parked messages). */

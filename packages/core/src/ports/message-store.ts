@@ -5,6 +5,7 @@ import type { Telemetry } from './telemetry.ts'
 import type {
   Lease,
   LeaseBatch,
+  LeaseFeature,
   LeaseRequest,
   OpenCompletion,
   RenewResult,
@@ -173,9 +174,9 @@ export interface MessageAdministration {
 export interface WorkSignal {
   /**
    * Resolves when work may have arrived, at the latest after `maxWaitMs`, at once when the signal aborts. Never
-   * rejects: polling goes on when the signal is degraded.
+   * rejects: polling goes on when the signal is degraded. Work for other groups than `group` need not end the wait.
    */
-  waitForWork(signal: AbortSignal, maxWaitMs: number): Promise<void>
+  waitForWork(signal: AbortSignal, maxWaitMs: number, group?: string): Promise<void>
   /** True while configured notifications are not working, so that work is found only by polling. */
   isWorkSignalDegraded(): boolean
 }
@@ -185,6 +186,8 @@ export interface MessageStore<TTransaction = unknown>
   extends MessageAppender<TTransaction>, MessageLeaser<TTransaction>, MessageAdministration, WorkSignal {
   /** Which axis this store holds. */
   readonly axis: Axis
+  /** The optional members of a lease request that it supports. @defaultValue none */
+  readonly leaseFeatures?: Readonly<Partial<Record<LeaseFeature, boolean>>>
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**

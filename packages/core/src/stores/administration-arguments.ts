@@ -25,6 +25,7 @@ const filterShape: OptionShape<MessageFilter> = {
   ),
   contracts: storable('list?'),
   tenants: storable('list?'),
+  groups: storable('list?'),
   orderingKey: storable('text?'),
   failureCode: storable('text?'),
   createdFrom: validDate(),

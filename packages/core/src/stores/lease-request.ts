@@ -1,7 +1,9 @@
 import { ArgumentError } from '../errors/errors.ts'
+import { defaultGroup } from '../messages/group-copy.ts'
+import { groupNameFormat, isGroupName } from '../messages/storable.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
 import { rangeFaults } from '../options/read-options.ts'
-import type { LeaseRequest } from '../ports/lease.ts'
+import type { LeaseFeature, LeaseRequest } from '../ports/lease.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
@@ -17,7 +19,13 @@ export const maxPerKeyRange: { readonly min: number; readonly max: number } = Ob
   max: 10_000,
 })
 
+/** The rules of the lease features, which are also options of a processor. */
+export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature>> = {
+  group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
+}
+
 const ranges: Partial<OptionShape<LeaseRequest>> = {
+  ...leaseFeatureShape,
   owner: required.text,
   limit: required.integer({ min: 1, max: 10_000 }),
   maxBytes: optional.integer(undefined, { min: 1 }),
@@ -38,5 +46,5 @@ export function assertLeaseRequest(request: LeaseRequest): void {
 
 /** Identifies a processor to a {@link SuspectGate} by its axis, owner and message filter. */
 export function claimantOf(axis: string, request: LeaseRequest): string {
-  return JSON.stringify([axis, request.owner, request.tenants, request.contracts])
+  return JSON.stringify([axis, request.owner, request.group, request.tenants, request.contracts])
 }

@@ -1,0 +1,11 @@
+import type { LeaseFeature, LeaseRequest } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+
+type Features = Pick<LeaseRequest, LeaseFeature>
+
+/** The lease features that a processor's options use. */
+export function leaseFeaturesOf({ group = defaultGroup }: Features): Features {
+  return {
+    ...(group === defaultGroup ? {} : { group }),
+  }
+}
