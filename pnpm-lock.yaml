@@ -26,6 +26,9 @@ importers:
       commander:
         specifier: ^15.1.0
         version: 15.1.0
+      croner:
+        specifier: ^11.2.0
+        version: 11.2.0
       kafkajs:
         specifier: ^2.2.4
         version: 2.2.4
@@ -410,13 +413,16 @@ importers:
       '@litebus/outbox':
         specifier: workspace:^
         version: link:../outbox
+      '@litebus/storage-memory':
+        specifier: workspace:^
+        version: link:../storage-memory
+      croner:
+        specifier: ^11.2.0
+        version: 11.2.0
     devDependencies:
       '@litebus/conformance':
         specifier: workspace:^
         version: link:../conformance
-      '@litebus/storage-memory':
-        specifier: workspace:^
-        version: link:../storage-memory
       '@litebus/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
@@ -3661,6 +3667,10 @@ packages:
   cron-parser@5.10.6:
     resolution: {integrity: sha512-kpoxgQyveO1l29nw+FWdvmotyV7eOSzGHQpxiXOEZIDOjqO1iR6kfgJ0PVHTuV26uBemKq3ppzma7dHFAG7viw==}
     engines: {node: '>=18'}
+
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
@@ -9151,6 +9161,8 @@ snapshots:
   cron-parser@5.10.6:
     dependencies:
       luxon: 3.7.2
+
+  croner@11.2.0: {}
 
   cross-spawn@7.0.6:
     dependencies:

@@ -40,7 +40,7 @@ interface UsedImport {
 }
 
 /** Subpath entry points of the packages. */
-const entryPoints = /^@litebus\/(?:core\/(?:adapter|internal)|storage-postgres\/[a-z-]+)$/u
+const entryPoints = /^@litebus\/(?:bus\/testing|core\/(?:adapter|internal)|storage-postgres\/[a-z-]+)$/u
 
 function internalsViolations(
   one: PackageModel,

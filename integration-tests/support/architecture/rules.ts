@@ -48,7 +48,7 @@ export const architectureRules: ArchitectureRules = {
       mayDependOn: ['contracts', 'operations', 'storage-adapter', 'transport-adapter'],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
-    composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle'),
+    composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'),
     lifecycle: {
       mayDependOn: ['contracts'],
       builtins: [...pureBuiltins, 'node:diagnostics_channel', 'node:process'],
@@ -59,7 +59,7 @@ export const architectureRules: ArchitectureRules = {
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
   },
   typeOnly: { '@litebus/core': ['@standard-schema/spec'] },
-  carriedBy: { '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'] },
+  carriedBy: { '@litebus/bus': ['croner'], '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'] },
   sdkPeers: {
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],

@@ -24,10 +24,12 @@ import {
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
+  type TimerStore,
 } from '@litebus/core/adapter'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
+import type { Schedule } from './scheduling/schedules.ts'
 
 /** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
@@ -41,6 +43,10 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly subscriptions?: SubscriptionStore
   /** The storage of a named service, separate from that of other services. @defaultValue this storage */
   forService?(profile: ServiceProfile): BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  /** Timers and schedules of the inbox. */
+  readonly timers?: TimerStore<TTransaction>
+  /** For the test bus: makes stored messages and timers due this much earlier. */
+  advanceTime?(ms: number): Promise<void>
   /** Runs `work` in a transaction. */
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /** Creates and migrates the storage's tables. */
@@ -64,10 +70,10 @@ export interface GroupOptions<TTransaction> extends WorkerOptions<TTransaction> 
 /** A message on its way into the storage. */
 export interface OutgoingMessage<TTransaction = unknown> {
   /** The method that was called. */
-  readonly kind: 'send' | 'publish'
+  readonly kind: 'send' | 'publish' | 'schedule' | 'cancel'
   /** Its contract. */
   readonly contract: MessageContract<unknown>
-  /** Its payload. */
+  /** Its payload; undefined for `cancel`. */
   readonly message: unknown
   /** The options of the call. */
   readonly options: TransactionalWriteOptions<TTransaction>
@@ -100,6 +106,8 @@ export interface BusOptions<TTransaction> {
   readonly source?: string | readonly string[]
   /** Events that this service publishes. With a transport, each contract needs a `stream`. @defaultValue none */
   readonly publishes?: readonly MessageContract<unknown>[]
+  /** Recurring messages. @defaultValue none */
+  readonly schedules?: readonly Schedule[]
   /** Options by handler group. Handlers without a group are in `default`. @defaultValue those of `worker` */
   readonly groups?: Readonly<Record<string, GroupOptions<TTransaction>>>
   /** Runs around each handler, the first outermost. @defaultValue none */
@@ -184,6 +192,7 @@ const shape: OptionShape<BusOptions<never>> = {
     'to be text or a list of texts',
   ),
   publishes: optional.kind('list?', []),
+  schedules: optional.kind('list?', []),
   groups: optional.kind('object?', {}),
   middleware: functionsRule,
   sendMiddleware: functionsRule,
@@ -224,6 +233,7 @@ type Defaulted =
   | 'sends'
   | 'publishes'
   | 'groups'
+  | 'schedules'
   | 'middleware'
   | 'sendMiddleware'
   | 'sendOnly'

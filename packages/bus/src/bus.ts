@@ -7,6 +7,7 @@ import {
   type MessageContract,
   type Payload,
   type SendReceipt,
+  type Timers,
   type TransactionalWriteOptions,
 } from '@litebus/core'
 import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
@@ -17,9 +18,11 @@ import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { createIngresses, createRelays, createWorkers } from './engines.ts'
 import { planBus, type BusPlan } from './plan.ts'
+import { createScheduler } from './scheduling/scheduler.ts'
+import { createTimers } from './scheduling/timers.ts'
 import { createWrite, sendersOf, type Write } from './sending.ts'
 import { createServicePart } from './service-part.ts'
-import { createStartStep, type StartStep } from './start-step.ts'
+import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions.ts'
 
 /** The result of stopping a bus. */
@@ -29,7 +32,7 @@ export interface BusStopReport extends ShutdownReport {
 }
 
 /** Sends and handles messages, and starts and stops all the components needed for that. */
-export interface Bus<TTransaction> extends Host {
+export interface Bus<TTransaction> extends Host, Timers<TTransaction> {
   /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
   /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
@@ -93,12 +96,14 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TT
       )
     }
   }
+  const timersOf = createTimers(plan)
+  const scheduler = createScheduler(plan, subscriptions, logger)
   const relays = createRelays(plan)
   const ingresses = createIngresses(plan, subscriptions)
   const workers = createWorkers(plan, {
     subscriptions,
     ingresses,
-    extend: (context) => sendersOf(write, context),
+    extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
   const { schema, topology } = startSteps(plan, subscriptions, logger)
   const service = storage.instances && createServicePart(storage.instances, plan, { subscriptions, logger })
@@ -136,6 +141,12 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TT
     transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
     topology?.part,
     ...enginePart('relay', relays, onBroker),
+    scheduler &&
+      deferredPart(onStorage.after, logger, {
+        name: 'scheduler',
+        start: () => scheduler.start(),
+        stop: (budget) => scheduler.stop(budget),
+      }),
     ...handling,
   ].filter((part) => part !== undefined)
   const host = createHost({
@@ -148,17 +159,14 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TT
   return {
     ...host,
     ...sendersOf(write),
+    ...timersOf(),
     storage,
     topology: () => plan.topology?.resources ?? [],
-    async transaction(work) {
-      if (storage.transaction !== undefined) return storage.transaction(work)
-      throw new InvalidOperationError(
-        'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
-      )
-    },
+    transaction: (work) => transactionOn(storage, work),
     async drain(timeoutMs = 30_000) {
       const deadline = clock.monotonic() + timeoutMs
       await host.start()
+      while (clock.monotonic() < deadline && (await scheduler?.pass()) === 0);
       const processors = [...workers, ...relays].map(({ engine }) => engine)
       // One at a time: the end of a drain would interrupt another.
       const drained = draining.then(() =>
@@ -218,4 +226,15 @@ async function probeStorage<TTransaction>({
 }: BusStorage<TTransaction>): Promise<'degraded' | undefined> {
   await inbox.probe()
   return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
+}
+
+/** Runs work in a transaction of a storage that can open one. */
+export async function transactionOn<TTransaction, T>(
+  storage: BusStorage<TTransaction>,
+  work: (transaction: TTransaction) => Promise<T>,
+): Promise<T> {
+  if (storage.transaction !== undefined) return storage.transaction(work)
+  throw new InvalidOperationError(
+    'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
+  )
 }

@@ -1,8 +1,7 @@
 import type { Logger } from '@litebus/core'
-import { errorFields } from '@litebus/core/adapter'
 import type { HostedPart, StopBudget } from '@litebus/host'
 import { partDefaults } from './bus-options.ts'
-import type { StartStep } from './start-step.ts'
+import { deferredPart, type StartStep } from './start-step.ts'
 
 /** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */
 export const stopShares = { worker: 0.85, relay: 0.6 } as const
@@ -42,25 +41,14 @@ export function enginePart(
   { after, shutdownBudgetMs, logger }: PartOptions,
 ): HostedPart[] {
   if (members.length === 0) return []
-  let isStopped = false
-  const start = async (): Promise<void> => {
-    if (!isStopped) await Promise.all(members.map(({ engine }) => Promise.resolve(engine.start())))
-  }
-  const part: HostedPart = {
+  const part = deferredPart(after, logger, {
     name,
-    start() {
-      if (after?.isDone !== false) return start()
-      after.done.then(start).catch((error: unknown) => {
-        logger.error('a part failed to start', { part: name, ...errorFields(error) })
-      })
-      return undefined
-    },
+    start: () => Promise.all(members.map(({ engine }) => Promise.resolve(engine.start()))),
     async probe() {
       after?.probe()
       await Promise.all(members.map(({ engine }) => engine.probe()))
     },
     async stop(budget) {
-      isStopped = true
       const reports = await Promise.all(
         members.map(({ engine, graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
           engine.stop(graceMs === undefined ? budget : { ...budget, graceMs, abortWaitMs }),
@@ -68,7 +56,7 @@ export function enginePart(
       )
       return reports.length === 1 ? reports[0] : merge(reports)
     },
-  }
+  })
   if (name === 'ingress') return [part]
   if (members.every(({ graceMs }) => graceMs === undefined)) return [{ ...part, stopShare: stopShares[name] }]
   const budgets = members.map(({ graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>

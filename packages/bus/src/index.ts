@@ -9,3 +9,4 @@ export {
   type SendMiddleware,
   type WorkerOptions,
 } from './bus-options.ts'
+export { type Schedule } from './scheduling/schedules.ts'

@@ -17,7 +17,7 @@ import {
   type ServiceRoute,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { pick, type OutgoingMessage } from './bus-options.ts'
+import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -44,7 +44,15 @@ export function createWrite<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
 ): Write<TTransaction> {
-  return plan.options.sendMiddleware.reduceRight<Write<TTransaction>>(
+  return withSendMiddleware(plan.options.sendMiddleware, createRoutedWrite(plan, subscriptions))
+}
+
+/** Wraps a write in middleware, the first outermost. */
+export function withSendMiddleware<TTransaction>(
+  list: readonly SendMiddleware<TTransaction>[],
+  last: Write<TTransaction>,
+): Write<TTransaction> {
+  return list.reduceRight<Write<TTransaction>>(
     (write, middleware) => async (outgoing) => {
       const { options } = outgoing
       let inner: Promise<SendReceipt> | undefined
@@ -60,7 +68,7 @@ export function createWrite<TTransaction>(
         'expected send middleware to return next(), found that it did not call it; nothing was written',
       )
     },
-    createRoutedWrite(plan, subscriptions),
+    last,
   )
 }
 
@@ -128,7 +136,7 @@ function createRoutedWrite<TTransaction>(
     const name = (outgoing.contract as Partial<MessageContract<unknown>> | null | undefined)?.name
     // The writer reports a value that is not a contract.
     if (typeof name !== 'string') return store(inbox, outgoing)
-    const write = writes[kind].get(name)
+    const write = writes[kind === 'publish' ? kind : 'send'].get(name)
     if (write !== undefined) return write(outgoing)
     const isEvent = kind === 'publish' || outgoing.contract.stream !== undefined
     const remedy = isEvent
@@ -152,7 +160,7 @@ async function store<TTransaction>(
 export function sendersOf<TTransaction>(
   write: Write<TTransaction>,
   from?: HandlerContext<TTransaction>,
-): BusContext<TTransaction> {
+): Pick<BusContext<TTransaction>, 'send' | 'publish'> {
   const method =
     (kind: OutgoingMessage['kind']): SendMessage<TTransaction> =>
     (contract, message, options = {}) =>

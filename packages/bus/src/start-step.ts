@@ -83,3 +83,23 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     },
   }
 }
+
+/** Wraps a part so that it starts only when a step is done, in the background if necessary. */
+export function deferredPart(after: StartStep | undefined, logger: Logger, part: HostedPart): HostedPart {
+  let isStopped = false
+  const start = (): unknown => (isStopped ? undefined : part.start?.())
+  return {
+    ...part,
+    start() {
+      if (after?.isDone !== false) return start()
+      after.done.then(start).catch((error: unknown) => {
+        logger.error('a part failed to start', { part: part.name, ...errorFields(error) })
+      })
+      return undefined
+    },
+    stop(budget) {
+      isStopped = true
+      return part.stop?.(budget)
+    },
+  }
+}

@@ -299,3 +299,4 @@ export {
   type ServiceProfile,
   type SubscriptionStore,
 } from './ports/service-store.ts'
+export { type ScheduleRow, type TimerKey, type TimerState, type TimerStore } from './ports/timer-store.ts'

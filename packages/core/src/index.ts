@@ -39,6 +39,13 @@ export {
   type ConflictingSlot,
 } from './errors/slot-errors.ts'
 export { type ErrorContext, type ErrorListener } from './handlers/error-listener.ts'
+export { type CancelOutcome } from './ports/timer-store.ts'
+export {
+  type CancelOptions,
+  type ScheduleOptions,
+  type TimerReceipt,
+  type Timers,
+} from './handlers/timers.ts'
 export { type BusContext, type SendMessage, type SendReceipt } from './handlers/message-sender.ts'
 export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
 export { type HandlerContext } from './handlers/handler-context.ts'

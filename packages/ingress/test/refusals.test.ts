@@ -26,12 +26,12 @@ describe('an invalid delivery', () => {
     [
       'no contract name',
       { messageId: 'a', headers: { 'litebus-contract-version': '1' } },
-      wrongHeader('litebus-contract-name', 'a value', 0),
+      wrongHeader('litebus-contract-name', 'a value, or a contractOf that recognizes the message', 0),
     ],
     [
       'a contract name that is blank',
       named({ 'litebus-contract-name': '  ' }),
-      wrongHeader('litebus-contract-name', 'a value', 0),
+      wrongHeader('litebus-contract-name', 'a value, or a contractOf that recognizes the message', 0),
     ],
     [
       'a contract name that is a table',
@@ -41,7 +41,7 @@ describe('an invalid delivery', () => {
     [
       'no contract version',
       { messageId: 'a', headers: { 'litebus-contract-name': 'order-placed' } },
-      wrongHeader(version, 'a value', 0),
+      wrongHeader(version, 'a value, or a contractOf that recognizes the message', 0),
     ],
     ['a contract version of 0', named({ [version]: 0 }), wrongHeader(version, 'a positive integer', 1)],
     ['a contract version in words', named({ [version]: 'secret' }), wrongHeader(version, integer, 6)],

@@ -6,6 +6,7 @@ import {
   type InstanceRegistry,
   type ServiceProfile,
   type SubscriptionStore,
+  type TimerStore,
 } from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
@@ -13,6 +14,7 @@ import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
+import { createMemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
 import { MemoryWorkSignal } from './work-signal.ts'
 
@@ -30,6 +32,8 @@ export interface MemoryStorage extends AsyncDisposable {
   readonly subscriptions: SubscriptionStore
   /** The storage of a named service. The first service gets this one, and each other service one of its own. */
   forService(profile: Pick<ServiceProfile, 'service'>): MemoryStorage
+  /** Timers and schedules of the inbox. */
+  readonly timers: TimerStore<MemoryTransaction>
   /** Opens a transaction that the caller ends. */
   begin(): MemoryTransaction
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
@@ -58,6 +62,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const instances = createMemoryInstances(resolved.clock)
   const subscriptions = createMemorySubscriptions(resolved.clock)
   const services = new Map<string, MemoryStorage>()
+  let timers: TimerStore<MemoryTransaction> | undefined
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
@@ -74,6 +79,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,
       subscriptions,
+      timers: (timers ??= createMemoryTimers(store('inbox'), transactions, resolved.clock)),
       forService({ service }) {
         const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))
         services.set(service, storage)

@@ -87,6 +87,11 @@ export class Transactions {
     }
   }
 
+  /** Whether a transaction holds the lock that `takeTurn` acquires. */
+  isLocked(name: string): boolean {
+    return this.#turns.has(name)
+  }
+
   #passTurn(name: string): void {
     const turn = this.#turns.get(name)
     this.#turns.delete(name)

@@ -13,6 +13,7 @@ import {
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
+  type TimerStore,
 } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
@@ -45,6 +46,10 @@ import { Sleeper } from './signal/sleepers.ts'
 import { Wakers } from './signal/wakers.ts'
 import { createAxisSignal } from './signal/work-signal.ts'
 import { createStore } from './store.ts'
+import { advanceTime } from './timers/advance-time.ts'
+import { createTimerStore } from './timers/timer-store.ts'
+import { append } from './append/append.ts'
+import { ownContext } from './append/append-in.ts'
 
 /** Inbox and outbox on PostgreSQL. {@link postgresStorage} returns all members; a wrapper may omit the optional ones. */
 export interface PostgresStorage extends AsyncDisposable {
@@ -67,6 +72,10 @@ export interface PostgresStorage extends AsyncDisposable {
    * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
    */
   forService?(profile: ServiceProfile): Required<PostgresStorage> & { readonly claim: ServiceClaim }
+  /** Timers and schedules of the inbox. */
+  readonly timers?: TimerStore<PostgresTransaction>
+  /** For the test bus: makes all inbox messages and timers due this much earlier. */
+  advanceTime?(ms: number): Promise<void>
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
   /** Ends the listener and, where the storage made it, the pool. Idempotent. */
@@ -289,6 +298,18 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),
     forService,
+    timers: createTimerStore({
+      database: housekeeping.database,
+      names,
+      lateCalls: lateCalls.inbox,
+      ready,
+      append: (run, messages) =>
+        append(ownContext({ axis: names.inbox, checkedServers }, run, messages), messages),
+      wake: () => {
+        signals.inbox.raise()
+      },
+    }),
+    advanceTime: (ms) => advanceTime(maintenance, names, ms),
     instances: createInstanceRegistry(housekeeping.database, names),
     redriveAudit: createRedriveAudit(maintenance, names, ready),
     schema,

@@ -1,5 +1,6 @@
 import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
 import type { TransactionalWriteOptions } from '../ports/writers.ts'
+import type { Timers } from './timers.ts'
 
 /** Confirms that a message is stored, not that it was handled. */
 export interface SendReceipt {
@@ -20,7 +21,7 @@ export type SendMessage<TTransaction> = <T, TInput = T>(
  * The part of a handler's context that a bus adds; other processors and consumers do not have it. Messages inherit the
  * handler's transaction, tenant and correlation id, and have the same id on each attempt.
  */
-export interface BusContext<TTransaction = unknown> {
+export interface BusContext<TTransaction = unknown> extends Timers<TTransaction> {
   /** Sends a command or job to its one receiver. */
   readonly send: SendMessage<TTransaction>
   /** Publishes an event to all of its subscribers. */

@@ -82,6 +82,8 @@ const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
 export interface MessageWriter<TTransaction> {
   /** Writes all items or none. */
   write(items: readonly WriteItem[], options?: BatchOptions<TTransaction>): Promise<readonly AppendResult[]>
+  /** Validates and serializes a message without writing it. Returns a promise only if its schema is asynchronous. */
+  prepare(item: WriteItem): NewMessage | Promise<NewMessage>
   /** Writes one message. */
   writeOne<T>(
     contract: MessageContract<T>,
@@ -157,6 +159,7 @@ export function createMessageWriter<TTransaction>(
   }
   return {
     write,
+    prepare: (item) => prepareNow(item, settings),
     async writeOne(contract, message, options = {}) {
       refuseMisspelt(axis, options, writeNames)
       const { transaction, ...slot } = options

@@ -38,7 +38,7 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
   if (delayMs <= longDelayMs) return
   warn(
     contract,
-    'a delayed message blocks the later messages of its ordering key until it is due: send it without orderingKey',
+    'a delayed message blocks the later messages of its ordering key until it is due: use a timer (schedule), or send it without orderingKey',
     { delayMs },
   )
 }

@@ -61,20 +61,7 @@ async function appendAlone(
   const read: Run = (text, values) => database.read(doing, text, values)
   await ready(read)
   await pending?.admit(read, messages.length)
-  const contextOf = (run: Run): AppendContext => ({
-    axis: target.axis,
-    run,
-    write: guardOrder(
-      target,
-      messages,
-      async (expression, values) => (await run(`select ${expression}`, values))[0]?.[0] ?? '',
-    ),
-    inCommitOrder: ordering === 'commit',
-    trustsNewIds: false,
-    undo: async (ids) => {
-      await run(undoSql(target.axis, 'true'), [ids])
-    },
-  })
+  const contextOf = (run: Run): AppendContext => ownContext(target, run, messages, ordering === 'commit')
   const single = contextOf((text, values) => database.run(doing, text, values))
   const plan = planOf(messages)
   if (plan === 'oneStatement') return append(single, messages)
@@ -144,4 +131,27 @@ function undoSql(axis: AxisNames, condition: string, furtherColumns = ''): strin
   ), q as (
     delete from ${axis.queue} q using m where q.seq = m.seq
   ) select case when ${condition} then '' end${furtherColumns}`
+}
+
+/** The context of an append on one of the store's own connections. */
+export function ownContext(
+  target: CheckedServer,
+  run: Run,
+  messages: readonly NewMessage[],
+  inCommitOrder = false,
+): AppendContext {
+  return {
+    axis: target.axis,
+    run,
+    write: guardOrder(
+      target,
+      messages,
+      async (expression, values) => (await run(`select ${expression}`, values))[0]?.[0] ?? '',
+    ),
+    inCommitOrder,
+    trustsNewIds: false,
+    undo: async (ids) => {
+      await run(undoSql(target.axis, 'true'), [ids])
+    },
+  }
 }

@@ -5,6 +5,7 @@ import {
   type DedupStore,
   type ServiceClaim,
   type ServiceProfile,
+  type TimerStore,
 } from '@litebus/core/adapter'
 import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
@@ -46,7 +47,7 @@ export interface TransactionLibrary<TTransaction> {
 
 /** A storage whose stores take the transactions of a library. Disposing of it closes the underlying storage. */
 export interface LibraryStorage<TTransaction>
-  extends AsyncDisposable, Pick<PostgresStorage, 'instances' | 'subscriptions'> {
+  extends AsyncDisposable, Pick<PostgresStorage, 'instances' | 'subscriptions' | 'advanceTime'> {
   /** Store of the inbox. */
   readonly inbox: MessageStore<TTransaction>
   /** Store of the outbox. */
@@ -55,6 +56,8 @@ export interface LibraryStorage<TTransaction>
   readonly dedup: DedupStore<TTransaction>
   /** The storage of a named service; see `PostgresStorage.forService`. */
   forService?(profile: ServiceProfile): LibraryStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  /** Timers and schedules of the inbox. */
+  readonly timers?: TimerStore<TTransaction>
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -123,11 +126,21 @@ export function storageFor<TTransaction extends object>(
       completeIn: async (lease, transaction) => store.completeIn?.(lease, clientOf(transaction)),
     }
   }
-  const { dedup, instances, subscriptions } = storage
+  const { dedup, instances, subscriptions, timers } = storage
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     ...(instances && { instances }),
     ...(subscriptions && { subscriptions }),
+    ...(timers && {
+      timers: {
+        ...timers,
+        set: async (timer, transaction) =>
+          timers.set(timer, transaction === undefined ? undefined : clientOf(transaction)),
+        cancel: async (timer, transaction) =>
+          timers.cancel(timer, transaction === undefined ? undefined : clientOf(transaction)),
+      },
+    }),
+    advanceTime: async (ms) => storage.advanceTime?.(ms),
     forService(profile) {
       const own = storage.forService?.(profile)
       return own === undefined ? wrapped : { ...storageFor(own, library), claim: own.claim }

@@ -2,6 +2,7 @@ import { currentFunctions } from './current/functions.ts'
 import { dropFormerLeaseFunctions, ownerColumns } from './current/lease-changes.ts'
 import { instanceTable } from './current/instance-table.ts'
 import { serviceTables } from './current/service-tables.ts'
+import { timerTables } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -70,7 +71,7 @@ export const migrations: readonly Migration[] = [
     marker: 'owner.server_started_at',
     name: 'fenced ordering keys, and leases limited in bytes',
     isAdditive: true,
-    relations: 'service|subscription|instance',
+    relations: 'timer|schedule|service|subscription|instance',
     statements: (names) => [
       ownerColumns(names),
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -79,7 +80,10 @@ export const migrations: readonly Migration[] = [
       ]),
       instanceTable(names),
       ...serviceTables(names),
-      ...[names.instance, names.service, names.subscription].map((table) => grantLike(names.sleeper, table)),
+      ...timerTables(names),
+      ...[names.instance, names.service, names.subscription, names.timer, names.schedule].map((table) =>
+        grantLike(names.sleeper, table),
+      ),
     ],
   },
 ]

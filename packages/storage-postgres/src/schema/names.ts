@@ -44,6 +44,10 @@ export interface Names {
   readonly sleeper: string
   /** Owners of leases that have a connection of their own. */
   readonly owner: string
+  /** Pending and recently fired timers. */
+  readonly timer: string
+  /** The next tick of each recurring message. */
+  readonly schedule: string
   /** The owning service. */
   readonly service: string
   /** Contracts by handler group. */
@@ -118,6 +122,8 @@ export function namesOf(schemaName: string, prefix: string): Names {
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
     owner: qualify('owner'),
+    timer: qualify('timer'),
+    schedule: qualify('schedule'),
     service: qualify('service'),
     subscription: qualify('subscription'),
     instance: qualify('instance'),

@@ -1,0 +1,82 @@
+import { OptionsError, type MessageContract } from '@litebus/core'
+import { optional, optionFaults, rangeFaults, withDefaults, type OptionShape } from '@litebus/core/adapter'
+import { Cron } from 'croner'
+
+/** A recurring message for the service's own handlers. All instances together write one message per tick. */
+export interface Schedule {
+  /** Contract of the message. Its header `scheduled-at` has the time of the tick in ISO 8601. */
+  readonly contract: MessageContract<unknown>
+  /** Cron expression of five fields, or six with seconds first. */
+  readonly cron: string
+  /** IANA time zone of the expression. @defaultValue 'UTC' */
+  readonly timeZone?: string
+  /** Distinguishes several schedules of one contract. @defaultValue the contract name */
+  readonly name?: string
+  /** Returns the payload of a tick. @defaultValue an empty object */
+  readonly message?: (scheduledAt: Date) => unknown
+  /** For ticks that are more than a minute late: `once` writes one message for all of them. @defaultValue 'once' */
+  readonly missed?: 'once' | 'skip'
+  /** `skip` omits a tick while the previous message is waiting or running. @defaultValue 'allow' */
+  readonly overlap?: 'allow' | 'skip'
+}
+
+/** A validated schedule. */
+export interface ResolvedSchedule extends Required<Schedule> {
+  /** Expression and time zone, as they are stored. */
+  readonly expression: string
+  /** The first tick after a time. */
+  after(time: number): number
+}
+
+const shape: OptionShape<Schedule> = {
+  contract: { members: ['name', 'version'] },
+  cron: 'text',
+  timeZone: optional.text('UTC'),
+  name: optional.derived(optional.text(undefined), ({ contract }: Schedule) => contract.name),
+  message: optional.kind('function?', () => ({})),
+  missed: optional.oneOf('once', ['once', 'skip']),
+  overlap: optional.oneOf('allow', ['allow', 'skip']),
+}
+
+/** The next tick of an expression that has none left. */
+const never = Date.UTC(9999, 0)
+
+/**
+ * Validates the schedules of a bus.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function readSchedules(
+  given: readonly Schedule[],
+  jobs: readonly MessageContract<unknown>[],
+  now: number,
+): ResolvedSchedule[] {
+  const faults = given.flatMap((schedule) => optionFaults('schedule.', schedule, { shape }))
+  if (faults.length === 0)
+    faults.push(...given.flatMap((schedule) => rangeFaults('schedule.', schedule, shape)))
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+  const names = new Set<string>()
+  const schedules = given.flatMap((options) => {
+    const schedule = withDefaults(options, shape)
+    const { name, contract, cron, timeZone } = schedule
+    if (names.has(name)) faults.push(`expected one schedule named ${name}, found several; give each a name`)
+    names.add(name)
+    if (!jobs.some((job) => job.name === contract.name && job.version === contract.version))
+      faults.push(`expected a handler of ${contract.name} for schedule ${name}, found none`)
+    try {
+      // This rule makes fixed times run exactly once on the days of a clock change.
+      const times = new Cron(cron, { timezone: timeZone, fixedTimeRule: 'no-wildcard' })
+      const after = (time: number): number => times.nextRun(new Date(time))?.getTime() ?? never
+      if (after(now) === never)
+        faults.push(`expected schedule ${name} to have a next tick, found none for ${JSON.stringify(cron)}`)
+      return [{ ...schedule, expression: `${cron} ${timeZone}`, after }]
+    } catch (error) {
+      faults.push(
+        `expected a cron expression and an IANA time zone for schedule ${name}, such as "0 3 * * *" and "Europe/Berlin", found ${JSON.stringify(cron)} and ${JSON.stringify(timeZone)}: ${(error as Error).message}`,
+      )
+      return []
+    }
+  })
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+  return schedules
+}

@@ -1,0 +1,126 @@
+import {
+  ArgumentError,
+  InvalidOperationError,
+  type CancelOptions,
+  type CancelOutcome,
+  type HandlerContext,
+  type MessageContract,
+  type ScheduleOptions,
+  type SendReceipt,
+  type TimerReceipt,
+  type Timers,
+} from '@litebus/core'
+import {
+  createContractRegistry,
+  createMessageWriter,
+  isStorableText,
+  storeLimits,
+  toCaller,
+  type NewMessage,
+  type TimerStore,
+} from '@litebus/core/adapter'
+import { refuseMisspelt } from '@litebus/core/internal'
+import { pick } from '../bus-options.ts'
+import type { BusPlan } from '../plan.ts'
+import { withSendMiddleware } from '../sending.ts'
+
+const cancelNames = { key: true, transaction: true, tenantId: true, from: true } as const
+const scheduleNames = {
+  ...cancelNames,
+  at: true,
+  afterMs: true,
+  orderingKey: true,
+  correlationId: true,
+  causationId: true,
+  trace: true,
+  headers: true,
+} as const
+
+/** Returns `schedule` and `cancel` of a bus or, with `from`, of a handler's context. */
+export function createTimers<TTransaction>({
+  options,
+  storage,
+  jobs,
+}: BusPlan<TTransaction>): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
+  const contracts = createContractRegistry(jobs)
+  const writer = createMessageWriter('inbox', {
+    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger', 'telemetry'),
+    store: storage.inbox,
+    contracts: jobs,
+  })
+
+  const storeFor = ({ name, version }: MessageContract<unknown>, key: unknown): TimerStore<TTransaction> => {
+    contracts.resolve(name, version)
+    if (typeof key !== 'string' || key === '' || key.length > storeLimits.keyLength || !isStorableText(key))
+      throw new ArgumentError(
+        `expected the key of a timer to be 1 to ${String(storeLimits.keyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
+      )
+    if (storage.timers !== undefined) return storage.timers
+    throw new InvalidOperationError(
+      'expected a storage with timers, found one without; update the storage package',
+    )
+  }
+  const transactionOf = ({
+    transaction,
+    from,
+  }: Omit<CancelOptions<TTransaction>, 'key'>): TTransaction | undefined => {
+    if (transaction !== undefined) return transaction
+    const inherited = (from as Partial<HandlerContext<TTransaction & object>> | undefined)?.transaction
+    if (inherited !== undefined && storage.inbox.ownsTransaction?.(inherited) === true) return inherited
+    if (inherited === undefined && !options.requireTransaction) return undefined
+    throw new InvalidOperationError(
+      'expected a transaction of this storage for the timer, found none; pass { transaction }. Nothing was written',
+    )
+  }
+  const schedule = async (
+    contract: MessageContract<unknown>,
+    message: unknown,
+    given: ScheduleOptions<TTransaction>,
+  ): Promise<TimerReceipt> => {
+    refuseMisspelt('timer', given, scheduleNames)
+    const { key, at, afterMs, ...rest } = given as typeof given & {
+      readonly at?: Date
+      readonly afterMs?: number
+    }
+    const store = storeFor(contract, key)
+    if ((at === undefined) === (afterMs === undefined))
+      throw new ArgumentError('expected either at or afterMs for a timer')
+    let outcome: TimerReceipt['outcome'] = 'scheduled'
+    const write = withSendMiddleware(options.sendMiddleware, async (outgoing): Promise<SendReceipt> => {
+      const transaction = transactionOf(outgoing.options)
+      const set = ({ visibility: due = { afterMs: 0 }, ...row }: NewMessage): Promise<SendReceipt> =>
+        store.set({ key, message: row, due }, transaction).then((result) => {
+          outcome = result
+          return { id: row.id, outcome: 'sent' }
+        })
+      // Await nothing needlessly: the store has to see the transaction before the caller can end it.
+      const prepared = writer.prepare({ contract, message, options: outgoing.options })
+      return prepared instanceof Promise ? prepared.then(set) : set(prepared)
+    })
+    const visibility = at === undefined ? { afterMs: afterMs ?? Number.NaN } : { at }
+    const { id } = await write({ kind: 'schedule', contract, message, options: { ...rest, visibility } })
+    return { id, outcome }
+  }
+  const cancel: Timers<TTransaction>['cancel'] = async (contract, given) => {
+    refuseMisspelt('timer', given, cancelNames)
+    const { key, ...rest } = given
+    const store = storeFor(contract, key)
+    let outcome: CancelOutcome = 'notFound'
+    // The middleware that supplied the tenant or transaction of a timer has to supply those of its cancel too.
+    const write = withSendMiddleware(
+      options.sendMiddleware,
+      async ({ options: final }): Promise<SendReceipt> => {
+        const { tenantId = final.from?.tenantId } = final
+        outcome = await store.cancel({ key, contractName: contract.name, tenantId }, transactionOf(final))
+        return { id: key, outcome: 'sent' }
+      },
+    )
+    await write({ kind: 'cancel', contract, message: undefined, options: rest })
+    return outcome
+  }
+  return (from) => ({
+    schedule: (contract, message, given) =>
+      toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
+    cancel: (contract, given) => toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
+  })
+}

@@ -1,0 +1,20 @@
+/* `@litebus/bus/testing` */
+export {
+  createTestBus,
+  type TestBus,
+  type TestBusOptions,
+  type TestDeadLetter,
+  type TestMessage,
+} from './testing/test-bus.ts'
+export type {
+  Backlog,
+  Bus,
+  BusOptions,
+  BusStopReport,
+  BusStorage,
+  GroupOptions,
+  OutgoingMessage,
+  Schedule,
+  SendMiddleware,
+  WorkerOptions,
+} from './index.ts'

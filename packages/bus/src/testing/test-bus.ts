@@ -1,0 +1,254 @@
+import {
+  ArgumentError,
+  InvalidOperationError,
+  silentLogger,
+  systemClock,
+  type BusContext,
+  type Clock,
+  type HandlerContext,
+  type MessageContract,
+  type MessageQuery,
+  type MessageRecord,
+  type MessageStore,
+  type SendMessage,
+  type StoredMessage,
+} from '@litebus/core'
+import {
+  createContractRegistry,
+  createMessageWriter,
+  definedOptions,
+  isolateLogger,
+} from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import { createHost } from '@litebus/host'
+import { memoryStorage } from '@litebus/storage-memory'
+import { countBacklog } from '../backlog.ts'
+import { transactionOn, type Bus } from '../bus.ts'
+import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
+import { createWorkers } from '../engines.ts'
+import { distinct, planBus } from '../plan.ts'
+import { createScheduler } from '../scheduling/scheduler.ts'
+import { createTimers } from '../scheduling/timers.ts'
+import { createWrite, sendersOf, withSendMiddleware } from '../sending.ts'
+import { createSubscriptions } from '../subscriptions.ts'
+
+/** The options of your bus. `transport` and `source` are ignored. */
+export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
+  /** A PostgreSQL storage on an empty schema, for handlers that run SQL. @defaultValue a storage in memory */
+  readonly storage?: BusStorage<TTransaction>
+}
+
+/** A message that was sent or published. */
+export interface TestMessage<T> extends StoredMessage {
+  /** The payload, as a receiver gets it. */
+  readonly payload: T
+}
+
+/** A dead letter of a test bus. */
+export interface TestDeadLetter {
+  /** Name of its contract. */
+  readonly contract: string
+  /** Its handler group. */
+  readonly group: string
+  /** Code of its last failure. */
+  readonly code: string | undefined
+  /** Error text of its last failure. */
+  readonly error: string | undefined
+  /** Attempts that it has used. */
+  readonly attempts: number
+  /** The stored message. */
+  readonly message: StoredMessage
+}
+
+/** A bus without a broker or background work: handlers run only when the test says so. */
+export interface TestBus<TTransaction> extends Bus<TTransaction> {
+  /** Delivers a message as if another service had sent it, and runs until idle. */
+  readonly deliver: SendMessage<TTransaction>
+  /** Runs handlers until no message is due. */
+  runUntilIdle(): Promise<void>
+  /** Advances time, and runs each retry, timer and tick on the way. */
+  advance(ms: number): Promise<void>
+  /** The time of this bus: the real time, plus all advances. */
+  now(): Date
+  /** The committed sends and publishes of a contract, oldest first. */
+  sent<T>(contract: MessageContract<T>): Promise<TestMessage<T>[]>
+  /** The dead letters, oldest first. */
+  deadLetters(): Promise<TestDeadLetter[]>
+}
+
+const maxPasses = 10_000
+
+/**
+ * Creates a test bus, and migrates its storage.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export async function createTestBus<TTransaction>(
+  given: TestBusOptions<TTransaction>,
+): Promise<TestBus<TTransaction>> {
+  let offsetMs = 0
+  const clock: Clock = {
+    ...systemClock,
+    now: () => systemClock.now() + offsetMs,
+    monotonic: () => systemClock.monotonic() + offsetMs,
+  }
+  const { sendMiddleware = [], storage: external } = given
+  const base = external ?? (memoryStorage({ clock }) as BusStorage<unknown> as BusStorage<TTransaction>)
+  const plan = planBus(
+    definedOptions<BusOptions<TTransaction>>({
+      logger: silentLogger,
+      ...given,
+      storage: base,
+      clock,
+      transport: undefined,
+      source: undefined,
+      sendOnly: false,
+      sendMiddleware: [],
+    }),
+  )
+  const { options, storage } = plan
+  const subscriptions = createSubscriptions(plan)
+
+  /** A database does not share the clock, so points in time become delays. */
+  const toDelay: SendMiddleware<TTransaction> = ({ options: { visibility } }, next) =>
+    visibility !== undefined && 'at' in visibility
+      ? next({ visibility: { afterMs: Math.max(0, visibility.at.getTime() - clock.now()) } })
+      : next()
+  // The outbox is the record of what was sent, so that a rollback removes the entry.
+  const outbox = createMessageWriter('outbox', {
+    ...pick(options, 'requireTransaction', 'strictPayloads', 'maxMessageBytes', 'logger'),
+    store: storage.outbox,
+    contracts: distinct([...plan.jobs, ...options.publishes]),
+  })
+  const record: SendMiddleware<TTransaction> = async ({ kind, contract, message, options: write }, next) => {
+    const isLocal =
+      kind === 'publish' ||
+      plan.handled.some(({ name }) => name === contract.name) ||
+      !options.sends.some(({ name }) => name === contract.name)
+    if (isLocal) await next()
+    const { receipt, status } = await outbox.writeOne(contract, message, write)
+    return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+  }
+  const write = withSendMiddleware([...sendMiddleware, toDelay, record], createWrite(plan, subscriptions))
+  const receive = sendersOf(
+    withSendMiddleware(
+      [toDelay],
+      createWrite({ ...plan, options: { ...options, requireTransaction: false } }, subscriptions),
+    ),
+  ).send
+  const timersOf = createTimers({
+    ...plan,
+    options: { ...options, sendMiddleware: [...sendMiddleware, toDelay] },
+  })
+  const extend = (context?: HandlerContext<TTransaction>): BusContext<TTransaction> => ({
+    ...sendersOf(write, context),
+    ...timersOf(context),
+  })
+
+  let nextDueInMs = Number.POSITIVE_INFINITY
+  const inbox: MessageStore<TTransaction> = {
+    ...storage.inbox,
+    async lease(request) {
+      const batch = await storage.inbox.lease(request)
+      nextDueInMs = Math.min(nextDueInMs, batch.envelopes.length > 0 ? 0 : (batch.nextDueInMs ?? nextDueInMs))
+      return batch
+    },
+  }
+  const workers = createWorkers(
+    { ...plan, storage: { ...storage, inbox } },
+    { subscriptions, ingresses: new Map(), extend },
+  )
+  const scheduler = createScheduler(plan, subscriptions, isolateLogger(options.logger))
+
+  const runUntilIdle = async (): Promise<void> => {
+    for (let pass = 0; pass < maxPasses; pass++) {
+      nextDueInMs = (await scheduler?.pass(external === undefined ? 0 : offsetMs)) ?? Number.POSITIVE_INFINITY
+      for (const { engine } of workers) await engine.processPending()
+      if (nextDueInMs > 0) return
+    }
+    throw new InvalidOperationError(
+      `expected the handlers to become idle, found due messages after ${String(maxPasses)} passes; do they send to each other without end?`,
+    )
+  }
+  const stopHandlers = async (): Promise<void> => {
+    await Promise.all(workers.map(({ engine }) => engine.stop()))
+  }
+  const host = createHost({
+    parts: [
+      { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.() },
+      { name: 'worker', stop: stopHandlers },
+    ],
+    ...pick(options, 'logger'),
+  })
+  if (options.migrate) await storage.schema?.migrate()
+  await subscriptions.refresh()
+  await host.start()
+
+  return {
+    ...host,
+    ...extend(),
+    storage,
+    stopHandlers,
+    runUntilIdle,
+    topology: () => [],
+    transaction: (work) => transactionOn(storage, work),
+    now: () => new Date(clock.now()),
+    async drain() {
+      await runUntilIdle()
+      return { ...(await countBacklog(storage)), unpublished: 0 }
+    },
+    async deliver(contract, message, more) {
+      const receipt = await receive<unknown>(contract, message, more)
+      await runUntilIdle()
+      return receipt
+    },
+    async advance(ms) {
+      if (!Number.isFinite(ms) || ms < 0)
+        throw new ArgumentError(`expected milliseconds to advance by, found ${String(ms)}`)
+      if (external !== undefined && storage.advanceTime === undefined)
+        throw new InvalidOperationError(
+          'expected a storage whose time can be advanced, found another one; omit storage to test in memory',
+        )
+      await runUntilIdle()
+      for (const end = offsetMs + ms; offsetMs < end;) {
+        const stepMs = Math.min(end - offsetMs, Math.ceil(nextDueInMs))
+        offsetMs += stepMs
+        await storage.advanceTime?.(stepMs)
+        await runUntilIdle()
+      }
+    },
+    async sent<T>(contract: MessageContract<T>) {
+      const contracts = createContractRegistry([contract])
+      const records = await readAll(storage.outbox, { contracts: [contract.name] })
+      return Promise.all(
+        records.map(async ({ message }) => ({
+          ...message,
+          payload: (await contracts.decode(contract.name, message.contractVersion, message.body))
+            .message as T,
+        })),
+      )
+    },
+    async deadLetters() {
+      return (await readAll(storage.inbox, { states: ['parked'] })).map(
+        ({ message, failures, attempts }) => ({
+          contract: message.contractName,
+          group: message.group ?? defaultGroup,
+          code: failures.at(-1)?.code,
+          error: failures.at(-1)?.text,
+          attempts,
+          message,
+        }),
+      )
+    },
+  }
+}
+
+async function readAll(store: Pick<MessageStore, 'query'>, query: MessageQuery): Promise<MessageRecord[]> {
+  let page = await store.query(query)
+  const records = [...page.records]
+  while (page.next !== undefined) {
+    page = await store.query({ ...query, after: page.next })
+    records.push(...page.records)
+  }
+  return records
+}

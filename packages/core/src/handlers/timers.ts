@@ -1,0 +1,41 @@
+import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
+import type { Visibility } from '../messages/new-message.ts'
+import type { CancelOutcome } from '../ports/timer-store.ts'
+import type { TransactionalWriteOptions, WriteOptions } from '../ports/writers.ts'
+
+/** Options of {@link Timers.cancel}. */
+export interface CancelOptions<TTransaction> extends Pick<
+  TransactionalWriteOptions<TTransaction>,
+  'transaction' | 'tenantId' | 'from'
+> {
+  /** Business key of the timer, 1 to 512 characters. It is unique per contract and tenant. */
+  readonly key: string
+}
+
+/** Options of {@link Timers.schedule}: the key, either `at` or `afterMs`, and the metadata of the message. */
+export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
+  Visibility &
+  Pick<WriteOptions, 'orderingKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
+
+/** Confirms that a timer is stored. */
+export interface TimerReceipt {
+  /** Id that its message will have. */
+  readonly id: string
+  /** `rescheduled`: it replaces the time and message of a pending timer. */
+  readonly outcome: 'scheduled' | 'rescheduled'
+}
+
+/** Messages for the service's own handlers that are due later, and can be moved or cancelled until then. */
+export interface Timers<TTransaction = unknown> {
+  /** Sets or moves a timer. Its message joins its ordering key only when it is due. */
+  readonly schedule: <T, TInput = T>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
+    message: Payload<TInput>,
+    options: ScheduleOptions<TTransaction>,
+  ) => Promise<TimerReceipt>
+  /** Cancels a timer, if it is still pending. */
+  readonly cancel: (
+    contract: MessageContract<unknown>,
+    options: CancelOptions<TTransaction>,
+  ) => Promise<CancelOutcome>
+}

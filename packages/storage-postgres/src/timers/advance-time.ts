@@ -1,0 +1,14 @@
+import type { Database } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+
+/** Moves the due times of an installation back, which has the effect of advancing the database's clock. */
+export async function advanceTime(database: Database, names: Names, ms: number): Promise<void> {
+  const earlier = "due_at - $1::float8 * interval '1 millisecond'"
+  await database.transaction('advance time', async (run) => {
+    // Not into the past, which the lease scans have already passed.
+    await run(`update ${names.inbox.queue} set due_at = greatest(${earlier}, now()) where due_at > now()`, [
+      ms,
+    ])
+    await run(`update ${names.timer} set due_at = ${earlier} where fired_at is null`, [ms])
+  })
+}
