@@ -22,6 +22,15 @@ CREATE TABLE litebus.dedup (
 
 CREATE INDEX dedup_ended ON litebus.dedup USING btree (COALESCE(ended_at, expires_at));
 
+CREATE TABLE litebus.group_limit (
+  axis text COLLATE "C" NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  tokens double precision,
+  counted_at timestamp with time zone,
+  leased bigint[] NOT NULL,
+  PRIMARY KEY (axis, group_name)
+) WITH (fillfactor=10);
+
 CREATE TABLE litebus.inbox_dead (
   seq bigint NOT NULL,
   ended_at timestamp with time zone NOT NULL,
@@ -91,14 +100,23 @@ CREATE TABLE litebus.inbox_queue (
   first_failure_at timestamp with time zone,
   failures jsonb,
   losses integer NOT NULL DEFAULT 0,
+  group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
+  tenant text COLLATE "C",
+  contract text COLLATE "C" NOT NULL DEFAULT ''::text,
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
-CREATE INDEX inbox_queue_due ON litebus.inbox_queue USING btree (due_at) WHERE ((due_at IS NOT NULL) AND (lane IS NULL));
+CREATE INDEX inbox_queue_contract ON litebus.inbox_queue USING btree (contract, ((lane || ''::text))) WHERE ((lane || ''::text) IS NOT NULL);
+
+CREATE INDEX inbox_queue_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND (lane IS NULL));
 
 CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHERE (lane IS NOT NULL);
 
-CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
+CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
+
+CREATE INDEX inbox_queue_ready ON litebus.inbox_queue USING btree (group_name, ((seq + 0))) WHERE ((due_at IS NULL) AND (lane IS NULL));
+
+CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));
 
 CREATE TABLE litebus.instance (
   id uuid NOT NULL,
@@ -160,14 +178,53 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   expires_at timestamp with time zone NOT NULL,
   contracts text[] COLLATE "C",
   tenants text[] COLLATE "C",
+  group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
 
 CREATE TABLE litebus.subscription (
   contract_name text COLLATE "C" NOT NULL,
   group_name text COLLATE "C" NOT NULL,
+  added_at timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (contract_name, group_name)
 );
+
+CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
+ RETURNS boolean
+ LANGUAGE plpgsql
+AS $function$
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, '1833036238137245910'::bigint)) then
+    return false;
+  end if;
+  return (select least(a.o_slots, a.o_tokens) >= p_count
+    from "litebus"."inbox_allowance"(p_group, p_concurrency, p_rate, p_burst) a);
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_allowance(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, OUT o_slots integer, OUT o_tokens double precision)
+ RETURNS record
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  t "litebus"."group_limit";
+begin
+  select l.* into t from "litebus"."group_limit" l where l.axis = 'inbox' and l.group_name = p_group;
+  select p_concurrency - count(*) into o_slots from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
+  o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
+end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
@@ -213,17 +270,20 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-    insert into "litebus"."inbox_queue" (seq, due_at, lane)
-    select s.seq, s.due_at, s.lane from s where s.seq in (select m.seq from m)
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+    select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s where s.seq in (select m.seq from m)
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;
   if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
-    if exists (select 1 from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
-        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))) then
-      perform pg_notify('litebus_18213e5d618036a7', 'inbox');
-    end if;
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text
     || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
@@ -273,18 +333,21 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-      insert into "litebus"."inbox_queue" (seq, due_at, lane) select s.seq, s.due_at, s.lane from s
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then
     return '?';
   end;
   if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
-    if exists (select 1 from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
-        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))) then
-      perform pg_notify('litebus_18213e5d618036a7', 'inbox');
-    end if;
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -307,12 +370,15 @@ begin
   on conflict do nothing;
   if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane) values (v_seq, v_due, null);
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    if exists (select 1 from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))) then
-      perform pg_notify('litebus_18213e5d618036a7', 'inbox');
-    end if;
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -342,12 +408,15 @@ begin
   elsif p_after > 0 then
     v_due := clock_timestamp() + p_after * interval '1 millisecond';
   end if;
-  insert into "litebus"."inbox_queue" (seq, due_at, lane) values (v_seq, v_due, p_lane);
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, p_lane, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when p_lane is null then nullif(p_tenant, '') end,
+      case when p_lane is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    if exists (select 1 from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))) then
-      perform pg_notify('litebus_18213e5d618036a7', 'inbox');
-    end if;
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -368,12 +437,15 @@ begin
     (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body);
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane) values (v_seq, v_due, null);
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    if exists (select 1 from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))) then
-      perform pg_notify('litebus_18213e5d618036a7', 'inbox');
-    end if;
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -412,6 +484,30 @@ begin
   end;
 end $function$;
 
+CREATE OR REPLACE FUNCTION litebus.inbox_charge(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_seqs bigint[])
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_leased bigint[] := case when p_concurrency is null then '{}' else p_seqs end;
+begin
+  if cardinality(p_seqs) = 0 then return; end if;
+  insert into "litebus"."group_limit" as t (axis, group_name, tokens, counted_at, leased)
+  values ('inbox', p_group, p_burst - cardinality(p_seqs), v_now, v_leased)
+  on conflict (axis, group_name) do update set
+    tokens = coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(p_seqs), t.tokens),
+    counted_at = case when p_rate is null then t.counted_at else v_now end,
+    -- An expired lease stays listed while its owner can still renew it.
+    leased = array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased || v_leased) and q.owner is not null);
+end $function$;
+
 CREATE OR REPLACE FUNCTION litebus.inbox_check_server(p_server text)
  RETURNS text
  LANGUAGE plpgsql
@@ -426,7 +522,7 @@ begin
   return (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || '@';
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint)
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false, p_until text DEFAULT ':'::text, p_by_contract boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -458,6 +554,7 @@ declare
   v_last text;
   v_walked integer;
   v_heads integer;
+  v_foreign boolean;
   v_parked bigint := 0;
   v_count bigint;
   v_next timestamptz;
@@ -470,6 +567,7 @@ begin
     select 1 from "litebus"."inbox_dead" d where d.lane is not null and d.blocks) into v_letters;
   v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
     having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  if not p_by_contract then
   with recursive k(lane, from_seq, seq, due_at, lease_expires_at, owner, losses, attempts, heads, n, is_last) as (
     select p_cursor collate "C", 0::bigint, 0::bigint, null::timestamptz, null::timestamptz,
       null::text collate "C", 0, 0, 1::bigint, 0::bigint, true
@@ -477,12 +575,13 @@ begin
     select coalesce(g.lane, t.lane), t.from_seq, g.seq, g.due_at, g.lease_expires_at, g.owner, g.losses, g.attempts,
       coalesce(g.heads, 1), k.n + coalesce(g.heads, 1), coalesce(g.is_last, true)
     from k left join lateral (
-      select t.lane, t.safe_from as from_seq from "litebus"."inbox_lane" t where t.lane > k.lane order by t.lane limit 1
+      select t.lane, t.safe_from as from_seq from "litebus"."inbox_lane" t where t.lane > k.lane and t.lane < p_until
+      order by t.lane limit 1
     ) t on true left join lateral (
       select h.*, count(*) over () as heads, h.lane = max(h.lane) over () as is_last from (
         select distinct on (q.lane) q.* from (
           select q.lane, q.seq, q.due_at, q.lease_expires_at, q.owner, q.losses, q.attempts
-          from "litebus"."inbox_queue" q where q.lane > k.lane and q.lane < coalesce(t.lane, ':')
+          from "litebus"."inbox_queue" q where q.lane > k.lane and q.lane < coalesce(t.lane, p_until)
           order by q.lane, q.seq limit least(4 * k.heads, 64, p_keys - k.n)
         ) q order by q.lane, q.seq
       ) h
@@ -517,8 +616,52 @@ begin
       and not exists (select 1 from (
         select q.lease_expires_at from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (c.lane, c.seq + 1) and q.lane <= c.lane
         order by q.lane, q.seq limit p_per_key + 1) q where q.lease_expires_at > v_now)),
-    array_agg(c.lane) filter (where c.wanted and c.lease_expires_at <= case when c.owner = any (v_gone) then 'infinity' else v_now end)
-  into v_walked, v_heads, v_last, v_empty, v_lanes, v_park, v_exhausted, v_suspects, v_lost from c;
+    array_agg(c.lane) filter (where c.wanted and c.lease_expires_at <= case when c.owner = any (v_gone) then 'infinity' else v_now end), bool_or(c.seq is not null and not c.wanted)
+  into v_walked, v_heads, v_last, v_empty, v_lanes, v_park, v_exhausted, v_suspects, v_lost, v_foreign from c;
+  else
+  with recursive s(contract, lane, n) as (
+    select left(u.name, 100) collate "C", p_cursor collate "C", 0 from unnest(p_contracts || ''::text) u(name)
+    union all
+    select s.contract, q.lane, s.n + 1 from s cross join lateral (
+      select q.lane from "litebus"."inbox_queue" q
+      where q.contract = s.contract and q.lane || '' > s.lane and q.lane || '' < p_until order by q.lane || '' limit 1) q
+    where s.n < p_keys
+  ), k(lane, from_seq, seq, due_at, lease_expires_at, owner, losses, attempts, n) as materialized (
+    select s.lane, coalesce((select t.safe_from from "litebus"."inbox_lane" t where t.lane = s.lane), 0),
+      null::bigint, null::timestamptz, null::timestamptz, null::text, null::integer, null::integer, 1
+    from (select distinct s.lane from s where s.n > 0 order by s.lane limit p_keys) s
+  ), h as (
+    select k.lane, coalesce(k.seq, r.seq) as seq, coalesce(k.due_at, r.due_at) as due_at,
+      coalesce(k.lease_expires_at, r.lease_expires_at) as lease_expires_at, coalesce(k.owner, r.owner) as owner,
+      coalesce(k.losses, r.losses) as losses,
+      coalesce(k.attempts, r.attempts) as attempts,
+      v_letters and exists (select 1 from "litebus"."inbox_dead" d where d.lane = k.lane and d.blocks offset 0) as stopped
+    from k left join lateral (
+      select q.seq, q.due_at, q.lease_expires_at, q.owner, q.losses, q.attempts from "litebus"."inbox_queue" q
+      where k.seq is null and (q.lane, q.seq) >= (k.lane, k.from_seq) and q.lane <= k.lane order by q.lane, q.seq limit 1
+    ) r on true
+    where k.n > 0
+  ), c as materialized (
+    select h.*, h.wanted and not h.stopped and h.lease_expires_at is null as waits
+    from (select h.*, h.seq is not null and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = h.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0)) as wanted from h offset 0) h
+  )
+  select count(*), count(c.seq), max(c.lane), array_agg(c.lane) filter (where c.seq is null),
+    array_agg(c.lane order by c.lane) filter (where c.waits and c.losses <= v_trusted and not (c.losses > 0 and c.attempts >= p_max_attempts)
+      and (c.due_at is null or c.due_at <= v_now)),
+    array_agg(c.lane) filter (where c.wanted and c.stopped),
+    array_agg(c.seq) filter (where c.waits and (c.losses > 0 and c.attempts >= p_max_attempts)),
+    array_agg(c.lane) filter (where c.waits and c.losses > v_trusted and not (c.losses > 0 and c.attempts >= p_max_attempts)
+      and (c.due_at is null or c.due_at <= v_now)
+      -- A requeued suspect waits while later rows of its lane are leased.
+      and not exists (select 1 from (
+        select q.lease_expires_at from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (c.lane, c.seq + 1) and q.lane <= c.lane
+        order by q.lane, q.seq limit p_per_key + 1) q where q.lease_expires_at > v_now)),
+    array_agg(c.lane) filter (where c.wanted and c.lease_expires_at <= case when c.owner = any (v_gone) then 'infinity' else v_now end), bool_or(c.seq is not null and not c.wanted)
+  into v_walked, v_heads, v_last, v_empty, v_lanes, v_park, v_exhausted, v_suspects, v_lost, v_foreign from c;
+  end if;
   if v_lost is not null then
     v_gone := '{}';
   if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
@@ -690,15 +833,16 @@ begin
       order by t.lane for update skip locked));
   end if;
   select q.due_at into v_next from "litebus"."inbox_queue" q
-  where (lane is null) is false and q.due_at is not null and q.due_at > v_now and q.due_at < 'infinity' order by q.due_at limit 1;
+  where q.group_name = p_group and (lane is null) is false and q.due_at is not null and q.due_at > v_now and q.due_at < 'infinity' order by q.due_at limit 1;
   o_metadata := json_build_object(
     'generation', v_generation, 'now', (date_part('epoch', v_now) * 1000000)::bigint, 'nextDue', (date_part('epoch', v_next) * 1000000)::bigint,
     'ended', v_ended, 'walked', v_walked, 'heads', v_heads, 'last', v_last, 'parked', v_parked,
+    'foreign', v_foreign, 'open', case when p_fair then v_lanes end,
     'suspects', v_suspects, 'filledBy', nullif(current_setting('litebus.filled_by', true), ''))::text;
   return next;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease_ready(p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint)
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_ready(p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -733,7 +877,7 @@ begin
   select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
   return query with due as materialized (
     select q.ctid as tid, q.seq from "litebus"."inbox_queue" q
-    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+    where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
       and q.lease_expires_at is null and q.losses <= v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -741,11 +885,12 @@ begin
     order by q.due_at limit p_due_limit for update skip locked
   ), ready as (
     select q.ctid as tid, q.seq from "litebus"."inbox_queue" q
-    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and (v_unfiltered or exists (
+    where (q.seq + 0) > p_from and q.group_name = p_group and q.lane is null and q.due_at is null and (q.tenant is null or not p_fair)
+      and q.lease_expires_at is null and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
-    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
+    order by (q.seq + 0) limit p_limit - (select count(*) from due) for update skip locked
   ), locked as materialized (
     select array_agg(c.tid) filter (where (c.bytes >= p_max_bytes) is not true) as tids,
       count(*) >= p_limit or coalesce(max(c.bytes) >= p_max_bytes, false) as is_full
@@ -777,19 +922,20 @@ begin
   get diagnostics v_leased = row_count;
   -- Spares the caller a second statement when no row has an ordering key.
   if p_lanes and (p_lanes_if_full or v_leased < p_limit) then
-    v_lanes := exists (select 1 from "litebus"."inbox_queue" q where q.lane is not null);
+    perform from "litebus"."inbox_queue" q where q.lane > (case when p_group = '' then '' else '@' || p_group || '|' end) and q.lane < (case when p_group = '' then '' else '@' || p_group || '|' end) || ':' order by q.lane limit 1;
+    v_lanes := found;
   end if;
 
   -- Search for suspects only up to the first ordinary due row: an outage can leave a million due rows.
   select q.due_at into v_due_to from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and q.lease_expires_at is null and q.losses <= v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
   order by q.due_at limit 1;
   select q.due_at into v_suspect from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and q.due_at < coalesce(v_due_to, 'infinity') and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -799,7 +945,7 @@ begin
   if v_suspect is not null then
     with x as (
       delete from "litebus"."inbox_queue" q where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q
-        where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+        where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and q.due_at < coalesce(v_due_to, 'infinity') and q.due_at >= v_suspect
           and q.lease_expires_at is null and (q.losses > 0 and q.attempts >= p_max_attempts) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
@@ -814,7 +960,7 @@ begin
       from x
     ) select count(*) into v_parked from x;
     select q.due_at into v_suspect from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
     and q.due_at < coalesce(v_due_to, 'infinity') and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -823,7 +969,7 @@ begin
   order by q.due_at limit 1;
   end if;
   select q.due_at into v_next from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at > v_now and q.due_at < 'infinity' order by q.due_at limit 1;
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at > v_now and q.due_at < 'infinity' order by q.due_at limit 1;
   o_metadata := json_build_object(
     'generation', v_generation, 'sequence', v_sequence, 'parked', v_parked, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
     'suspect', (date_part('epoch', v_suspect) * 1000000)::bigint, 'dueTo', (date_part('epoch', v_due_to) * 1000000)::bigint, 'nextDue', (date_part('epoch', v_next) * 1000000)::bigint,
@@ -832,7 +978,114 @@ begin
   return next;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease_suspect(p_due_from bigint, p_lanes text[], p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_tenants text[], p_contracts text[])
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_shares(p_cursor text, p_limit integer, p_owner text, p_lease_ms double precision, p_tenants text[], p_contracts text[], p_max_bytes bigint, p_group text)
+ RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+#variable_conflict use_column
+declare
+  v_now timestamptz := clock_timestamp();
+  v_unfiltered boolean := p_contracts is null;
+  v_generation bigint := nextval('"litebus"."inbox_generation"'::regclass);
+  v_gone text[];
+  v_tenants text[] := '{}';
+  v_rows tid[];
+  v_lost tid[];
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  v_gone := '{}';
+  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  end if;
+  if p_tenants is null then
+    v_tenants := array(
+    with recursive t(tenant, n) as (
+      select p_cursor collate "C", cardinality(v_tenants)
+      union all
+      select q.tenant, t.n + 1 from t cross join lateral (
+        select q.tenant from "litebus"."inbox_queue" q where q.tenant > t.tenant and true and q.group_name = p_group and q.due_at is null and (q.lease_expires_at is null or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)
+        and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
+        order by q.tenant limit 1) q
+      where t.n < p_limit
+    ) select t.tenant from t offset 1);
+    v_tenants := v_tenants || array(
+    with recursive t(tenant, n) as (
+      select ''::text collate "C", cardinality(v_tenants)
+      union all
+      select q.tenant, t.n + 1 from t cross join lateral (
+        select q.tenant from "litebus"."inbox_queue" q where q.tenant > t.tenant and q.tenant <= p_cursor and q.group_name = p_group and q.due_at is null and (q.lease_expires_at is null or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)
+        and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
+        order by q.tenant limit 1) q
+      where t.n < p_limit
+    ) select t.tenant from t offset 1);
+  else
+    v_tenants := array(
+      select u.tenant from (select distinct unnest(p_tenants) collate "C" as tenant) u
+      where exists (select from "litebus"."inbox_queue" q where q.tenant = u.tenant and q.group_name = p_group and q.due_at is null and (q.lease_expires_at is null or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)
+        and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0)) offset 0)
+      order by u.tenant <= p_cursor, u.tenant limit p_limit);
+  end if;
+  select array_agg(c.tid order by c.round, c.n) filter (where not c.is_lost and (c.bytes >= p_max_bytes) is not true),
+    array_agg(c.tid) filter (where c.is_lost)
+  into v_rows, v_lost from (
+    select r.*, u.n, sum(coalesce((select octet_length(m.body) from "litebus"."inbox_message" m where m.seq = r.seq), 0)) over (order by r.round, u.n rows between unbounded preceding and 1 preceding) as bytes
+    from unnest(v_tenants) with ordinality u(tenant, n) cross join lateral (
+      select r.*, row_number() over () as round from (
+        select q.ctid as tid, q.seq, q.lease_expires_at is not null as is_lost from "litebus"."inbox_queue" q
+        where q.tenant = u.tenant and q.group_name = p_group and q.due_at is null and (q.lease_expires_at is null or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)
+        and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
+        order by (q.seq + 0) limit p_limit / greatest(cardinality(v_tenants), 1) for update skip locked) r) r
+  ) c;
+  if v_lost is not null then
+    update "litebus"."inbox_queue" q set due_at = clock_timestamp(), lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
+      first_failure_at = case when q.lease_expires_at is null then q.first_failure_at
+        else coalesce(q.first_failure_at, v_now) end,
+      failures = case when q.lease_expires_at is null then q.failures else case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
+      't', (date_part('epoch', v_now) * 1000)::bigint) end where q.ctid = any (v_lost);
+  end if;
+  return query with l as (
+    update "litebus"."inbox_queue" q
+    set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner,
+      generation = v_generation, attempts = q.attempts + 1
+    where q.ctid = any (v_rows)
+    returning q.seq, q.tenant, q.attempts, q.first_failure_at
+  )
+  select l.seq::text, l.attempts::text,
+    (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+    (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
+    m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
+  from (select l.* from l order by row_number() over (partition by l.tenant order by l.seq), l.tenant <= p_cursor, l.tenant) l
+    cross join lateral (select m.* from "litebus"."inbox_message" m where m.seq = l.seq offset 0) m;
+  o_metadata := json_build_object('generation', v_generation, 'last', v_tenants[cardinality(v_tenants)],
+    'full', v_rows is not null or v_lost is not null or cardinality(v_tenants) = p_limit)::text;
+  return next;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_lease_suspect(p_due_from bigint, p_lanes text[], p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_tenants text[], p_contracts text[], p_group text DEFAULT ''::text)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -896,14 +1149,14 @@ begin
   where v_seq is not null and t.lane = v_lane;
   v_more := v_goes_on or v_tried < coalesce(cardinality(p_lanes), 0);
   if v_seq is null then
-    select q.seq into v_seq from "litebus"."inbox_queue" q where q.lane is null and q.due_at is not null and q.due_at >= (timestamptz 'epoch' + p_due_from * interval '1 microsecond') and q.due_at <= v_now
+    select q.seq into v_seq from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= (timestamptz 'epoch' + p_due_from * interval '1 microsecond') and q.due_at <= v_now
       and (q.lease_expires_at is null and q.losses > v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts)) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0)) order by q.due_at limit 1 for update skip locked;
   end if;
   if v_seq is not null and not v_more then
-    select true into v_more from "litebus"."inbox_queue" q where q.lane is null and q.due_at is not null and q.due_at >= (timestamptz 'epoch' + p_due_from * interval '1 microsecond') and q.due_at <= v_now
+    select true into v_more from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= (timestamptz 'epoch' + p_due_from * interval '1 microsecond') and q.due_at <= v_now
       and (q.lease_expires_at is null and q.losses > v_trusted and not (q.losses > 0 and q.attempts >= p_max_attempts)) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -922,6 +1175,32 @@ begin
   o_metadata := json_build_object('generation', v_generation, 'moreSuspects', coalesce(v_more, false),
     'laneGoesOn', v_goes_on)::text;
   return next;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_may_be_due(p_group text)
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+begin
+  -- Backwards, since the dead index entries are at the front.
+  perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is null and (q.lease_expires_at > v_now) is not true
+  order by (q.seq + 0) desc limit 1;
+  if found then return true; end if;
+  perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at <= v_now and (q.lease_expires_at > v_now) is not true order by q.due_at desc limit 1;
+  if found then return true; end if;
+  perform from (
+    select q.due_at, q.lease_expires_at, row_number() over (order by q.lane, q.seq rows unbounded preceding) as n
+    from "litebus"."inbox_queue" q where q.lane > (case when p_group = '' then '' else '@' || p_group || '|' end) and q.lane < (case when p_group = '' then '' else '@' || p_group || '|' end) || ':') q
+  where q.n = 1000 or ((q.lease_expires_at > v_now) is not true and (q.due_at > v_now) is not true) limit 1;
+  return found;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_release(p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision)
@@ -981,6 +1260,22 @@ begin
     left join lateral (select q.seq from "litebus"."inbox_queue" q
       where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
   return v_result;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+begin
+  update "litebus"."inbox_queue" q set group_name = case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end,
+    contract = case when q.lane is null then '' else left(m.contract_name, 100) end
+  from "litebus"."inbox_message" m where q.seq = old.seq and m.seq = old.seq;
+  return null;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_settle_failed(p_seqs bigint[], p_generations bigint[], p_owner text, p_delays double precision[], p_categories text[], p_codes text[], p_texts text[] DEFAULT NULL::text[])
@@ -1063,7 +1358,7 @@ begin
   return v_applied;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_sleep(p_id text, p_ms double precision, p_contracts text[], p_tenants text[])
+CREATE OR REPLACE FUNCTION litebus.inbox_sleep(p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text DEFAULT ''::text)
  RETURNS void
  LANGUAGE plpgsql
  SECURITY DEFINER
@@ -1078,8 +1373,8 @@ begin
   if p_ms is null then
     delete from "litebus"."sleeper" t where t.id = p_id;
   else
-    insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants)
-    values (p_id, 'inbox', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants)
+    insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants, group_name)
+    values (p_id, 'inbox', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
     on conflict (id) do update
     set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
   end if;
@@ -1089,7 +1384,7 @@ begin
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > clock_timestamp()));
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_sweep(p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[])
+CREATE OR REPLACE FUNCTION litebus.inbox_sweep(p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[], p_group text DEFAULT ''::text, p_fair boolean DEFAULT false)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1137,11 +1432,11 @@ begin
   -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
   if p_to = 0 then
     select q.seq - 1 into v_to from "litebus"."inbox_queue" q
-    where q.seq > 0 and q.lane is null and q.due_at is null and q.lease_expires_at is null and (v_unfiltered or exists (
+    where q.group_name = p_group and q.lane is null and q.due_at is null and (q.tenant is null or not p_fair) and q.lease_expires_at is null and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
-    order by q.seq limit 1;
+    order by (q.seq + 0) limit 1;
     if v_to is null then select last_value into v_to from "litebus"."inbox_sequence"; end if;
   end if;
   update "litebus"."inbox_queue" q set due_at = clock_timestamp(), lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
@@ -1152,15 +1447,15 @@ begin
       't', (date_part('epoch', v_now) * 1000)::bigint) end
   where q.seq = any (array(
     select q.seq from "litebus"."inbox_queue" q
-    where q.seq > p_from and q.seq <= v_to and q.lane is null and q.due_at is null
+    where (q.seq + 0) > p_from and (q.seq + 0) <= v_to and q.group_name = p_group and q.lane is null and q.due_at is null and (q.tenant is null or not p_fair)
       and ((q.lease_expires_at is null and q.seq <= p_start) or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
           and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
-    order by q.seq limit 1000 for update skip locked));
+    order by (q.seq + 0) limit 1000 for update skip locked));
   get diagnostics v_ready = row_count;
   select q.due_at into v_reach from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_to and q.due_at <= v_now
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_to and q.due_at <= v_now
     and q.lease_expires_at is null and q.losses = 0 and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -1174,7 +1469,7 @@ begin
       't', (date_part('epoch', v_now) * 1000)::bigint) end
   where q.seq = any (array(
     select q.seq from "litebus"."inbox_queue" q
-    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now and q.due_at < coalesce(v_reach, 'infinity')
+    where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now and q.due_at < coalesce(v_reach, 'infinity')
       and ((q.lease_expires_at is null and q.due_at < v_due_to) or q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) and (v_unfiltered or exists (
         select 1 from "litebus"."inbox_message" f where f.seq = q.seq
           and (p_tenants is null or f.tenant = any (p_tenants))
@@ -1182,9 +1477,16 @@ begin
     order by q.due_at limit 1000 for update skip locked));
   get diagnostics v_due = row_count;
   select q.seq into v_low from "litebus"."inbox_queue" q
-  where q.seq > p_from and q.seq <= p_to and q.lane is null and q.due_at is null order by q.seq limit 1;
+  where (q.seq + 0) > p_from and (q.seq + 0) <= p_to and q.group_name = p_group and q.lane is null and q.due_at is null and (q.tenant is null or not p_fair) and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
+  order by (q.seq + 0) limit 1;
   select q.due_at into v_due_low from "litebus"."inbox_queue" q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at < v_due_to
+  where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at < v_due_to and (v_unfiltered or exists (
+        select 1 from "litebus"."inbox_message" f where f.seq = q.seq
+          and (p_tenants is null or f.tenant = any (p_tenants))
+          and (p_contracts is null or f.contract_name = any (p_contracts)) offset 0))
   order by q.due_at limit 1;
   return json_build_object(
     'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce((date_part('epoch', v_due_low) * 1000000)::bigint, p_due_to),

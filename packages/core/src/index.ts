@@ -116,3 +116,4 @@ export { wireHeaders } from './wire/header-names.ts'
 
 // eslint-disable-next-line no-restricted-syntax -- that file names each export
 export * from './deprecated.ts'
+export type { RateLimit } from './ports/lease.ts'

@@ -6,6 +6,7 @@ import {
   type LeasedEnvelope,
   type LeaseGuard,
 } from '@litebus/core/adapter'
+import { hasGroupLimit } from '@litebus/core/internal'
 import { hasLargeQueue } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
@@ -82,7 +83,10 @@ export async function leasePass<TTransaction>(
     maxBytes,
     leaseMs,
     maxAttempts,
-    maxPerKey: hasLargeQueue(held, options.maxHeldBytes) ? 1 : demand.mostPerKey(queue.behind),
+    maxPerKey:
+      hasGroupLimit(options) || hasLargeQueue(held, options.maxHeldBytes)
+        ? 1
+        : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
     ...leaseFeaturesOf(options),
     ...(tenants === undefined ? {} : { tenants }),

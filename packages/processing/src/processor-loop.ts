@@ -17,6 +17,8 @@ export interface ProcessorLoopOptions {
   readonly errorLog: ErrorLog
   /** Signals when to poll. */
   readonly store: WorkSignal
+  /** The handler group. */
+  readonly group: string
   /** Time source. */
   readonly clock: Clock
   /** Longest wait between polls. */
@@ -64,13 +66,24 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         options.onDrained()
         continue
       }
-      if (batch.envelopes.length === 0 && !batch.more && !isIdle() && tookMs > 0) {
+      if (
+        batch.envelopes.length === 0 &&
+        !batch.more &&
+        batch.limitedBy === undefined &&
+        !isIdle() &&
+        tookMs > 0
+      ) {
         const restMs = Math.min(emptyPollBackoff * tookMs, pollMs)
         // A wake-up does not interrupt this sleep; it stays pending for the next wait.
         await sleep(clock, restMs, stopping)
       }
       const waitMs = Math.min(pollMs, batch.more ? emptyPollDelayMs : (batch.nextDueInMs ?? pollMs))
-      await wakeUp.during(stopping, (ended) => store.waitForWork(ended, waitMs))
+      await wakeUp.during(stopping, (ended) =>
+        // New messages cannot end the wait for a limit.
+        batch.limitedBy === undefined
+          ? store.waitForWork(ended, waitMs, options.group)
+          : sleep(clock, waitMs, ended),
+      )
     } catch (error) {
       faults += 1
       options.onError()
@@ -91,9 +104,9 @@ const emptyPollDelayMs = 10
  */
 const emptyPollBackoff = 3
 
-/** Whether nothing was due. A batch withheld by the suspect gate does not count: messages may still be due. */
-function isEmpty({ envelopes, more, withheld }: LeaseBatch): boolean {
-  return envelopes.length === 0 && !more && withheld !== true
+/** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */
+function isEmpty({ envelopes, more, withheld, limitedBy }: LeaseBatch): boolean {
+  return envelopes.length === 0 && !more && withheld !== true && limitedBy === undefined
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   type FailureClassifier,
   type Logger,
   type MessageStore,
+  type RateLimit,
   type RetentionRequest,
   type Telemetry,
   type TimeoutBudgetOptions,
@@ -76,6 +77,12 @@ export interface ProcessorTuning {
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
   /** The handler group whose messages it leases. @defaultValue 'default' */
   readonly group?: string
+  /** Maximum number of concurrent dispatches of the group, across all instances. @defaultValue no limit */
+  readonly globalConcurrency?: number
+  /** Rate at which dispatches of the group start, across all instances. @defaultValue no limit */
+  readonly rateLimit?: RateLimit
+  /** Whether the tenants of the group take turns, so that one tenant's backlog does not delay the others. @defaultValue false */
+  readonly fairTenants?: boolean
   /** Only messages of these tenants; the empty string selects messages without a tenant. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
@@ -241,14 +248,14 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
   checks.faults.push(...resolveGroup(`${name}.`, retention, { retentionMs, dedupRetentionMs }).faults)
 }
 
+type WithoutDefault =
+  'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention' | 'globalConcurrency' | 'rateLimit'
+
 /** Options with every default filled in. */
 export type ResolvedProcessorOptions<TTransaction> = Required<
-  Omit<
-    ProcessorOptions<TTransaction>,
-    'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention' | 'timeoutBudget'
-  >
+  Omit<ProcessorOptions<TTransaction>, WithoutDefault | 'timeoutBudget'>
 > &
-  Pick<ProcessorOptions<TTransaction>, 'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention'> & {
+  Pick<ProcessorOptions<TTransaction>, WithoutDefault> & {
     /** How many messages may be dead-lettered during an outage; undefined means no limit. */
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   }
@@ -261,10 +268,11 @@ export type ResolvedProcessorOptions<TTransaction> = Required<
 export function resolveProcessorOptions<TTransaction>(
   given: ProcessorOptions<TTransaction>,
 ): ResolvedProcessorOptions<TTransaction> {
-  const { options, checks } = resolveOptions<
-    ProcessorOptions<TTransaction>,
-    'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention'
-  >('processor', given, { shape })
+  const { options, checks } = resolveOptions<ProcessorOptions<TTransaction>, WithoutDefault>(
+    'processor',
+    given,
+    { shape },
+  )
   const resolved: ResolvedProcessorOptions<TTransaction> = {
     ...options,
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),

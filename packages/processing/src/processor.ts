@@ -1,6 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { hasGroupLimit, withTimeoutOr } from '@litebus/core/internal'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { nextBatchBytes } from './byte-limits.ts'
 import { createDemand } from './demand.ts'
@@ -114,8 +114,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
   let awaitsRoom = false
+  /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
+  const leasable = (): number =>
+    hasGroupLimit(options) ? options.concurrency - runner.running - queue.startable : Infinity
   const hasRoom = (): boolean => {
-    if (held.bytes >= options.maxHeldBytes) return false
+    if (held.bytes >= options.maxHeldBytes || leasable() <= 0) return false
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
@@ -166,7 +169,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
     try {
       const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, errorLog, onDeadLetters }
-      const leased = await leaseCalls.run(() => leasePass(parts, limits))
+      const limit = Math.max(1, Math.min(limits.limit, leasable()))
+      const leased = await leaseCalls.run(() => leasePass(parts, { ...limits, limit }))
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
         demand.observe(summary.leased, clock.monotonic() - startedAt)
@@ -267,6 +271,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         errorLog,
         store,
         clock,
+        group: options.group,
         pollMs: options.pollMs,
         stopping: stopping.signal,
         random: options.random,

@@ -14,7 +14,7 @@ import {
   type ServiceProfile,
   type SubscriptionStore,
 } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { defaultGroup, withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
@@ -39,11 +39,12 @@ import { runTransaction } from './database/run-transaction.ts'
 import { forwardTo } from './service/forward.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
+import { AxisSignals } from './signal/axis-signals.ts'
 import { Listener } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
 import { Sleeper } from './signal/sleepers.ts'
 import { Wakers } from './signal/wakers.ts'
-import { createAxisSignal } from './signal/work-signal.ts'
+import { createGroupSignal } from './signal/work-signal.ts'
 import { createStore } from './store.ts'
 
 /** Inbox and outbox on PostgreSQL. {@link postgresStorage} returns all members; a wrapper may omit the optional ones. */
@@ -105,10 +106,9 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       })
     },
   }
-  const wakers = { inbox: new Wakers(clock), outbox: new Wakers(clock) }
   const raiseAll = (): void => {
-    wakers.inbox.raise()
-    wakers.outbox.raise()
+    signals.inbox.raiseAll()
+    signals.outbox.raiseAll()
   }
   const gate = new SuspectGate({ patienceMs: resolved.suspectPatienceMs, onChange: raiseAll })
   const ownerSession = new OwnerSession({
@@ -136,16 +136,26 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
           logger,
           onDirect: (connection) => ownerSession.begin(connection),
           onWork(payload) {
-            if (payload === 'inbox' || payload === 'outbox') wakers[payload].raise()
+            const [axis, group = defaultGroup] = payload?.split(':') ?? []
+            if (axis === 'inbox' || axis === 'outbox') signals[axis].raise(group)
             else raiseAll()
           },
         })
   const id = randomUUID()
-  const signalOf = (axis: Axis): ReturnType<typeof createAxisSignal> =>
-    createAxisSignal(
-      wakers[axis],
-      listener,
-      new Sleeper({ database: housekeeping.database, names, axis, id, monotonic: () => clock.monotonic() }),
+  const signalOf = (axis: Axis): AxisSignals =>
+    new AxisSignals((group) =>
+      createGroupSignal(
+        new Wakers(clock),
+        listener,
+        new Sleeper({
+          database: housekeeping.database,
+          names,
+          axis,
+          id,
+          group,
+          monotonic: () => clock.monotonic(),
+        }),
+      ),
     )
   const signals = { inbox: signalOf('inbox'), outbox: signalOf('outbox') }
   let checked = false
@@ -201,7 +211,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       axis: names[axis],
       sleeper: names.sleeper,
       gate,
-      signal: signals[axis],
+      signals: signals[axis],
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],

@@ -10,10 +10,12 @@ import {
   untilAborted,
   type AppendOptions,
   type AppendResult,
+  type Lease,
   type NewMessage,
   type SeparateLeaser,
   type SuspectGate,
 } from '@litebus/core/adapter'
+import { defaultGroup, hasGroupLimit } from '@litebus/core/internal'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
 import { queueStatistics } from './admin/queue-statistics.ts'
@@ -26,9 +28,10 @@ import type { Database, Run } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
 import type { LateCalls } from './database/late-calls.ts'
 import type { PostgresTransaction } from './database/postgres-client.ts'
-import { leaseOrdinary, leaseSuspect, type Leasing } from './lease/lease.ts'
+import { GroupLeasings } from './lease/group-leasings.ts'
+import { leaseLimited } from './lease/lease-limited.ts'
+import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
-import { ScanStates } from './lease/scan-state.ts'
 import { UnheardLeases } from './lease/unheard-leases.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames } from './schema/names.ts'
@@ -39,7 +42,7 @@ import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
-import type { AxisSignal } from './signal/work-signal.ts'
+import type { AxisSignals } from './signal/axis-signals.ts'
 
 /** Dependencies of a store. */
 export interface StoreParts {
@@ -52,7 +55,7 @@ export interface StoreParts {
   /** Table for short-lived state that instances share. */
   readonly sleeper: string
   readonly gate: SuspectGate
-  readonly signal: AxisSignal
+  readonly signals: AxisSignals
   /** Shows other processes that the lease owners of this one are alive. */
   readonly ownerSession: Pick<OwnerSession, 'guard' | 'leases'>
   readonly lateCalls: LateCalls
@@ -79,7 +82,7 @@ async function refusePowerless(run: Run, { axis, queue }: AxisNames): Promise<vo
 
 /** Builds the store of one axis. Both axes are this one store over different tables. */
 export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
-  const { options, housekeeping, maintenance, axis, gate, signal } = parts
+  const { options, housekeeping, maintenance, axis, gate, signals } = parts
   const monotonic = (): number => options.clock.monotonic()
   const context = {
     database: housekeeping.database,
@@ -92,47 +95,49 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const administration = { database: maintenance, axis }
   const { maxPendingRows } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
-  const leasing: Leasing = {
-    context,
-    states: new ScanStates(),
-    turn: 0,
-    lanesSeenMs: Number.NEGATIVE_INFINITY,
-    lanesExist: true,
-  }
+  const groups = new GroupLeasings(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
       by.read('read the schema', text, values)
   // The next message of a key can be leased when the one before it has ended.
-  const ended = (): void => {
-    if (leasing.lanesExist) signal.raise()
+  const ended = (lease: Lease | undefined): void => {
+    const group = groups.groupOf(lease)
+    if (groups.of(group).lanesExist) signals.raise(group)
   }
   const separate: SeparateLeaser<PostgresTransaction> = {
-    leaseOrdinary: (request) => leaseOrdinary(leasing, request),
-    leaseSuspect: (request) => leaseSuspect(leasing, request),
+    leaseOrdinary: (request) => leaseOrdinary(groups.of(request.group), request),
+    leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
     async renew(leases, leaseMs) {
       const results = await renew(context, leases, leaseMs)
-      if (results.includes('lost')) ended()
+      if (results.includes('lost')) ended(leases[0])
       return results
     },
     async settle(outcomes, settleOptions) {
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
-      ended()
+      ended(outcomes[0]?.lease)
       return results
     },
     async release(leases, releaseOptions) {
       const delayMs = releaseOptions?.delayMs ?? 0
       await release(context, leases, delayMs)
-      if (delayMs === 0 || leasing.lanesExist) signal.raise()
+      if (delayMs === 0) signals.raise(groups.groupOf(leases[0]))
+      else ended(leases[0])
     },
     async completeInTransaction(held, work, completeOptions) {
-      const result = await completeInTransaction(context, held, { work, signal: completeOptions?.signal })
-      ended()
+      const result = await completeInTransaction(context, held, {
+        work,
+        group: groups.groupOf(held),
+        signal: completeOptions?.signal,
+      })
+      ended(held)
       return result
     },
     completeIn: (held, transaction) =>
-      completeIn({ ...parts, clock: options.clock }, held, transaction).finally(ended),
+      completeIn({ ...parts, clock: options.clock }, held, transaction).finally(() => {
+        ended(held)
+      }),
   }
   const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
   const target: AppendTarget = { ...parts, pending }
@@ -142,11 +147,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   ): Promise<readonly AppendResult[]> => {
     appendOptions.signal?.throwIfAborted()
     const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
-    if (appendOptions.transaction === undefined) signal.raise()
+    if (appendOptions.transaction === undefined)
+      for (const { group = defaultGroup } of await messages) signals.raise(group)
     return results
   }
   return {
     axis: axis.axis,
+    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
@@ -156,9 +163,14 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...leaser,
     async lease(request) {
       await parts.ready(readSchema(context.database))
+      const group = groups.register(request)
+      if (axis.axis === 'inbox') parts.database.expectGroup(group)
+      const signal = signals.of(group)
       signal.looking(request)
       const guard = await parts.ownerSession.guard()
-      const batch = await leaser.lease(request)
+      const batch = await (hasGroupLimit(request)
+        ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
+        : leaser.lease(request))
       if (batch.envelopes.length === 0) return batch
       parts.ownerSession.leases(request.owner)
       signal.found()
@@ -170,12 +182,12 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
-      signal.raise()
+      signals.raiseAll()
       return result
     },
     async purge(filter, purgeOptions) {
       const purged = await purge(administration, readPurge(filter, purgeOptions, options.logger))
-      signal.raise()
+      signals.raiseAll()
       return purged
     },
     statusCounts: () => statusCounts(maintenance, axis),
@@ -191,8 +203,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       }
     },
     schemaInfo: () => parts.schema.version(),
-    waitForWork: (abort, maxWaitMs) => signal.wait(abort, maxWaitMs),
-    isWorkSignalDegraded: () => signal.isDegraded(),
+    waitForWork: (abort, maxWaitMs, group = defaultGroup) => signals.of(group).wait(abort, maxWaitMs),
+    isWorkSignalDegraded: () => signals.of(defaultGroup).isDegraded(),
     async probe() {
       const read = readSchema(parts.database)
       await parts.check(read)

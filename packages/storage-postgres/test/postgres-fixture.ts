@@ -103,7 +103,14 @@ export const postgresBinding = (
   accessOf: () => Access = () => ({ owner: databaseUrl() }),
 ): StoreBinding => ({
   adapter,
-  capabilities: { ...capabilities, earlyTakeover: true, byteLimit: true },
+  capabilities: {
+    ...capabilities,
+    earlyTakeover: true,
+    byteLimit: true,
+    groups: true,
+    groupLimits: true,
+    fairTenants: true,
+  },
   async open(scope) {
     const { schema, storage, open, ...rest } = await openSchema(scope, accessOf())
     const pair = ({ inbox, outbox }: PostgresStorage): StorePair => ({ inbox, outbox })

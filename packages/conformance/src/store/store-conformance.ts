@@ -8,8 +8,11 @@ import { checkerCases } from './cases/checker.ts'
 import { clockSkewCases } from './cases/clock-skew.ts'
 import { completionCases } from './cases/completion.ts'
 import { dedupCases } from './cases/dedup.ts'
+import { fairTenantCases } from './cases/fair-tenants.ts'
 import { fencingCases } from './cases/fencing.ts'
 import { goingOnCases } from './cases/going-on.ts'
+import { groupLimitCases } from './cases/group-limits.ts'
+import { groupCases } from './cases/groups.ts'
 import { leaseCases } from './cases/lease.ts'
 import { keyTurnCases } from './cases/key-turns.ts'
 import { orderingCases } from './cases/ordering.ts'
@@ -30,6 +33,9 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...dedupCases,
     ...leaseCases(options),
     ...byteLimitCases,
+    ...groupCases,
+    ...groupLimitCases,
+    ...fairTenantCases,
     ...fencingCases,
     ...renewalCases,
     ...suspectCases,

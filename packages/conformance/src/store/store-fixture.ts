@@ -53,6 +53,12 @@ export interface StoreCapabilities {
   readonly earlyTakeover?: boolean
   /** Lease calls apply `maxBytes`. @defaultValue false */
   readonly byteLimit?: boolean
+  /** The store has the lease feature `group`, and the filter `groups`. @defaultValue false */
+  readonly groups?: boolean
+  /** It also has the lease features `globalConcurrency` and `rateLimit`. @defaultValue false */
+  readonly groupLimits?: boolean
+  /** It has the lease feature `fairTenants`. @defaultValue false */
+  readonly fairTenants?: boolean
 }
 
 /** How long the long-running cases run. */

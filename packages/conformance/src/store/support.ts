@@ -154,3 +154,12 @@ export async function staysPending(work: Promise<unknown>, ms = 100): Promise<vo
   ])
   deepStrictEqual(winner, 'pending', 'expected the call to wait')
 }
+
+/** Gives the message at an index its ordering key, if any. */
+type KeyOf = (index: number) => Pick<NewMessage, 'orderingKey'>
+
+/** Builds one case for messages without an ordering key, and one for messages with a key each. */
+export function withAndWithoutKeys(build: (keyOf: KeyOf) => StoreCase): StoreCase[] {
+  const keyed = build((index) => ({ orderingKey: `key-${String(index)}` }))
+  return [build(() => ({})), { ...keyed, title: `${keyed.title}, with ordering keys` }]
+}

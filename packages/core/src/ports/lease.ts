@@ -68,8 +68,17 @@ export interface LeaseRequest {
    * @defaultValue 'block'
    */
   readonly onKeyDeadLetter?: 'block' | 'park' | 'skip'
-  /** Only messages of this handler group. Requires the lease feature `group`. @defaultValue 'default' */
+  /** Only messages of this handler group. A lease feature. @defaultValue 'default' */
   readonly group?: string
+  /**
+   * Maximum number of the group's messages that are leased at a time, over all owners that pass this limit. A lease feature.
+   * @defaultValue no limit
+   */
+  readonly globalConcurrency?: number
+  /** Rate at which the group's messages are leased, over all owners that pass this limit. A lease feature. @defaultValue no limit */
+  readonly rateLimit?: RateLimit
+  /** Whether the tenants of the group take turns. A lease feature. @defaultValue false */
+  readonly fairTenants?: boolean
   /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
@@ -79,7 +88,17 @@ export interface LeaseRequest {
 }
 
 /** An optional member of {@link LeaseRequest} that a store must declare in `leaseFeatures`. */
-export type LeaseFeature = 'group'
+export type LeaseFeature = 'group' | 'globalConcurrency' | 'rateLimit' | 'fairTenants'
+
+/** A token bucket: at most `max + burst` messages are leased in any period of `perMs`. */
+export interface RateLimit {
+  /** Messages per period. They are spread evenly over it. */
+  readonly max: number
+  /** The period in milliseconds. */
+  readonly perMs: number
+  /** Messages that may start together after an idle time. @defaultValue those of 100 ms, from 1 to `max` */
+  readonly burst?: number
+}
 
 /** A message that a lease call parked. */
 export interface ParkedMessage extends Failure {
@@ -117,7 +136,9 @@ export interface LeaseBatch {
    * store: messages may be due. Poll again when `waitForWork` resolves.
    */
   readonly withheld?: boolean
-  /** Milliseconds until the next scheduled row is due, when the store knows it. */
+  /** The limit that kept this call from leasing, if messages may be due. */
+  readonly limitedBy?: 'globalConcurrency' | 'rateLimit'
+  /** Milliseconds until the next scheduled row is due or the rate limit allows a lease, when the store knows it. */
   readonly nextDueInMs?: number
 }
 

@@ -1,9 +1,9 @@
 import { ArgumentError } from '../errors/errors.ts'
 import { defaultGroup } from '../messages/group-copy.ts'
-import { groupNameFormat, isGroupName } from '../messages/storable.ts'
+import { groupNameFormat, isGroupName, storeLimits } from '../messages/storable.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
-import { rangeFaults } from '../options/read-options.ts'
-import type { LeaseFeature, LeaseRequest } from '../ports/lease.ts'
+import { rangeFaults, resolveGroup } from '../options/read-options.ts'
+import type { LeaseFeature, LeaseRequest, RateLimit } from '../ports/lease.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
@@ -19,9 +19,20 @@ export const maxPerKeyRange: { readonly min: number; readonly max: number } = Ob
   max: 10_000,
 })
 
+const rateLimitShape: OptionShape<RateLimit> = {
+  max: required.integer({ min: 1, max: 1_000_000_000 }),
+  perMs: required.duration({ min: 1, max: storeLimits.delayMs }),
+  burst: optional.integer(undefined, { min: 1, max: 1_000_000_000 }),
+}
+
 /** The rules of the lease features, which are also options of a processor. */
 export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature>> = {
   group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
+  globalConcurrency: optional.integer(undefined, { min: 1, max: 10_000 }),
+  rateLimit: optional.checked(optional.kind('object?', undefined), (checks, name, given: RateLimit) => {
+    checks.faults.push(...resolveGroup(`${name}.`, given, rateLimitShape).faults)
+  }),
+  fairTenants: optional.kind('boolean?', false),
 }
 
 const ranges: Partial<OptionShape<LeaseRequest>> = {

@@ -52,8 +52,14 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
   const sizeOf = (table: string): string => `(select case when c.reltuples > 0 and c.relpages > 0
       then c.reltuples / c.relpages * (pg_relation_size(c.oid) / current_setting('block_size')::int) else 0 end
     from pg_catalog.pg_class c where c.oid = '${table.replaceAll("'", "''")}'::regclass)`
-  const firstDue = (condition: string): string => `(select q.due_at from ${queue} q
-      where q.due_at is not null and ${condition} and q.lease_expires_at is null order by q.due_at limit 1)`
+  // Steps through the index from one group to the next.
+  const firstDue = (condition: string): string => {
+    const first = (groups: string): string => `(select q.group_name, q.due_at from ${queue} q
+      where ${groups} and q.due_at is not null and ${condition} and q.lease_expires_at is null
+      order by q.group_name, q.due_at limit 1)`
+    return `(with recursive g as (${first('true')}
+      union all select n.* from g cross join lateral ${first('q.group_name > g.group_name')} n) select min(g.due_at) from g)`
+  }
   const [row] = await database.read(
     'count messages',
     `with head as (select q.seq, q.attempts, q.due_at, q.lease_expires_at from ${queue} q order by q.seq limit ${head}),

@@ -7,6 +7,7 @@ import { filterSql, where } from './filter-sql.ts'
 /**
  * Requeues dead letters under their original sequence, so they go first; those parked for lost leases run in isolation.
  * Takes their lane mutexes, because a concurrent lease call may be advancing a lane's position past them.
+ * The trigger `restore_group` sets their groups.
  */
 export async function requeue(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },

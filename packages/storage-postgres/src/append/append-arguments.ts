@@ -125,8 +125,8 @@ function sparse(
   return messages.some((message) => valueOf(message) !== null) ? textArray(messages.map(valueOf)) : null
 }
 
-function laneOf({ tenantId, orderingKey }: NewMessage): string | null {
-  return orderingKey === undefined ? null : laneIdOf(tenantId, orderingKey)
+function laneOf({ tenantId, orderingKey, group }: NewMessage): string | null {
+  return orderingKey === undefined ? null : laneIdOf(tenantId, orderingKey, group)
 }
 
 function atMicros({ visibility }: NewMessage): number | null {

@@ -17,6 +17,8 @@ export interface CompletedWork {
    * transaction, the completion would commit independently of the handler's work.
    */
   readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
+  /** The handler group whose share of the pool it uses. */
+  readonly group?: string
   /** Aborts the work. */
   readonly signal?: AbortSignal | undefined
 }
@@ -27,7 +29,7 @@ export interface CompletedWork {
  */
 export async function completeWith(
   database: Database,
-  { doing, work, complete, signal }: CompletedWork,
+  { doing, work, complete, signal, group }: CompletedWork,
 ): Promise<'applied' | 'leaseLost'> {
   // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
@@ -51,6 +53,7 @@ export async function completeWith(
         if (answer === 'lost') throw new LeaseLost()
       },
       signal,
+      group,
     )
     return 'applied'
   } catch (error) {

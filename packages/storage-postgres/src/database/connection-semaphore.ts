@@ -1,4 +1,5 @@
 import { StoreUnavailableError, type Clock } from '@litebus/core'
+import { defaultGroup } from '@litebus/core/internal'
 import type { PostgresPool } from './postgres-client.ts'
 
 /** A semaphore for work that would otherwise take every connection of the pool. */
@@ -6,11 +7,13 @@ export interface ConnectionSemaphore {
   /** Whether such work leaves no connection to the rest. */
   readonly takesAll: boolean
   /**
-   * Runs work as soon as a slot is free, in the order of the calls.
+   * Runs work as soon as a slot is free, in the order of the group's calls. The group with the fewest slots goes first.
    *
    * @throws StoreUnavailableError when no slot is free in time.
    */
-  within<T>(doing: string, work: () => Promise<T>): Promise<T>
+  within<T>(doing: string, work: () => Promise<T>, group?: string): Promise<T>
+  /** Keeps a slot for a group while it holds none, so that slow groups cannot take all of them. */
+  readonly expectGroup: (group: string) => void
 }
 
 /** Options of {@link createConnectionSemaphore}. */
@@ -26,6 +29,14 @@ export interface ConnectionSemaphoreOptions {
 /** Connections that handlers leave to the store, whose own statements take milliseconds and can share one. */
 const leftFree = 1
 
+/** Limit on the slots that are kept for idle groups, which may have no transactional handlers. */
+const reservedShare = 0.25
+
+interface GroupSlots {
+  held: number
+  readonly waiting: Set<() => void>
+}
+
 /** Creates the semaphore with all slots free. */
 export function createConnectionSemaphore({
   pool,
@@ -34,11 +45,24 @@ export function createConnectionSemaphore({
 }: ConnectionSemaphoreOptions): ConnectionSemaphore {
   let free = slotsOf(pool)
   const takesAll = free === 1 && sizeOf(pool) === 1
-  const waiting = new Set<() => void>()
-  const take = (doing: string): Promise<void> =>
+  const maxReserved = Math.ceil(free * reservedShare)
+  const groups = new Map<string, GroupSlots>()
+  const slotsOfGroup = (name: string): GroupSlots => {
+    const group = groups.get(name) ?? { held: 0, waiting: new Set() }
+    groups.set(name, group)
+    return group
+  }
+  const tryTake = (group: GroupSlots): boolean => {
+    const idle = group.held === 0 ? 0 : [...groups.values()].filter(({ held }) => held === 0).length
+    if (free <= Math.min(idle, maxReserved)) return false
+    free -= 1
+    group.held += 1
+    return true
+  }
+  const take = (doing: string, group: GroupSlots): Promise<void> =>
     new Promise((resolve, reject) => {
-      if (free > 0) {
-        free -= 1
+      const { waiting } = group
+      if (waiting.size === 0 && tryTake(group)) {
         resolve()
         return
       }
@@ -57,19 +81,27 @@ export function createConnectionSemaphore({
       })
       waiting.add(enter)
     })
-  const leave = (): void => {
-    const [next] = waiting
-    if (next === undefined) free += 1
-    else next()
+  const leave = (name: string, group: GroupSlots): void => {
+    free += 1
+    group.held -= 1
+    // Among groups with equally many slots, this one now comes last.
+    groups.delete(name)
+    groups.set(name, group)
+    const [next] = [...groups.values()]
+      .filter(({ waiting }) => waiting.size > 0)
+      .sort((a, b) => a.held - b.held)
+    if (next !== undefined && tryTake(next)) next.waiting.values().next().value?.()
   }
   return {
     takesAll,
-    async within(doing, work) {
-      await take(doing)
+    expectGroup: slotsOfGroup,
+    async within(doing, work, name = defaultGroup) {
+      const group = slotsOfGroup(name)
+      await take(doing, group)
       try {
         return await work()
       } finally {
-        leave()
+        leave(name, group)
       }
     },
   }

@@ -24,7 +24,10 @@ export interface Database {
     doing: string,
     work: (run: Run, lent: LentTransaction) => Promise<T>,
     signal?: AbortSignal,
+    group?: string,
   ): Promise<T>
+  /** Records that handlers of a group may call {@link Database.transactionOf}. */
+  expectGroup(group: string): void
   /** Whether {@link Database.transactionOf} has lent this client to a handler. */
   hasLent(client: object): boolean
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
@@ -79,7 +82,7 @@ export function createDatabase(source: ConnectionSource): Database {
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
-    transactionOf(doing, work, signal) {
+    transactionOf(doing, work, signal, group) {
       if (semaphore.takesAll) {
         warn(
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
@@ -107,8 +110,9 @@ export function createDatabase(source: ConnectionSource): Database {
         signal?.throwIfAborted()
         return untilAborted(withConnection(source, doing, inConnection), signal)
       }
-      return untilAborted(semaphore.within(doing, inSlot), signal)
+      return untilAborted(semaphore.within(doing, inSlot, group), signal)
     },
+    expectGroup: semaphore.expectGroup,
     hasLent: (client) => lentClients.has(client),
     expectOtherIsolation() {
       readCommitted = false

@@ -1,19 +1,22 @@
 import type { TraceContext } from '@litebus/core'
-import type { MessageMetadata } from '@litebus/core/adapter'
+import type { MessageMetadata, NewMessage } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 
-/** Fields stored in one text column, because no query filters on them. */
+/** Fields stored in one text column. */
 type Metadata = Pick<
-  MessageMetadata,
-  'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
+  NewMessage,
+  'group' | 'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
 >
 
 /**
- * Writes the metadata that no query selects by. JSON escapes what PostgreSQL text cannot hold, so header values come
+ * Writes the metadata. JSON escapes what PostgreSQL text cannot hold, so header values come
  * back as they were, whatever they contain.
  */
-export function encodeMetadata(message: MessageMetadata): string | null {
+export function encodeMetadata(message: Metadata): string | null {
   const { topic, correlationId, causationId, headers, sourceId, contentType } = message
+  const group = message.group === defaultGroup ? undefined : message.group
   if (
+    group === undefined &&
     topic === undefined &&
     correlationId === undefined &&
     causationId === undefined &&
@@ -23,7 +26,8 @@ export function encodeMetadata(message: MessageMetadata): string | null {
   ) {
     return null
   }
-  return JSON.stringify({ topic, correlationId, causationId, headers, sourceId, contentType })
+  // SQL reads the group from the start of the text; see `groupIn`.
+  return JSON.stringify({ group, topic, correlationId, causationId, headers, sourceId, contentType })
 }
 
 /**

@@ -24,6 +24,10 @@ interface LeaseHeader {
   readonly ended?: number
   readonly walked?: number
   readonly heads?: number
+  /** Whether the walk met lanes that the filter excludes. */
+  readonly foreign?: boolean | null
+  /** With fair shares, the examined lanes that could be leased. */
+  readonly open?: readonly string[] | null
   readonly last?: string | null
   readonly suspects?: readonly string[] | null
   /** Whether there may be more suspects, and whether there is one next in the lane. */

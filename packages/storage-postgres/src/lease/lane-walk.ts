@@ -1,4 +1,5 @@
 import { idleLaneMs } from '../schema/current/lease-lanes.ts'
+import { LaneRoute } from './lane-route.ts'
 
 /** Limit on lanes tracked as busy; the oldest are evicted first. */
 const rememberedLanes = 10_000
@@ -23,6 +24,7 @@ export interface LaneSearch {
 export class LaneWalk {
   /** The walk continues after this lane. */
   cursor = ''
+  readonly route: LaneRoute = new LaneRoute()
   /** An unfinished scan that has found nothing yet. */
   search: LaneSearch | undefined
   /** Until this time, rows without an ordering key are leased before lanes. */

@@ -1,9 +1,12 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
+import { hasGroupLimit } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
+import { storedGroup } from '../database/group-name.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { serverStart } from '../schema/current/check-server.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
+import { NotAdmitted, withinLimits } from './limit-statement.ts'
 import type { ParkedMessages } from './parked-messages.ts'
 import type { UnheardLeases } from './unheard-leases.ts'
 
@@ -26,14 +29,19 @@ export function filterArguments({ tenants, contracts }: LeaseRequest): readonly 
   return [tenants === undefined ? null : [...tenants], contracts === undefined ? null : [...contracts]]
 }
 
+/** The arguments `p_group` and `p_fair`. */
+export function groupArguments({ group, fairTenants = false }: LeaseRequest): readonly [string, boolean] {
+  return [storedGroup(group), fairTenants]
+}
+
 /** How a leasing function is called. */
 export interface LeaseCall {
   /** Name of the function. */
   readonly name: string
   /** Its arguments. */
   readonly values: readonly unknown[]
-  /** Owner of the leases. */
-  readonly owner: string
+  /** The request, with the row limit of this call. */
+  readonly request: LeaseRequest
   /** Whether it leases suspects. */
   readonly suspect: boolean
 }
@@ -41,13 +49,22 @@ export interface LeaseCall {
 /** Runs a leasing function. If decoding fails, the leased rows are released; no processor would hold them otherwise. */
 export async function callLease(
   context: LeaseContext,
-  { name, values, owner, suspect }: LeaseCall,
+  { name, values, request, suspect }: LeaseCall,
 ): Promise<DecodedLease> {
   const { database, axis, unheard } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
+  const { owner } = request
+  const call = { text: `${axis.fn(name)}(${places})`, values }
+  const isLimited = hasGroupLimit(request)
+  const source = isLimited ? withinLimits(axis, request, call) : call
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
-  const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${axis.fn(name)}(${places}) l where l.o_seq is not null or ${database.isAwaited}`
-  const rows = await unheard.watch(owner, () => database.run('lease messages', text, values), generationOf)
+  const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
+  const rows = await unheard.watch(
+    owner,
+    () => database.run('lease messages', text, source.values),
+    generationOf,
+  )
+  if (isLimited && rows.length === 0) throw new NotAdmitted()
   try {
     const bodies = axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'
     const leased = await decodeLeased(rows, { owner, suspect, bodies, refetch: refetchBodies(context) })

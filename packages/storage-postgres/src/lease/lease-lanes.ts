@@ -1,9 +1,9 @@
 import { leaseRequestDefaults, type LeasedEnvelope, type LeaseRequest } from '@litebus/core/adapter'
-import { laneIdOf } from '../database/lane-id.ts'
+import { compareLanes, laneIdOf, lanesOfTenant, type LaneRange } from '../database/lane-id.ts'
 import type { DecodedLease } from './decode-leased.ts'
 import type { LaneWalk } from './lane-walk.ts'
 import { orNothing } from './or-nothing.ts'
-import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
+import { callLease, filterArguments, groupArguments, type LeaseContext } from './lease-context.ts'
 import { remainingRequest } from './remaining-request.ts'
 
 /** Limits of one call, in batches of lanes and in time; it then returns what it has leased. */
@@ -38,8 +38,12 @@ export async function leaseLanes(
   // cursor.
   const resumed = walk.search !== undefined && startedMs - walk.search.seenMs < resumedWithinMs
   const before = resumed ? walk.search : undefined
-  const { start } = before ?? { start: walk.cursor }
-  let { cursor, rounds, wrapped } = before ?? { cursor: start, rounds: 0, wrapped: false }
+  let { start, cursor, rounds, wrapped } = before ?? {
+    start: walk.cursor,
+    cursor: walk.cursor,
+    rounds: 0,
+    wrapped: false,
+  }
   const envelopes: LeasedEnvelope[] = []
   const suspects: string[] = []
   let parked = 0
@@ -47,15 +51,22 @@ export async function leaseLanes(
   let cameAround = false
   let nextDueInMs: number | undefined
   let wanted = request
+  let byContract = false
+  let remainingLanes: readonly string[] = []
   for (let round = 0; round < (isBrief ? 1 : maxRounds); round += 1) {
     if (round > 0 && context.monotonic() - startedMs > maxWalkMs) break
     const lanes = walk.lanesFor(wanted.limit, rounds)
     const { toMark } = walk
-    const portion = { request: wanted, cursor, toMark, lanes }
+    const range = walk.route.enter(request, cursor)
+    // Only a lap that skips no lane shows that nothing is due.
+    if (range.isResumed) [start, wrapped] = [range.after, false]
+    const portion: LanesPortion = { request: wanted, range, toMark, lanes, byContract }
     const part = await orNothing(leasePortion(context, portion), envelopes.length > 0)
     if (part === undefined) break
     const { header } = part
     rounds += 1
+    // The contract index has no positions to skip dead entries, so it is used only among lanes of other contracts.
+    byContract ||= request.contracts !== undefined && header.foreign === true
     any ||= (header.heads ?? 0) > 0
     parked += header.parked ?? 0
     suspects.push(...(header.suspects ?? []))
@@ -65,26 +76,48 @@ export async function leaseLanes(
     const remaining = remainingRequest(wanted, part.envelopes)
     const isFull = remaining === undefined
     const { filledBy } = header
-    const ended = !isFull && filledBy == null && (header.walked ?? 0) < lanes
+    const sawAll = (header.walked ?? 0) < lanes
+    const isExhausted = !isFull && filledBy == null && sawAll
+    const ended = isExhausted && range.next === ''
     if (ended) walk.cameAround()
-    cursor = isFull ? laneOf(part.envelopes.at(-1)) : ended ? '' : (filledBy ?? header.last ?? '')
+    cursor = isFull
+      ? laneOf(part.envelopes.at(-1))
+      : isExhausted
+        ? range.next
+        : (filledBy ?? header.last ?? '')
     walk.cursor = cursor
+    const { open, last } = header
+    remainingLanes = [
+      ...(open?.slice(open.indexOf(cursor) + 1) ?? []),
+      ...(sawAll || last == null ? [] : [last]),
+    ]
     if (isFull) break
     wanted = remaining
-    cameAround = (wrapped && (ended || isAtOrPast(cursor, start))) || (ended && start === '')
+    cameAround = (wrapped && (ended || compareLanes(cursor, start) >= 0)) || (ended && start === '')
     wrapped ||= ended
     if (cameAround) break
   }
+  if (request.fairTenants === true) endTurn(walk, envelopes.at(-1), remainingLanes)
   walk.sawSuspects(suspects)
   const goesOn = !cameAround && !isBrief && envelopes.length === 0
   walk.search = goesOn ? { start, cursor, rounds, wrapped, seenMs: context.monotonic() } : undefined
   return { envelopes, parked, more: !cameAround, any, nextDueInMs }
 }
 
+/** Moves the walk on to the next tenant if the tenant of the last leased row may have more lanes. */
+function endTurn(walk: LaneWalk, last: LeasedEnvelope | undefined, remainingLanes: readonly string[]): void {
+  if (last === undefined) return
+  const tenant = lanesOfTenant(last.message.group, last.message.tenantId)
+  const isOwn = (lane: string): boolean => lane.startsWith(tenant.after)
+  if (isOwn(walk.cursor) && remainingLanes.some(isOwn))
+    walk.cursor = walk.route.interrupt(tenant, walk.cursor)
+}
+
 /** The arguments for scanning one batch of lanes. */
 interface LanesPortion {
   readonly request: LeaseRequest
-  readonly cursor: string
+  readonly range: LaneRange
+  readonly byContract: boolean
   readonly toMark: readonly string[]
   readonly lanes: number
 }
@@ -100,10 +133,10 @@ async function leasePortion(context: LeaseContext, portion: LanesPortion): Promi
 
 function callLanes(
   context: LeaseContext,
-  { request, cursor, toMark, lanes }: LanesPortion,
+  { request, range, toMark, lanes, byContract }: LanesPortion,
 ): Promise<DecodedLease> {
   const values = [
-    cursor,
+    range.after,
     lanes,
     request.maxPerKey ?? leaseRequestDefaults.maxPerKey,
     request.limit,
@@ -114,8 +147,11 @@ function callLanes(
     toMark,
     ...filterArguments(request),
     request.maxBytes ?? null,
+    ...groupArguments(request),
+    range.until,
+    byContract,
   ]
-  return callLease(context, { name: 'lease_lanes', values, owner: request.owner, suspect: false })
+  return callLease(context, { name: 'lease_lanes', values, request, suspect: false })
 }
 
 function rowsByLane(envelopes: readonly LeasedEnvelope[]): ReadonlyMap<string, number> {
@@ -129,11 +165,6 @@ function rowsByLane(envelopes: readonly LeasedEnvelope[]): ReadonlyMap<string, n
 
 /** The lane of a message; empty if it has no ordering key. */
 export function laneOf(envelope: LeasedEnvelope | undefined): string {
-  const { tenantId, orderingKey } = envelope?.message ?? {}
-  return orderingKey === undefined ? '' : laneIdOf(tenantId, orderingKey)
-}
-
-/** Compares bytewise, as the database does. */
-function isAtOrPast(lane: string, other: string): boolean {
-  return Buffer.compare(Buffer.from(lane), Buffer.from(other)) >= 0
+  const { tenantId, orderingKey, group } = envelope?.message ?? {}
+  return orderingKey === undefined ? '' : laneIdOf(tenantId, orderingKey, group)
 }

@@ -1,6 +1,6 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import type { DecodedLease } from './decode-leased.ts'
-import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
+import { callLease, filterArguments, groupArguments, type LeaseContext } from './lease-context.ts'
 import type { ScanState } from './scan-state.ts'
 
 /** Rows that idle scans may rescan before one of them spends a transaction id on advancing the position. */
@@ -36,9 +36,9 @@ export async function leaseReady(
     request.lanes === 'always',
     ...filterArguments(request),
     request.maxBytes ?? null,
+    ...groupArguments(request),
   ]
-  const { owner } = request
-  const leased = await callLease(context, { name: 'lease_ready', values, owner, suspect: false })
+  const leased = await callLease(context, { name: 'lease_ready', values, request, suspect: false })
   if (!state.learn(tickets, leased)) context.distrust()
   const { header, envelopes } = leased
   // Due rows have their own limit. If the scan tried and leased nothing, other transactions hold the remaining ones.

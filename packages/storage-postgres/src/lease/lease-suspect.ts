@@ -1,4 +1,5 @@
 import { leaseRequestDefaults, type LeasedEnvelope, type LeaseRequest } from '@litebus/core/adapter'
+import { storedGroup } from '../database/group-name.ts'
 import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
 import { laneOf } from './lease-lanes.ts'
 import type { ScanState } from './scan-state.ts'
@@ -19,12 +20,12 @@ export async function takeSuspect(
     request.maxAttempts,
     request.onKeyDeadLetter ?? leaseRequestDefaults.onKeyDeadLetter,
     ...filterArguments(request),
+    storedGroup(request.group),
   ]
-  const { owner } = request
   const { envelopes, header } = await callLease(context, {
     name: 'lease_suspect',
     values,
-    owner,
+    request: { ...request, limit: 1 },
     suspect: true,
   })
   walk.triedSuspects(lanes, { lane: laneOf(envelopes[0]), goesOn: header.laneGoesOn === true })

@@ -2,6 +2,7 @@ import type { LeasedEnvelope, LeaseRequest, SeparateLease } from '@litebus/core/
 import type { LeaseContext } from './lease-context.ts'
 import { leaseLanes, type LeasedLanes } from './lease-lanes.ts'
 import { leaseReady, type LaneLook } from './lease-ready.ts'
+import { leaseFairly } from './lease-shares.ts'
 import { takeSuspect } from './lease-suspect.ts'
 import { orNothing } from './or-nothing.ts'
 import { remainingRequest } from './remaining-request.ts'
@@ -14,7 +15,7 @@ const emptyLanesRestMs = 20
 /** After an empty lane walk, rows without a key go first for this multiple of the walk's duration. */
 const vainLookRest = 3
 
-/** The leasing state of one store. */
+/** The leasing state of one group. */
 export interface Leasing {
   readonly context: LeaseContext
   readonly states: ScanStates
@@ -59,7 +60,9 @@ async function takeOrdinary(leasing: Leasing, request: LeaseRequest): Promise<Se
   const { reached } = state.passed.ready
   const wasPaused = context.monotonic() - (state.leasedAtMs ?? Infinity) >= sweepIntervalMs(request)
   await sweepWhenDue(context, state, request)
-  const leased = await takeDue(leasing, state, request)
+  const leased = await (request.fairTenants === true
+    ? leaseFairly(context, state, { request, takeOthers: (rest) => takeDue(leasing, state, rest) })
+    : takeDue(leasing, state, request))
   state.leasedAtMs = context.monotonic()
   if (!wasPaused || state.passed.ready.reached === reached) return leased
   // The sweep did not reach what others have leased during the pause, and an empty batch would end a drain.

@@ -45,6 +45,8 @@ export class ScanState {
   passed: PassedRows = new PassedRows()
   /** Where the walk over ordering keys is. */
   readonly walk: LaneWalk = new LaneWalk()
+  /** With fair shares: the tenant that had the last turn, and whether the tenants' rows went first in the last call. */
+  readonly shares: { cursor: string; wentFirst: boolean } = { cursor: '', wentFirst: false }
   nextSweepMs = 0
   /** How long the last sweep took. */
   sweptInMs = 0
@@ -99,13 +101,16 @@ export class ScanState {
   }
 }
 
-/** The scan states of a store, one per filter. */
+/** The scan states of a group, one per filter. */
 export class ScanStates {
   readonly #states = new Map<string, ScanState>()
 
   /** The state for the filter of a request. */
-  of({ tenants, contracts }: LeaseRequest): ScanState {
-    const key = tenants === undefined && contracts === undefined ? '' : JSON.stringify([tenants, contracts])
+  of({ tenants, contracts, fairTenants = false }: LeaseRequest): ScanState {
+    const key =
+      tenants === undefined && contracts === undefined && !fairTenants
+        ? ''
+        : JSON.stringify([tenants, contracts, fairTenants])
     const known = this.#states.get(key)
     if (known !== undefined) return known
     // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.

@@ -1,5 +1,5 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { filterArguments, type LeaseContext } from './lease-context.ts'
+import { filterArguments, groupArguments, type LeaseContext } from './lease-context.ts'
 import type { ScanState } from './scan-state.ts'
 
 /** Share of the time that sweeps may take. */
@@ -33,7 +33,7 @@ export async function sweepWhenDue(
   const { passed } = state
   const [row] = await context.database.run(
     'recover expired leases',
-    `select ${context.axis.fn('sweep')}($1, $2, $3, $4, $5, $6, $7)`,
+    `select ${context.axis.fn('sweep')}($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
     [
       passed.low.value,
       passed.ready.start,
@@ -41,6 +41,7 @@ export async function sweepWhenDue(
       Math.floor(passed.dueLow.value),
       Math.floor(passed.due.start),
       ...filterArguments(request),
+      ...groupArguments(request),
     ],
   )
   const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader

@@ -1,5 +1,11 @@
 import { currentFunctions } from './current/functions.ts'
-import { dropFormerLeaseFunctions, ownerColumns } from './current/lease-changes.ts'
+import { groupColumns, lockAlteredTables, requeueTrigger, sharedGroupTables } from './current/group-tables.ts'
+import {
+  addedFunctions,
+  dropFormerLeaseFunctions,
+  grantAddedFunctions,
+  ownerColumns,
+} from './current/lease-changes.ts'
 import { instanceTable } from './current/instance-table.ts'
 import { serviceTables } from './current/service-tables.ts'
 import { grantLike } from './grants.ts'
@@ -68,14 +74,21 @@ export const migrations: readonly Migration[] = [
   {
     version: 3,
     marker: 'owner.server_started_at',
-    name: 'fenced ordering keys, and leases limited in bytes',
+    name: 'services, handler groups, limits and fenced ordering keys',
     isAdditive: true,
-    relations: 'service|subscription|instance',
+    relations: 'service|subscription|instance|group_limit',
+    functions: `(inbox|outbox)_(restore_group|${addedFunctions.join('|')})`,
     statements: (names) => [
+      lockAlteredTables(names),
       ownerColumns(names),
+      ...sharedGroupTables(names),
+      grantLike(names.sleeper, names.groupLimit),
       ...[names.inbox, names.outbox].flatMap((axis) => [
+        ...groupColumns(names, axis),
+        ...requeueTrigger(axis),
         ...currentFunctions(names, axis),
         ...dropFormerLeaseFunctions(axis),
+        grantAddedFunctions(axis),
       ]),
       instanceTable(names),
       ...serviceTables(names),

@@ -50,6 +50,8 @@ export interface Names {
   readonly subscription: string
   /** Running buses. */
   readonly instance: string
+  /** Token buckets and concurrency slots of groups. */
+  readonly groupLimit: string
   /** The redrive audit. */
   readonly redrive: string
   /** Keys of consumers without an inbox. */
@@ -121,6 +123,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     service: qualify('service'),
     subscription: qualify('subscription'),
     instance: qualify('instance'),
+    groupLimit: qualify('group_limit'),
     redrive: qualify('redrive'),
     dedup: qualify('dedup'),
     dedupGeneration: qualify('dedup_generation'),

@@ -8,7 +8,7 @@ import { leaseArrays } from './lease-arrays.ts'
 export function completeInTransaction(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   lease: Lease,
-  work: Pick<CompletedWork, 'work' | 'signal'>,
+  work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
   const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> =>
     completeLease(run, { database, axis }, lease)

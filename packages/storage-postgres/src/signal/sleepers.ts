@@ -1,5 +1,6 @@
 import type { Axis, LeaseRequest } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import { storedGroup } from '../database/group-name.ts'
 import type { Names } from '../schema/names.ts'
 import { Interest } from './interest.ts'
 
@@ -8,12 +9,13 @@ import { Interest } from './interest.ts'
  */
 const sleepMs = 30_000
 
-/** The row that asks writers of one axis for notifications. */
+/** The row that asks writers of one group for notifications. */
 export class Sleeper {
   readonly #database: Database
   readonly #names: Names
   readonly #axis: Axis
   readonly #id: string
+  readonly #group: string
   readonly #monotonic: () => number
   readonly #interest = new Interest()
   #asleepUntilMs = Number.NEGATIVE_INFINITY
@@ -25,12 +27,14 @@ export class Sleeper {
     readonly names: Names
     readonly axis: Axis
     readonly id: string
+    readonly group?: string
     readonly monotonic: () => number
   }) {
     this.#database = parts.database
     this.#names = parts.names
     this.#axis = parts.axis
-    this.#id = `${parts.axis}:${parts.id}`
+    this.#group = storedGroup(parts.group)
+    this.#id = `${parts.axis}:${parts.id}${this.#group}`
     this.#monotonic = parts.monotonic
   }
 
@@ -64,8 +68,8 @@ export class Sleeper {
   /** Serializes the writes. A failure only adds latency, since polling continues. */
   #enqueue(ms: number | null): Promise<unknown> {
     const { contracts, tenants } = this.#interest
-    const text = `select ${this.#names[this.#axis].fn('sleep')}($1, $2, $3, $4)`
-    const values = [this.#id, ms, contracts, tenants]
+    const text = `select ${this.#names[this.#axis].fn('sleep')}($1, $2, $3, $4, $5)`
+    const values = [this.#id, ms, contracts, tenants, this.#group]
     this.#last = this.#last.then(() =>
       this.#database.run('ask for notifications', text, values).catch(() => undefined),
     )

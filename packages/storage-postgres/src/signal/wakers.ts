@@ -5,7 +5,7 @@ const firstWaitMs = 5
 const growth = 4
 
 /**
- * The processors waiting for work on one axis, and whether work may have arrived since the last poll. One processor's
+ * The processors waiting for work of one group, and whether work may have arrived since the last poll. One processor's
  * poll says nothing about another's, which may have begun before the work arrived, and waiters are anonymous. So after
  * work arrives, all of them poll again with backoff: after 5, 20, 80, 320 ms.
  */

@@ -4,8 +4,8 @@ import type { Listener } from './listener.ts'
 import type { Sleeper } from './sleepers.ts'
 import type { Wakers } from './wakers.ts'
 
-/** The work signal of one axis. */
-export interface AxisSignal {
+/** The work signal of one group. */
+export interface GroupSignal {
   /** Signals from within this process that work may be available. */
   raise(): void
   /** A processor is polling now, with the filter of this request. */
@@ -21,11 +21,11 @@ export interface AxisSignal {
 }
 
 /** Creates the signal. Without a listener, processors wake only on signals from this process and by polling. */
-export function createAxisSignal(
+export function createGroupSignal(
   wakers: Wakers,
   listener: Listener | undefined,
   sleeper: Sleeper,
-): AxisSignal {
+): GroupSignal {
   const plan = new IdlePlan()
   let asked = false
   return {

@@ -1,7 +1,8 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
-import { mayWake } from './append-wake.ts'
+import { mayWake, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
+import { copiedColumns, copiedValues, groupIn } from './group-parts.ts'
 
 /** What a function for one message does beyond writing it. */
 interface Variant {
@@ -87,12 +88,13 @@ begin
     (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body${variant.columns})
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body${variant.values})${variant.onTaken};
   ${variant.due}
-  insert into ${names.queue} (seq, due_at, lane) values (v_seq, v_due, ${variant.lane});
+  insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
+  values (v_seq, v_due, ${variant.lane}, ${copiedValues('p_', variant.lane)});
   if v_due is null and ${mayWake(names, 'p_contract')} then
-    if exists (select 1 from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))) then
-      perform pg_notify(${literal(shared.channel)}, '${names.axis}');
-    end if;
+    perform ${notifyGroup(shared, names)}
+    from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = ${groupIn('p_metadata')};
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $litebus$`

@@ -16,7 +16,12 @@ export function mayWake(names: AxisNames, contract: string): string {
   return `(${sought(names)} & ${bitOf(contract)}) <> 0`
 }
 
-/** The same for any contract. */
+/** Notifies the group of a sleeper `t`. The payload is the axis, followed by `:group` unless it is the default group. */
+export function notifyGroup({ channel }: Names, { axis }: AxisNames): string {
+  return `pg_notify(${literal(channel)}, concat_ws(':', '${axis}', nullif(t.group_name, '')))`
+}
+
+/** The same as {@link mayWake} for any contract. */
 export function mayWakeAny(names: AxisNames): string {
   return `${sought(names)} <> 0`
 }
@@ -27,7 +32,9 @@ export function mayWakeAny(names: AxisNames): string {
  * that only work may not set a sequence, so this does it as its owner.
  */
 export function sleepFunction(shared: Names, names: AxisNames): string {
-  return `create or replace function ${names.fn('sleep')}(p_id text, p_ms double precision, p_contracts text[], p_tenants text[]) returns void
+  return `create or replace function ${names.fn('sleep')}(
+  p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text default ''
+) returns void
 language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 begin
@@ -36,8 +43,8 @@ begin
   if p_ms is null then
     delete from ${shared.sleeper} t where t.id = p_id;
   else
-    insert into ${shared.sleeper} (id, axis, expires_at, contracts, tenants)
-    values (p_id, '${names.axis}', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants)
+    insert into ${shared.sleeper} (id, axis, expires_at, contracts, tenants, group_name)
+    values (p_id, '${names.axis}', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
     on conflict (id) do update
     set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
   end if;

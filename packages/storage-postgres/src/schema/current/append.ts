@@ -1,7 +1,8 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
-import { mayWakeAny } from './append-wake.ts'
+import { mayWakeAny, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
+import { copiedColumns, copiedValues, groupIn } from './group-parts.ts'
 
 const parameters = `p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[],
   p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
@@ -64,11 +65,11 @@ function writtenMessages(names: AxisNames): string {
 /** Wakes those who sleep and look for one of these. */
 function wake(shared: Names, names: AxisNames): string {
   return `if v_due and ${mayWakeAny(names)} then
-    if exists (select 1 from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
+    perform ${notifyGroup(shared, names)}
+    from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
-        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))) then
-      perform pg_notify(${literal(shared.channel)}, '${names.axis}');
-    end if;
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name in (select ${groupIn('u.metadata')} from unnest(coalesce(p_metadata, '{null}')) u(metadata));
   end if;`
 }
 
@@ -91,8 +92,9 @@ begin
   ${takeLocks(names)}
   v_now := ${writeTime};
   with ${writtenMessages(names)}, q as (
-    insert into ${names.queue} (seq, due_at, lane)
-    select s.seq, s.due_at, s.lane from s where s.seq in (select m.seq from m)
+    insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
+    select s.seq, s.due_at, s.lane, ${copiedValues('s.', 's.lane')}
+    from s where s.seq in (select m.seq from m)
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;
@@ -155,7 +157,8 @@ begin
   v_now := ${writeTime};
   begin
     with ${writtenMessages(names)}, q as (
-      insert into ${names.queue} (seq, due_at, lane) select s.seq, s.due_at, s.lane from s
+      insert into ${names.queue} (seq, due_at, lane, ${copiedColumns}) select s.seq, s.due_at, s.lane, ${copiedValues('s.', 's.lane')}
+    from s
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then

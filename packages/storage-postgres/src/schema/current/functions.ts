@@ -3,8 +3,10 @@ import { appendFunction, appendNewFunction, appendWaitingFunction } from './appe
 import { appendOneFunctions } from './append-one.ts'
 import { sleepFunction } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
+import { groupLimitFunctions } from './group-limits.ts'
 import { leaseLanesFunction } from './lease-lanes.ts'
 import { leaseReadyFunction } from './lease-ready.ts'
+import { leaseSharesFunction } from './lease-shares.ts'
 import { leaseSuspectFunction } from './lease-suspect.ts'
 import { releaseFunction, renewFunction, settleFailedFunction, settleSucceededFunction } from './settle.ts'
 import { sweepFunction } from './sweep.ts'
@@ -20,7 +22,9 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     checkServerFunction(axis),
     leaseReadyFunction(axis),
     leaseLanesFunction(names, axis),
+    leaseSharesFunction(names, axis),
     leaseSuspectFunction(axis),
+    ...groupLimitFunctions(names, axis),
     sweepFunction(names, axis),
     settleSucceededFunction(axis),
     settleFailedFunction(axis),

@@ -66,7 +66,8 @@ export function leaseLanesFunction(shared: Names, names: AxisNames): string {
   return `create or replace function ${names.fn('lease_lanes')}(
   p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision,
   p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[],
-  p_max_bytes bigint default null
+  p_max_bytes bigint default null, p_group text default '', p_fair boolean default false,
+  p_until text default ':', p_by_contract boolean default false
 ) returns table (${leasedColumns})
 ${leasingSettings} set enable_hashjoin = off ${onePlan}
 as $litebus$
@@ -91,6 +92,7 @@ declare
   v_last text;
   v_walked integer;
   v_heads integer;
+  v_foreign boolean;
   v_parked bigint := 0;
   v_count bigint;
   v_next timestamptz;
@@ -246,10 +248,11 @@ begin
       order by t.lane for update skip locked));
   end if;
   select q.due_at into v_next from ${names.queue} q
-  where ${hasLane} and q.due_at is not null and ${comesLater} order by q.due_at limit 1;
+  where q.group_name = p_group and ${hasLane} and q.due_at is not null and ${comesLater} order by q.due_at limit 1;
   o_metadata := json_build_object(
     'generation', v_generation, 'now', ${micros('v_now')}, 'nextDue', ${micros('v_next')},
     'ended', v_ended, 'walked', v_walked, 'heads', v_heads, 'last', v_last, 'parked', v_parked,
+    'foreign', v_foreign, 'open', case when p_fair then v_lanes end,
     'suspects', v_suspects, 'filledBy', nullif(current_setting('litebus.filled_by', true), ''))::text;
   return next;
 end $litebus$`

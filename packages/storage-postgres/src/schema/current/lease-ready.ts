@@ -12,6 +12,7 @@ import {
   onePlan,
   selectionWith,
 } from './function-parts.ts'
+import { isKeyedRow, isReadyRow, isTimedRow, position } from './group-parts.ts'
 import { isExhausted, parkExhausted, trustedLosses } from './lost-leases.ts'
 
 /**
@@ -23,7 +24,7 @@ import { isExhausted, parkExhausted, trustedLosses } from './lost-leases.ts'
  */
 export function leaseReadyFunction(names: AxisNames): string {
   const isOrdinary = `q.lease_expires_at is null and q.losses <= v_trusted and not ${isExhausted()}`
-  const searched = `q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+  const searched = `${isTimedRow} and q.due_at >= v_due_from and q.due_at <= v_now
     and q.due_at < coalesce(v_due_to, 'infinity')`
   const findSuspect = `select q.due_at into v_suspect from ${names.queue} q
   where ${searched} and ${filterOf(names)}
@@ -32,7 +33,7 @@ export function leaseReadyFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('lease_ready')}(
   p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision,
   p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[],
-  p_max_bytes bigint default null
+  p_max_bytes bigint default null, p_group text default '', p_fair boolean default false
 ) returns table (${leasedColumns})
 ${leasingSettings} set enable_hashjoin = off set enable_sort = off ${onePlan}
 as $litebus$
@@ -56,13 +57,14 @@ begin
   select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
   return query with due as materialized (
     select q.ctid as tid, q.seq from ${names.queue} q
-    where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+    where ${isTimedRow} and q.due_at >= v_due_from and q.due_at <= v_now
       and ${isOrdinary} and ${filterOf(names)}
     order by q.due_at limit p_due_limit for update skip locked
   ), ready as (
     select q.ctid as tid, q.seq from ${names.queue} q
-    where q.seq > p_from and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
-    order by q.seq limit p_limit - (select count(*) from due) for update skip locked
+    where ${position} > p_from and ${isReadyRow}
+      and q.lease_expires_at is null and ${filterOf(names)}
+    order by ${position} limit p_limit - (select count(*) from due) for update skip locked
   ), locked as materialized (
     select array_agg(c.tid) filter (where (c.bytes >= p_max_bytes) is not true) as tids,
       count(*) >= p_limit or coalesce(max(c.bytes) >= p_max_bytes, false) as is_full
@@ -91,12 +93,13 @@ begin
   get diagnostics v_leased = row_count;
   -- Spares the caller a second statement when no row has an ordering key.
   if p_lanes and (p_lanes_if_full or v_leased < p_limit) then
-    v_lanes := exists (select 1 from ${names.queue} q where q.lane is not null);
+    perform from ${names.queue} q where ${isKeyedRow} order by q.lane limit 1;
+    v_lanes := found;
   end if;
 
   -- Search for suspects only up to the first ordinary due row: an outage can leave a million due rows.
   select q.due_at into v_due_to from ${names.queue} q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_from and q.due_at <= v_now
+  where ${isTimedRow} and q.due_at >= v_due_from and q.due_at <= v_now
     and ${isOrdinary} and ${filterOf(names)}
   order by q.due_at limit 1;
   ${findSuspect}
@@ -111,7 +114,7 @@ begin
     ${findSuspect}
   end if;
   select q.due_at into v_next from ${names.queue} q
-  where q.lane is null and q.due_at is not null and ${comesLater} order by q.due_at limit 1;
+  where ${isTimedRow} and ${comesLater} order by q.due_at limit 1;
   o_metadata := json_build_object(
     'generation', v_generation, 'sequence', v_sequence, 'parked', v_parked, 'now', ${micros('v_now')},
     'suspect', ${micros('v_suspect')}, 'dueTo', ${micros('v_due_to')}, 'nextDue', ${micros('v_next')},

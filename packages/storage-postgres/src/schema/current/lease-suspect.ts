@@ -8,6 +8,7 @@ import {
   leasingSettings,
   rowsOfLane,
 } from './function-parts.ts'
+import { isTimedRow } from './group-parts.ts'
 import { laneLockSlots } from './lease-lanes.ts'
 import { isExhausted, trustedLosses } from './lost-leases.ts'
 
@@ -17,11 +18,11 @@ import { isExhausted, trustedLosses } from './lost-leases.ts'
  */
 export function leaseSuspectFunction(names: AxisNames): string {
   const isSuspect = `(q.lease_expires_at is null and q.losses > v_trusted and not ${isExhausted()})`
-  const unordered = `q.lane is null and q.due_at is not null and q.due_at >= ${fromMicros('p_due_from')} and q.due_at <= v_now
+  const unordered = `${isTimedRow} and q.due_at >= ${fromMicros('p_due_from')} and q.due_at <= v_now
       and ${isSuspect} and ${filterOf(names)}`
   return `create or replace function ${names.fn('lease_suspect')}(
   p_due_from bigint, p_lanes text[], p_owner text, p_lease_ms double precision, p_max_attempts integer,
-  p_policy text, p_tenants text[], p_contracts text[]
+  p_policy text, p_tenants text[], p_contracts text[], p_group text default ''
 ) returns table (${leasedColumns})
 ${leasingSettings} set enable_hashjoin = off
 as $litebus$

@@ -1,5 +1,6 @@
 import type { AxisNames, Names } from '../names.ts'
 import { filterOf, fromMicros, isolationGuard, leasingSettings, micros } from './function-parts.ts'
+import { isReadyRow, isTimedRow, position } from './group-parts.ts'
 import { endLostLease, isOver, lockGoneOwners } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */
@@ -16,9 +17,10 @@ const portion = 1000
  */
 export function sweepFunction(shared: Names, names: AxisNames): string {
   const { owner } = shared
-  const searched = 'q.lane is null and q.due_at is not null and q.due_at >= v_due_from'
+  const searched = `${isTimedRow} and q.due_at >= v_due_from`
   return `create or replace function ${names.fn('sweep')}(
-  p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[]
+  p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[],
+  p_group text default '', p_fair boolean default false
 ) returns text
 ${leasingSettings} set enable_hashjoin = off
 as $litebus$
@@ -53,19 +55,19 @@ begin
   -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
   if p_to = 0 then
     select q.seq - 1 into v_to from ${names.queue} q
-    where q.seq > 0 and q.lane is null and q.due_at is null and q.lease_expires_at is null and ${filterOf(names)}
-    order by q.seq limit 1;
+    where ${isReadyRow} and q.lease_expires_at is null and ${filterOf(names)}
+    order by ${position} limit 1;
     if v_to is null then select last_value into v_to from ${names.sequence}; end if;
   end if;
   update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
   where q.seq = any (array(
     select q.seq from ${names.queue} q
-    where q.seq > p_from and q.seq <= v_to and q.lane is null and q.due_at is null
+    where ${position} > p_from and ${position} <= v_to and ${isReadyRow}
       and ((q.lease_expires_at is null and q.seq <= p_start) or ${isOver()}) and ${filterOf(names)}
-    order by q.seq limit ${String(portion)} for update skip locked));
+    order by ${position} limit ${String(portion)} for update skip locked));
   get diagnostics v_ready = row_count;
   select q.due_at into v_reach from ${names.queue} q
-  where q.lane is null and q.due_at is not null and q.due_at >= v_due_to and q.due_at <= v_now
+  where ${isTimedRow} and q.due_at >= v_due_to and q.due_at <= v_now
     and q.lease_expires_at is null and q.losses = 0 and ${filterOf(names)}
   order by q.due_at limit 1;
   update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
@@ -76,9 +78,10 @@ begin
     order by q.due_at limit ${String(portion)} for update skip locked));
   get diagnostics v_due = row_count;
   select q.seq into v_low from ${names.queue} q
-  where q.seq > p_from and q.seq <= p_to and q.lane is null and q.due_at is null order by q.seq limit 1;
+  where ${position} > p_from and ${position} <= p_to and ${isReadyRow} and ${filterOf(names)}
+  order by ${position} limit 1;
   select q.due_at into v_due_low from ${names.queue} q
-  where ${searched} and q.due_at < v_due_to
+  where ${searched} and q.due_at < v_due_to and ${filterOf(names)}
   order by q.due_at limit 1;
   return json_build_object(
     'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce(${micros('v_due_low')}, p_due_to),

@@ -1,0 +1,45 @@
+import type { Lease, LeaseRequest } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import type { LeaseContext } from './lease-context.ts'
+import type { Leasing } from './lease.ts'
+import { ScanStates } from './scan-state.ts'
+
+/** Limit on tracked owners, since stopped ones are not removed. Live ones register again with their next lease. */
+const maxOwners = 1000
+
+/** The leasing state of each group, and the group that each owner leases from. */
+export class GroupLeasings {
+  readonly #context: LeaseContext
+  readonly #leasings = new Map<string, Leasing>()
+  readonly #groups = new Map<string, string>()
+
+  /** Starts without any group. */
+  constructor(context: LeaseContext) {
+    this.#context = context
+  }
+
+  /** The state of a group. */
+  of(group: string = defaultGroup): Leasing {
+    const leasing = this.#leasings.get(group) ?? {
+      context: this.#context,
+      states: new ScanStates(),
+      turn: 0,
+      lanesSeenMs: Number.NEGATIVE_INFINITY,
+      lanesExist: true,
+    }
+    this.#leasings.set(group, leasing)
+    return leasing
+  }
+
+  /** Records and returns the group of a request's owner. */
+  register({ owner, group = defaultGroup }: LeaseRequest): string {
+    if (this.#groups.size >= maxOwners) this.#groups.clear()
+    this.#groups.set(owner, group)
+    return group
+  }
+
+  /** The group of a lease. Only wake-ups and the sharing of connections depend on it. */
+  groupOf(lease: Lease | undefined): string {
+    return this.#groups.get(lease?.owner ?? '') ?? defaultGroup
+  }
+}

@@ -1,0 +1,76 @@
+import { literal, type AxisNames, type Names } from '../names.ts'
+import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
+import { isKeyedRow, isTimedRow, position } from './group-parts.ts'
+import { goneOwners, isOver } from './lost-leases.ts'
+
+/** A limit that is not set is null. `p_rate` is in tokens per second. */
+const parameters = 'p_group text, p_concurrency integer, p_rate double precision, p_burst integer'
+
+/** The tokens of a row `t` now; all of them without a row. `abs` keeps a clock that is set back from stopping the group. */
+const tokens = `least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))`
+
+/** Rows with an ordering key that are examined for a due one. A longer queue is assumed to have one. */
+const examinedRows = '1000'
+
+/**
+ * The functions that apply `globalConcurrency` and `rateLimit`. One statement calls `admit`, a lease function and `charge`,
+ * so no crash can separate a lease from its charge. A slot is a live lease: settling needs no further write.
+ */
+export function groupLimitFunctions(shared: Names, names: AxisNames): readonly string[] {
+  const head = `${leasingSettings} ${onePlan}
+as $litebus$
+declare
+  v_now timestamptz := clock_timestamp();`
+  const waits = '(q.lease_expires_at > v_now) is not true'
+  return [
+    `create or replace function ${names.fn('allowance')}(${parameters}, out o_slots integer, out o_tokens double precision)
+${head}
+  v_gone text[] := ${goneOwners(shared)};
+  t ${shared.groupLimit};
+begin
+  select l.* into t from ${shared.groupLimit} l where l.axis = '${names.axis}' and l.group_name = p_group;
+  select p_concurrency - count(*) into o_slots from ${names.queue} q where q.seq = any (t.leased) and not ${isOver()};
+  o_tokens := ${tokens};
+end $litebus$`,
+    // An advisory lock, since a row lock would assign the transaction id too early; see pending_xid.
+    `create or replace function ${names.fn('admit')}(${parameters}, p_count integer) returns boolean
+language plpgsql volatile
+as $litebus$
+begin
+  ${isolationGuard}
+  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, ${literal(names.lockSeed)}::bigint)) then
+    return false;
+  end if;
+  return (select least(a.o_slots, a.o_tokens) >= p_count
+    from ${names.fn('allowance')}(p_group, p_concurrency, p_rate, p_burst) a);
+end $litebus$`,
+    `create or replace function ${names.fn('charge')}(${parameters}, p_seqs bigint[]) returns void
+${head}
+  v_leased bigint[] := case when p_concurrency is null then '{}' else p_seqs end;
+begin
+  if cardinality(p_seqs) = 0 then return; end if;
+  insert into ${shared.groupLimit} as t (axis, group_name, tokens, counted_at, leased)
+  values ('${names.axis}', p_group, p_burst - cardinality(p_seqs), v_now, v_leased)
+  on conflict (axis, group_name) do update set
+    tokens = coalesce(${tokens} - cardinality(p_seqs), t.tokens),
+    counted_at = case when p_rate is null then t.counted_at else v_now end,
+    -- An expired lease stays listed while its owner can still renew it.
+    leased = array(select q.seq from ${names.queue} q where q.seq = any (t.leased || v_leased) and q.owner is not null);
+end $litebus$`,
+    `create or replace function ${names.fn('may_be_due')}(p_group text) returns boolean
+${head}
+begin
+  -- Backwards, since the dead index entries are at the front.
+  perform from ${names.queue} q where q.group_name = p_group and q.lane is null and q.due_at is null and ${waits}
+  order by ${position} desc limit 1;
+  if found then return true; end if;
+  perform from ${names.queue} q where ${isTimedRow} and q.due_at <= v_now and ${waits} order by q.due_at desc limit 1;
+  if found then return true; end if;
+  perform from (
+    select q.due_at, q.lease_expires_at, row_number() over (order by q.lane, q.seq rows unbounded preceding) as n
+    from ${names.queue} q where ${isKeyedRow}) q
+  where q.n = ${examinedRows} or (${waits} and (q.due_at > v_now) is not true) limit 1;
+  return found;
+end $litebus$`,
+  ]
+}
