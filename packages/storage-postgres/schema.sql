@@ -165,6 +165,14 @@ CREATE INDEX redrive_id ON litebus.redrive USING btree (redrive_id, id);
 
 CREATE INDEX redrive_message ON litebus.redrive USING btree (place, message_id);
 
+CREATE TABLE litebus.schedule (
+  name text COLLATE "C" NOT NULL,
+  expression text COLLATE "C" NOT NULL,
+  next_at timestamp with time zone NOT NULL,
+  last_at timestamp with time zone,
+  PRIMARY KEY (name, expression)
+);
+
 CREATE TABLE litebus.service (
   is_owner boolean NOT NULL DEFAULT true,
   name text NOT NULL,
@@ -188,6 +196,21 @@ CREATE TABLE litebus.subscription (
   added_at timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (contract_name, group_name)
 );
+
+CREATE TABLE litebus.timer (
+  due_at timestamp with time zone NOT NULL,
+  fired_at timestamp with time zone,
+  tenant text COLLATE "C" NOT NULL,
+  contract_name text COLLATE "C" NOT NULL,
+  key text COLLATE "C" NOT NULL,
+  message text,
+  body bytea,
+  PRIMARY KEY (key, contract_name, tenant)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+CREATE INDEX timer_due ON litebus.timer USING btree (due_at) WHERE (fired_at IS NULL);
+
+CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
 
 CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
  RETURNS boolean

@@ -8,6 +8,7 @@ import {
 } from './current/lease-changes.ts'
 import { instanceTable } from './current/instance-table.ts'
 import { serviceTables } from './current/service-tables.ts'
+import { timerTables } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -76,7 +77,7 @@ export const migrations: readonly Migration[] = [
     marker: 'owner.server_started_at',
     name: 'services, handler groups, limits and fenced ordering keys',
     isAdditive: true,
-    relations: 'service|subscription|instance|group_limit',
+    relations: 'timer|schedule|service|subscription|instance|group_limit',
     functions: `(inbox|outbox)_(restore_group|${addedFunctions.join('|')})`,
     statements: (names) => [
       lockAlteredTables(names),
@@ -92,7 +93,10 @@ export const migrations: readonly Migration[] = [
       ]),
       instanceTable(names),
       ...serviceTables(names),
-      ...[names.instance, names.service, names.subscription].map((table) => grantLike(names.sleeper, table)),
+      ...timerTables(names),
+      ...[names.instance, names.service, names.subscription, names.timer, names.schedule].map((table) =>
+        grantLike(names.sleeper, table),
+      ),
     ],
   },
 ]
