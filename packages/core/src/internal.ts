@@ -6,6 +6,14 @@ import './node-version.ts'
 
 export { inFreshContext } from './handlers/fresh-context.ts'
 export { maxBufferedBytes } from './deliveries/delivery-ledger.ts'
+export {
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
+  type ServiceLayout,
+  type ServiceNames,
+} from './deliveries/service-layout.ts'
 export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'

@@ -44,7 +44,8 @@ export function createMemoryPublisher(
       if (lost === undefined) return { refused: failed('unavailable', publishFailures.connectionLost) }
       if (signal.aborted) return { refused: failed('unavailable', publishFailures.cancelled) }
       const queues = internals.route(message)
-      const refusal = routingRefusal(message, queues)
+      const mayDrop = queues?.length === 0 && internals.exchange?.(message.destination)?.dropUnrouted === true
+      const refusal = mayDrop ? undefined : routingRefusal(message, queues)
       if (refusal !== undefined) return { refused: refusal }
       const full = queues?.filter((queue) => !queue.hasRoom()) ?? []
       if (full.some((queue) => (queue.options.overflow ?? queueDefaults.overflow) === 'refuse'))

@@ -5,6 +5,7 @@ import { createMemoryConnection } from './connection.ts'
 import { missingQueue, unreachable } from './errors.ts'
 import { resolveMemoryOptions, type MemoryTransportOptions } from './options.ts'
 import { createMemoryPublisher } from './publisher.ts'
+import { memoryServiceTopology } from './service-topology.ts'
 import { createMemorySubscription } from './subscription.ts'
 
 /**
@@ -23,10 +24,11 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     await consumer.close()
     connection.close()
   }
-  return {
+  const transport: Transport = {
     system: 'inmemory',
     capabilitiesOf: (destination) => memoryCapabilities(options, destination),
     readerOf: (queue) => JSON.stringify(['inmemory', queue]),
+    topologyOf: (service) => memoryServiceTopology(service, options.broker, () => transport.probe()),
     publisher: createMemoryPublisher(options, connection),
     consumer,
     async probe(destination) {
@@ -39,4 +41,5 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     close,
     [Symbol.asyncDispose]: close,
   }
+  return transport
 }

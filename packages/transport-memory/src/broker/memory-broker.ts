@@ -62,6 +62,8 @@ export interface MemoryBrokerInternals {
   blocked(): boolean
   /** The queue, if it exists. */
   queue(name: string): MemoryQueue | undefined
+  /** The exchange, if it exists. */
+  exchange?(name: string): MemoryExchangeOptions | undefined
   /** True for an existing queue or exchange. */
   knows(name: string): boolean
   /** Queues that a message goes to; undefined when its destination does not exist. */
@@ -144,6 +146,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
     reachable: () => reachable,
     blocked: () => blocked,
     queue: (name) => queues.get(name),
+    exchange: (name) => exchanges.get(name),
     knows: (name) => queues.has(name) || exchanges.has(name),
     route,
     store(message, targets) {

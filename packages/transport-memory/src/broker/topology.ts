@@ -43,6 +43,8 @@ export interface MemoryExchangeOptions {
   readonly name: string
   /** Routing keys and the queues that they lead to; the key `#` takes everything. */
   readonly bindings: readonly { readonly routingKey: string; readonly queue: string }[]
+  /** Confirms and drops a message that matches no binding, instead of rejecting it. @defaultValue false */
+  readonly dropUnrouted?: boolean
 }
 
 /** How many messages a queue holds. */
