@@ -1,4 +1,6 @@
 /* `@litebus/storage-postgres/prisma` */
+import { consoleLogger } from '@litebus/core'
+import { warnOfMissingInternal } from '@litebus/core/internal'
 import { notifyWatches, watchEvents, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
@@ -59,7 +61,11 @@ function watchPrisma(handle: PrismaTransaction): SavepointWatch | undefined {
   const nested = open.slice(1)
   if (nested.length === 0) return undefined
   const { _engine: engine } = handle as { readonly _engine?: Engine }
-  if (typeof engine?.transaction !== 'function') return undefined
+  if (typeof engine?.transaction !== 'function') {
+    const effect = 'a write that is not awaited can survive the rollback of a nested transaction'
+    warnOfMissingInternal(consoleLogger, { sdk: '@prisma/client', internal: '_engine.transaction', effect })
+    return undefined
+  }
   if (!watchedEngines.has(engine)) {
     watchedEngines.add(engine)
     const original = engine.transaction.bind(engine)
