@@ -31,6 +31,7 @@ import {
   type DeliveryStopReport,
   type StopOptions,
 } from './ledger.ts'
+import { createPositions, type KeyPosition } from './key-position.ts'
 import { reportLastReturn } from './report-given-up.ts'
 import {
   settleDelivery,
@@ -90,7 +91,11 @@ export interface DeliveryPipelineOptions {
    * Handles and settles one delivery, received at monotonic time `takenAtMs`. A throw is treated as a bug and requeues
    * the delivery. Deliveries with the same ordering key are handled sequentially.
    */
-  readonly handle: (delivery: Delivery, takenAtMs: number) => Promise<SettlementTerminal>
+  readonly handle: (
+    delivery: Delivery,
+    takenAtMs: number,
+    position?: KeyPosition,
+  ) => Promise<SettlementTerminal>
   /** Where log lines go. */
   readonly logger: Logger
   /** Where measurements go. */
@@ -174,6 +179,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
   /** Deliveries that have no outcome yet. */
   const open = createLinkedList<OpenDelivery>()
   const lanes = createDeliveryLanes({ ...options, capabilities: transport.capabilitiesOf(source) })
+  const withPosition = createPositions()
   let held = new AbortController()
   const givenUp = createGivenUpLog({ logger, telemetry, scope, clock })
   const lines = createBoundedLines({ clock, lines: 1 })
@@ -228,8 +234,8 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     delivery: Delivery,
     recorded: RecordedDelivery | undefined,
   ): Promise<SettlementTerminal> => {
-    const handle: DeliveryPipelineOptions['handle'] = (taken, takenMs) => {
-      const work = (): Promise<SettlementTerminal> => options.handle(taken, takenMs)
+    const handle: DeliveryPipelineOptions['handle'] = (taken, takenMs, position) => {
+      const work = (): Promise<SettlementTerminal> => options.handle(taken, takenMs, position)
       return inFreshContext(recorded === undefined ? work : () => recorded.run(work))
     }
     const takenAtMs = clock.monotonic()
@@ -237,15 +243,17 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     if (key === undefined) return handle(delivery, takenAtMs)
     // Defer the requeue until the subscription is closing, or the message would be redelivered immediately.
     if (isOutOfOrder) return sleep(clock, 0).then(() => giveBack(delivery))
-    return lanes.run(key, delivery, {
-      handle: (events) =>
-        guarded(
-          delivery,
-          () => handle(tellingSettlements(delivery, events), takenAtMs),
-          (terminal) => terminal,
-        ),
-      giveBack: (onSent) => giveBack(delivery, { onSent }),
-    })
+    return withPosition(key, delivery, (position) =>
+      lanes.run(key, delivery, {
+        handle: (events) =>
+          guarded(
+            delivery,
+            () => handle(tellingSettlements(delivery, events), takenAtMs, position),
+            (terminal) => terminal,
+          ),
+        giveBack: (onSent) => giveBack(delivery, { onSent }),
+      }),
+    )
   }
   const take = (delivery: Delivery, isStray: boolean): void => {
     const close = ledger.open()

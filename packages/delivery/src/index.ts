@@ -42,3 +42,4 @@ export {
   type StoreOutageOptions,
 } from './store-outage.ts'
 export { answerMs, untilProbed } from './intake.ts'
+export { type KeyPosition } from './key-position.ts'

@@ -7,13 +7,17 @@ import {
 } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import { withTimeout } from '@litebus/core/internal'
+import { createGroupCommit } from './group-commit.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { withoutOwnKey } from './row-names.ts'
+import type { Successor } from './write-ahead.ts'
 
 /** A mapped delivery and its failure callback. */
 export interface Accepting {
   /** What the inbox accepts. */
   readonly item: WriteItem
+  /** The deliveries behind this one in its ordering key, which may be stored in the same write. */
+  successors?(): Iterable<Successor>
   /** Called with the error if the accept failed; the message was not stored, or can safely be retried. */
   failed(error: unknown): void
 }
@@ -40,10 +44,10 @@ export interface AcceptorSetup<Entry> {
   readonly accepted: (entries: readonly Entry[]) => void
 }
 
-/** Creates an acceptor, which batches if the options enable it. */
+/** Creates an acceptor, which batches by itself unless `batch` is set. */
 export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Entry>): Acceptor<Entry> {
   const { options, accepted } = setup
-  const single = (entry: Entry): void => {
+  const writeOne = (entry: Entry): Promise<void> =>
     acceptInTime(acceptOne(options.inbox, entry.item), options).then(
       () => {
         accepted([entry])
@@ -52,7 +56,12 @@ export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Ent
         entry.failed(error)
       },
     )
+  const writeAll = async (items: readonly WriteItem[]): Promise<void> => {
+    const receipts = await acceptInTime(options.inbox.acceptBatch(items), options)
+    if (receipts.length < items.length) throw new RangeError('expected one receipt per message, found fewer')
   }
+  if (options.batchesByItself) return createGroupCommit({ writeAll, writeOne, accepted })
+  const single = (entry: Entry): void => void writeOne(entry)
   return options.batch.enabled
     ? createBatchAcceptor(setup, single)
     : { accept: single, flush: () => undefined }

@@ -7,8 +7,15 @@ import {
   type StoreOutage,
 } from '@litebus/delivery'
 import type { Discarder } from './discard.ts'
-import type { Ingesting } from './ingest-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
+
+/** A delivery that is acked when its message is stored. */
+export interface Acknowledging {
+  /** The delivery. */
+  readonly delivery: Delivery
+  /** Called with the terminal once the message is stored. */
+  readonly ended: (terminal: SettlementTerminal | Promise<SettlementTerminal>) => void
+}
 
 /** The dependencies of `acknowledge`. */
 export interface AcknowledgeContext {
@@ -29,7 +36,7 @@ const eventAckFailed = 3004
 
 /** Acks stored deliveries. If an ack fails, the row remains and the redelivery is deduplicated against it. */
 export function acknowledge(
-  stored: readonly Pick<Ingesting, 'delivery' | 'ended'>[],
+  stored: readonly Acknowledging[],
   { options, discarder, outage, budget, lines }: AcknowledgeContext,
 ): void {
   outage.ended()

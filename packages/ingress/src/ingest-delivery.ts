@@ -2,6 +2,7 @@ import {
   isOversize,
   settleDelivery,
   type DeploymentWait,
+  type KeyPosition,
   type QueueEnd,
   type SettlementBudget,
   type SettlementTerminal,
@@ -19,11 +20,13 @@ import {
 } from '@litebus/core/adapter'
 import { withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './acceptor.ts'
+import { acknowledge, type Acknowledging } from './acknowledge.ts'
 import type { Discarder } from './discard.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { authorize, unreadableContract, type MapDelivery, type Mapped } from './map-delivery.ts'
 import type { RequeueLog } from './requeue-log.ts'
 import { unreadableItem } from './unreadable.ts'
+import type { Successor, WriteAhead } from './write-ahead.ts'
 
 /** Dependencies for ingesting one delivery. */
 export interface IngestContext {
@@ -31,6 +34,8 @@ export interface IngestContext {
   readonly options: ResolvedIngressOptions
   /** Turns deliveries into what the inbox accepts. */
   readonly map: MapDelivery
+  /** Maps deliveries before their turn. */
+  readonly ahead: WriteAhead
   /** Writes into the inbox. */
   readonly acceptor: Acceptor<Ingesting>
   /** Discards deliveries that can never be accepted. */
@@ -52,12 +57,7 @@ export interface IngestContext {
 }
 
 /** A delivery on its way into the inbox. */
-export interface Ingesting extends Accepting {
-  /** The delivery. */
-  readonly delivery: Delivery
-  /** Called with the terminal once the message is stored. */
-  ended(terminal: SettlementTerminal | Promise<SettlementTerminal>): void
-}
+export interface Ingesting extends Accepting, Acknowledging {}
 
 /**
  * Maps one delivery, retries until the inbox has stored it, and only then acks it. The ack policy, the hold limit or a
@@ -68,10 +68,15 @@ export function ingestDelivery(
   delivery: Delivery,
   context: IngestContext,
   takenAtMs: number,
+  position?: KeyPosition,
 ): Promise<SettlementTerminal> {
-  const arrival: Arrival = { delivery, takenAtMs, givenUp: context.outage.givenUp }
+  const arrival: Arrival = { delivery, position, takenAtMs, givenUp: context.outage.givenUp }
   try {
-    const mapped = context.map(delivery)
+    const mapped = (position && context.ahead.resultOf(position)) ?? context.map(delivery)
+    if (mapped === 'stored')
+      return new Promise((ended) => {
+        acknowledge([{ delivery, ended }], context)
+      })
     return mapped instanceof Promise
       ? mappedInTime(mapped, context.options).then(
           (item) => acceptFirst(arrival, item, context),
@@ -85,6 +90,7 @@ export function ingestDelivery(
 
 /** A received delivery, before it is mapped. */
 interface Arrival {
+  readonly position?: KeyPosition | undefined
   readonly delivery: Delivery
   readonly takenAtMs: number
   /** Aborts when the deliveries of its subscription must be requeued. A later subscription gets a new signal. */
@@ -108,6 +114,7 @@ class FirstAttempt implements Ingesting {
   readonly delivery: Delivery
   readonly item: WriteItem
   readonly ended: Ingesting['ended']
+  readonly #position: KeyPosition | undefined
   readonly #takenAtMs: number
   readonly #givenUp: AbortSignal
   readonly #context: IngestContext
@@ -116,9 +123,14 @@ class FirstAttempt implements Ingesting {
     this.delivery = arrival.delivery
     this.item = item
     this.ended = ended
+    this.#position = arrival.position
     this.#takenAtMs = arrival.takenAtMs
     this.#givenUp = arrival.givenUp
     this.#context = context
+  }
+
+  successors(): Iterable<Successor> {
+    return this.#position?.next === undefined ? [] : this.#context.ahead.successorsOf(this.#position)
   }
 
   failed(error: unknown): void {

@@ -88,9 +88,16 @@ export interface IngressOptions {
    * @defaultValue everything is allowed
    */
   readonly authorizeDelivery?: (message: InboundMessage) => Promise<boolean> | boolean
-  /** Maximum number of deliveries in flight. @defaultValue 32 */
+  /**
+   * Maximum number of deliveries in flight, and so the prefetch.
+   * @defaultValue as many bodies of `maxMessageBytes` as fit in 128 MiB, from 32 to 256; 32 with `batch`, or if the
+   * source has a delivery limit below 20
+   */
   readonly maxInFlightMessages?: number
-  /** Writes several deliveries to the inbox with one statement. @defaultValue off */
+  /**
+   * Batches by size and time or, with `enabled: false`, writes each delivery separately.
+   * @defaultValue the deliveries that arrive during one write go into the next
+   */
   readonly batch?: IngressBatchOptions
   /**
    * Publishes a copy to this dead-letter destination, and waits for its confirm, before a delivery is discarded.
@@ -207,7 +214,10 @@ const shape: OptionShape<IngressOptions> = {
   refresh: 'function?',
   contractOf: 'function?',
   authorizeDelivery: 'function?',
-  maxInFlightMessages: optional.integer(32, { min: 1, max: 65_535 }),
+  maxInFlightMessages: optional.derived(
+    optional.integer(undefined, { min: 1, max: 65_535 }),
+    defaultInFlight,
+  ),
   batch: groupRule(batchShape),
   onDiscard: groupRule(discardShape),
   deadLetterHeaders: deadLetterHeadersRule,
@@ -241,9 +251,17 @@ type Optional =
 /** Options with every default filled in. */
 export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional>> &
   Pick<IngressOptions, Exclude<Optional, 'batch' | 'backlog'>> & {
+    readonly batchesByItself: boolean
     readonly batch: Required<IngressBatchOptions>
     readonly backlog: Required<IngressBacklogOptions> | undefined
   }
+
+/** Brokers limit the prefetch in messages, not in bytes, and a crash counts as a delivery of each prefetched one. */
+function defaultInFlight({ transport, source, batch, maxMessageBytes = 0 }: IngressOptions): number {
+  const { deliveryLimit = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
+  if (batch !== undefined || deliveryLimit < 20 || !(maxMessageBytes > 0)) return 32
+  return Math.min(256, Math.max(32, Math.floor((128 * 1024 * 1024) / maxMessageBytes)))
+}
 
 /** The hold limit if the transport declares no `maxHoldMs`. */
 const defaultHoldMs = 20 * 60_000
@@ -260,6 +278,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   const resolved: ResolvedIngressOptions = {
     ...options,
     trustTenant: options.trustTenant || options.trustApplicationHeaders,
+    batchesByItself: options.batch === undefined,
     batch: withDefaults<Partial<IngressBatchOptions>>(options.batch ?? {}, batchShape),
     backlog: options.backlog === undefined ? undefined : withDefaults(options.backlog, backlogShape),
   }

@@ -25,6 +25,7 @@ import { createRequeueLog } from './requeue-log.ts'
 import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
 import { warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
+import { createWriteAhead } from './write-ahead.ts'
 
 /** Takes broker deliveries into an inbox. */
 export interface Ingress extends AsyncDisposable {
@@ -70,7 +71,7 @@ export function createIngress(given: IngressOptions): Ingress {
     maxInFlight: options.maxInFlightMessages,
     prefetch: options.maxInFlightMessages,
     restartDelayMs: options.retryPollIntervalMs,
-    handle: (delivery, takenAtMs) => ingestDelivery(delivery, context, takenAtMs),
+    handle: (delivery, takenAtMs, position) => ingestDelivery(delivery, context, takenAtMs, position),
   })
   const { intake, stopping, forcing, budget, givenUp, lines } = pipeline
   const acceptor = createAcceptor<Ingesting>({
@@ -100,9 +101,11 @@ export function createIngress(given: IngressOptions): Ingress {
     givenUp,
     lines,
   }
+  const map = createDeliveryMapping(createContractRegistry(options.contracts), waiting)
   const context: IngestContext = {
     options,
-    map: createDeliveryMapping(createContractRegistry(options.contracts), waiting),
+    map,
+    ahead: createWriteAhead(map),
     acceptor,
     discarder,
     deployment: createDeploymentWait({ ...waiting, maxInFlight: options.maxInFlightMessages }),

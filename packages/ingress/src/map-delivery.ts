@@ -92,6 +92,9 @@ export function createDeliveryMapping(
         nowMs: clock.now(),
       })
       if (!trustApplicationHeaders) delete metadata.idempotencyKey
+      // The write runs outside the delivery's span, so the trace of that span is taken here.
+      const trace = metadata.trace ?? options.telemetry.currentTrace?.()
+      if (trace !== undefined) metadata.trace = trace
       checkTenant(metadata)
       warnOfTenant(message)
       tellOmitted(metadata, sourceId)

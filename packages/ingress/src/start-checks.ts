@@ -5,7 +5,7 @@ export function warnOfLossyDiscards(options: ResolvedIngressOptions): void {
   const { storeEverything, onDiscard, transport, source, logger } = options
   if (storeEverything || onDiscard !== undefined || transport.capabilitiesOf(source).nativeDeadLetter) return
   logger.warn(
-    'messages with an unknown contract or an invalid body will be lost: set onDiscard or storeEverything, or declare the dead-letter queue of the source',
+    'messages with an unregistered contract or an invalid body will be lost: set onDiscard or storeEverything, or declare the dead-letter queue of the source',
     { source },
   )
 }

@@ -43,7 +43,7 @@ it('accepts messages sequentially per ordering key from contractOf', async () =>
     if (id === 'first') await sleep(parts.clock, 100)
     stored.push(id)
   }
-  const subject = parts.ingress({ contractOf: fromCloudEvents() })
+  const subject = parts.ingress({ contractOf: fromCloudEvents(), batch: { enabled: false } })
   const event = (id: string, key: string) => ({
     messageId: id,
     headers: { 'ce-type': 'order-placed', 'ce-source': '/shop', 'ce-id': id, 'ce-partitionkey': key },

@@ -111,7 +111,7 @@ describe('an outage of the store', () => {
       if (id === 'a') throw new StoreUnavailableError('down')
       return new Promise(() => undefined)
     }
-    const subject = parts.ingress({ holdLimitMs: 1000, executionBudgetMs: 30_000 })
+    const subject = parts.ingress({ holdLimitMs: 1000, executionBudgetMs: 30_000, batch: { enabled: false } })
     parts.order('a', 'b')
     await subject.start()
     await parts.clock.advance(1100)

@@ -100,7 +100,10 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
       return valid.then((value) => ({ contract, message: value }))
     }
     if (contract.schema === undefined) return { contract, message }
-    return validate(contract, message).then((valid) => ({ contract, message: valid }))
+    const valid = validateNow(contract, message)
+    return valid instanceof Promise
+      ? valid.then((value: unknown) => ({ contract, message: value }))
+      : { contract, message: valid }
   }
   return {
     resolve,
