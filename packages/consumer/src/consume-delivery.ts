@@ -166,10 +166,17 @@ async function handleUntilSettled(
       const delayMs = outcome.kind === 'heldTooLong' ? heldTooLongDelayMs : 0
       return settleDelivery(delivery, { act: 'return', options: { delayMs } }, context.budget)
     }
-    attempt = { ...attempt, firstFailureAt: attempt.firstFailureAt ?? new Date(options.clock.now()) }
     const delayMs = clampTimerMs(
       outcome.retryAfterMs ?? backoffDelayMs(attempt.attempt, context.retry.backoff, options.random),
     )
+    if (outcome.isPostponed === true) {
+      // Waits in the process, since brokers count a requeue as a delivery. A delay of 0 would never reach the hold limit.
+      const waited = await waitHere(Math.max(1, delayMs), context)
+      if (waited === 'inFull') continue
+      const requeue = { delayMs: waited === 'interrupted' ? 0 : heldTooLongDelayMs }
+      return settleDelivery(delivery, { act: 'return', options: requeue }, context.budget)
+    }
+    attempt = { ...attempt, firstFailureAt: attempt.firstFailureAt ?? new Date(options.clock.now()) }
     const failed: Failed = { ...attempt, messageId, failure: outcome.failure, delayMs }
     const { error, failure } = outcome
     const contract = { name: metadata.contractName, version: metadata.contractVersion }

@@ -18,7 +18,7 @@ import {
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { isPostponed, withTimeoutOr } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
@@ -36,6 +36,8 @@ export type HandlerOutcome =
       readonly kind: 'failed'
       readonly failure: Failure
       readonly retryAfterMs?: number
+      /** The handler returned `postpone`. */
+      readonly isPostponed?: boolean
       /** What was thrown. */
       readonly error?: unknown
     }
@@ -190,5 +192,7 @@ function refuseCompletion(): Promise<never> {
 
 function outcomeOf(result: HandlerResult): HandlerOutcome {
   const failed = failureOfResult(result)
-  return failed === undefined ? { kind: 'succeeded' } : { kind: 'failed', ...failed }
+  return failed === undefined
+    ? { kind: 'succeeded' }
+    : { kind: 'failed', ...failed, isPostponed: isPostponed(result) }
 }

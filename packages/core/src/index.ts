@@ -49,7 +49,7 @@ export {
 export { type BusContext, type SendMessage, type SendReceipt } from './handlers/message-sender.ts'
 export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
 export { type HandlerContext } from './handlers/handler-context.ts'
-export { retry, reject, type HandlerResult } from './handlers/handler-result.ts'
+export { postpone, retry, reject, type HandlerResult } from './handlers/handler-result.ts'
 export { fromCloudEvents } from './foreign/cloud-events.ts'
 export { fromDebezium } from './foreign/debezium.ts'
 export {

@@ -12,7 +12,7 @@ import {
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
-import { reasonOfResult } from '@litebus/core/internal'
+import { isPostponed, reasonOfResult } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
@@ -151,6 +151,8 @@ interface HandlerCall<TTransaction> {
 
 function outcomeOf(result: HandlerResult): DispatchOutcome {
   const failed = failureOfResult(result)
+  if (isPostponed(result))
+    return { kind: 'unavailable', delayMs: failed?.retryAfterMs ?? Number.NaN, isPostponed: true }
   return failed === undefined
     ? { kind: 'succeeded' }
     : { kind: 'failed', ...failed, error: reasonOfResult(result) }

@@ -21,6 +21,7 @@ import {
   type ProcessorTuning,
 } from '@litebus/processing'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
+import { handlerOverrides } from './handler-overrides.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 
@@ -115,6 +116,9 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   })
   return createProcessor({
     ...options,
-    dispatcher: recordedDispatcher(dispatcher, isolateTelemetry(telemetry)),
+    dispatcher: recordedDispatcher(
+      { ...dispatcher, overrides: handlerOverrides(handlers, registry) },
+      isolateTelemetry(telemetry),
+    ),
   })
 }

@@ -39,6 +39,8 @@ export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry)
 
 function ended(span: Span, outcome: DispatchOutcome): DispatchOutcome {
   if (outcome.kind === 'failed' || outcome.kind === 'rejected') span.fail(outcome.failure.code)
+  else if (outcome.kind === 'unavailable' && outcome.isPostponed === true)
+    span.setAttributes({ 'litebus.postponed': true })
   else if (outcome.kind !== 'succeeded' && outcome.kind !== 'settled') span.fail(outcome.kind)
   span.end()
   return outcome

@@ -1,4 +1,4 @@
-import type { Failure } from '@litebus/core'
+import type { BackoffOptions, Failure, StoredMessage } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 
 /** The context of one dispatch. */
@@ -51,7 +51,12 @@ export type DispatchOutcome =
       /** The thrown error: its text is stored with the message, for operators. */
       readonly error?: unknown
     }
-  | { readonly kind: 'unavailable'; readonly delayMs: number }
+  | {
+      readonly kind: 'unavailable'
+      readonly delayMs: number
+      /** The handler asked for the delay, so it is not recorded as an error. */
+      readonly isPostponed?: boolean
+    }
   | { readonly kind: 'settled' }
   | { readonly kind: 'leaseLost' }
   | {
@@ -60,10 +65,25 @@ export type DispatchOutcome =
       readonly isAtomic?: boolean
     }
 
+/** Overrides a processor's options for some messages. */
+export interface DispatchOverride {
+  /** Replaces `maxAttempts`. */
+  readonly maxAttempts?: number
+  /** Each member replaces that of `backoff`. */
+  readonly backoff?: BackoffOptions
+  /** Replaces `executionBudgetMs`. */
+  readonly timeoutMs?: number
+}
+
 /** Processes one message. A thrown error is classified and counts as a failure. */
 export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
+  /** All overrides, and a function that picks the one of a message without throwing. @defaultValue none */
+  readonly overrides?: {
+    readonly all: readonly DispatchOverride[]
+    readonly of: (message: StoredMessage) => DispatchOverride | undefined
+  }
   /** Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. */
   onStart?(stopping: AbortSignal): void
   /** Called once when the processor has stopped. */

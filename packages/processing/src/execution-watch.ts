@@ -14,7 +14,7 @@ export interface ExecutionWatch {
 export interface ExecutionWatchOptions {
   /** Held leases. */
   readonly held: HeldLeases
-  /** How long a dispatch may take, in milliseconds. */
+  /** The shortest timeout of any dispatch, in milliseconds. */
   readonly executionBudgetMs: number
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number

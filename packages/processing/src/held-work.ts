@@ -1,14 +1,15 @@
 import type { Clock } from '@litebus/core'
 import type { Lease, LeasedEnvelope, LeaseGuard } from '@litebus/core/adapter'
 import { bodyBytes } from '@litebus/core/internal'
+import type { DispatchPolicies, DispatchPolicy } from './dispatch-policies.ts'
 import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
 /** What all rows of one processor share. */
 export interface WorkTerms {
   /** Time source. */
   readonly clock: Clock
-  /** How long a dispatch may run before its signal is aborted, in milliseconds. */
-  readonly executionBudgetMs: number
+  /** Attempts, backoff and timeout by message. */
+  readonly policies: DispatchPolicies
   /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /** Runs the `afterDispatch` hook. */
@@ -36,6 +37,8 @@ export class HeldWork {
   deadline: number
   /** Present if the store may end the lease before it expires. */
   readonly guard: LeaseGuard | undefined
+  /** Its attempts, backoff and timeout. */
+  readonly policy: DispatchPolicy
   /** Size of the body. */
   readonly bytes: number
   /** Current processing stage. */
@@ -72,6 +75,7 @@ export class HeldWork {
     this.deadline = deadline
     this.guard = guard
     this.bytes = bodyBytes(envelope.message)
+    this.policy = terms.policies.of(envelope.message)
     this.#terms = terms
   }
 
@@ -85,6 +89,12 @@ export class HeldWork {
     this.lostInStore = false
     this.expiredHere = this.cancelled
     this.leasedAgain = true
+  }
+
+  /** True if lost leases have used up its attempts, which the store cannot tell if other messages have more. */
+  get isExhausted(): boolean {
+    const { maxAttempts } = this.policy
+    return this.envelope.attempt > maxAttempts && maxAttempts < this.#terms.policies.mostAttempts
   }
 
   /** What the dispatcher sees. */
@@ -105,7 +115,7 @@ export class HeldWork {
   /** Starts the execution budget. Returns false if the lease cannot be trusted or the dispatch was aborted. */
   begin(nowMs: number = this.#terms.clock.monotonic()): boolean {
     if (this.cancelled || this.deadline <= nowMs || this.guard?.isValid() === false) return false
-    this.endsAt = nowMs + this.#terms.executionBudgetMs
+    this.endsAt = nowMs + this.policy.executionBudgetMs
     return true
   }
 

@@ -16,3 +16,4 @@ export {
   type ProcessorOptions,
   type ProcessorTuning,
 } from './processor-options.ts'
+export type { DispatchOverride } from './dispatcher.ts'

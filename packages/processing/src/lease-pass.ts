@@ -74,7 +74,7 @@ export async function leasePass<TTransaction>(
   }: LeasePassOptions<TTransaction>,
   { limit, maxBytes }: BatchLimits,
 ): Promise<LeasedPass> {
-  const { store, clock, leaseMs, maxAttempts, onKeyDeadLetter, tenants, contracts } = options
+  const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts } = options
   await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
   const batch = await store.lease({
@@ -82,7 +82,7 @@ export async function leasePass<TTransaction>(
     limit,
     maxBytes,
     leaseMs,
-    maxAttempts,
+    maxAttempts: terms.policies.mostAttempts,
     maxPerKey:
       hasGroupLimit(options) || hasLargeQueue(held, options.maxHeldBytes)
         ? 1

@@ -1,9 +1,11 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
 import { hasGroupLimit, withTimeoutOr } from '@litebus/core/internal'
+import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { nextBatchBytes } from './byte-limits.ts'
 import { createDemand } from './demand.ts'
+import { createDispatchPolicies } from './dispatch-policies.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
 import { createExecutionWatch } from './execution-watch.ts'
 import { createHeartbeat } from './heartbeat.ts'
@@ -107,7 +109,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     ...(options.honorShutdownTokenOnPersist ? { signal: stopping.signal } : {}),
   })
   const terms: WorkTerms = {
-    ...options,
+    clock,
+    policies: createDispatchPolicies(options, options.dispatcher),
     stopping: stopping.signal,
     completing: (work) => afterSuccess(work, { ...options, errorLog }),
   }
@@ -122,6 +125,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
+  const backlog = createBacklogGauge({
+    ...options,
+    axis: store.axis,
+    loop: () => (state !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling'),
+  })
   const unpersisted: HeldWork[] = []
   const runner = createRunner({
     ...options,
@@ -154,6 +162,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const watch = createExecutionWatch({
     ...options,
     held,
+    executionBudgetMs: terms.policies.shortestBudgetMs,
     onGivenUp: runner.giveUp,
     onStandstill: () => {
       options.logger.warn(
@@ -171,6 +180,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, errorLog, onDeadLetters }
       const limit = Math.max(1, Math.min(limits.limit, leasable()))
       const leased = await leaseCalls.run(() => leasePass(parts, { ...limits, limit }))
+      backlog.leased(leased.batch)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
         demand.observe(summary.leased, clock.monotonic() - startedAt)
@@ -224,6 +234,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     idle.release()
     metrics.dispose()
     gauges.close()
+    backlog.close()
     givenUp.close()
     blockedKeys.close()
     closeDispatcher()

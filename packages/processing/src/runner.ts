@@ -16,7 +16,7 @@ import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
-import { settlementOf, type SettlementPolicy } from './settlement-of.ts'
+import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 import type { ErrorLog } from './error-log.ts'
 
@@ -35,7 +35,7 @@ export interface Runner {
 }
 
 /** Options of {@link createRunner}. */
-export interface RunnerOptions extends DispatchOptions, SettlementPolicy {
+export interface RunnerOptions extends DispatchOptions {
   /** Maximum number of concurrent dispatches. */
   readonly concurrency: number
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
@@ -168,13 +168,13 @@ export function createRunner(options: RunnerOptions): Runner {
   const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
     giveBackRestOfKey(work, 0)
     const { lease, attempt } = work.envelope
-    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || attempt >= options.maxAttempts) {
+    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || attempt >= work.policy.maxAttempts) {
       done(work, 'persistFailed')
       return
     }
     work.stage = 'settling'
     work.isReturning = true
-    const delayMs = backoffDelayMs(attempt, options.backoff, options.random)
+    const delayMs = backoffDelayMs(attempt, work.policy.backoff, work.policy.random)
     settler.settle(
       work,
       { kind: 'retry', lease, delayMs, category: 'DEPENDENCY', code: 'COMMIT_FAILED' },
@@ -196,7 +196,7 @@ export function createRunner(options: RunnerOptions): Runner {
       leave(work)
       return
     }
-    const settlement = settlementOf(work.envelope, outcome, options)
+    const settlement = settlementOf(work.envelope, outcome, work.policy)
     if (settlement.kind === 'none') {
       unconfirmed(work, outcome)
       return
@@ -213,7 +213,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (isLastAttempt && timeouts?.applies(settled.category) === true && !timeouts.take()) {
       options.onKeptAlive(work.envelope.message.id, settled)
       tellError(work, outcome, 'retry')
-      const delayMs = backoffDelayMs(work.envelope.attempt, options.backoff, options.random)
+      const delayMs = backoffDelayMs(work.envelope.attempt, work.policy.backoff, work.policy.random)
       giveBack(work, delayMs)
       giveBackRestOfKey(work, delayMs)
       return
@@ -240,6 +240,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
     if (work.expiredHere) leave(work)
+    else if (work.isExhausted) conclude(work, exhausted)
     else if (!overdueShare.enter(work.envelope.message.id)) {
       giveBackRestOfKey(work, overdueRestMs)
       giveBack(work, overdueRestMs)
@@ -299,6 +300,11 @@ export function createRunner(options: RunnerOptions): Runner {
  * together, which costs more than parsing them.
  */
 const startsAtOnce = 16
+
+const exhausted: DispatchOutcome = {
+  kind: 'rejected',
+  failure: { category: 'UNKNOWN', code: 'ATTEMPTS_EXHAUSTED' },
+}
 
 const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
 

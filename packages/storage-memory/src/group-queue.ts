@@ -1,16 +1,21 @@
-import { DueHeap } from './due-heap.ts'
+import { DueRows } from './due-rows.ts'
+import { GroupLimits } from './group-limits.ts'
 import type { Lane } from './lane.ts'
 import type { Row } from './row.ts'
+import { TenantTurns } from './tenant-turns.ts'
 
 /** The waiting and leased rows of one handler group. */
 export class GroupQueue {
-  /** Waiting rows without an ordering key; may contain purged rows. */
-  readonly due: DueHeap = new DueHeap()
+  /** Waiting rows without an ordering key. */
+  readonly due: DueRows = new DueRows()
   /** Leased rows without an ordering key. */
   readonly leased: Set<Row> = new Set<Row>()
   /** Rows without an ordering key that wait after they lost a lease. */
   readonly lost: Set<Row> = new Set<Row>()
   readonly lanes: Map<string, Lane> = new Map<string, Lane>()
+  readonly limits: GroupLimits = new GroupLimits()
+  readonly dueTurns: TenantTurns = new TenantTurns()
+  readonly laneTurns: TenantTurns = new TenantTurns()
   /** Alternates, so that rows with and without an ordering key cannot starve each other. */
   lanesFirst = true
 }

@@ -1,5 +1,6 @@
 import type { Failure } from '@litebus/core'
 import {
+  assertLeaseRequest,
   keyParked,
   leaseExpired,
   leaseRequestDefaults,
@@ -9,11 +10,13 @@ import {
   type ParkedMessage,
   type SeparateLease,
 } from '@litebus/core/adapter'
+import { allowedCount, hasGroupLimit, limitedBatch } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
 import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
 import { leasedLike } from './settle.ts'
+import type { RunsOf, TenantTurns } from './tenant-turns.ts'
 
 interface Pass {
   readonly state: AxisState
@@ -28,9 +31,7 @@ interface Pass {
 
 /** Leases due messages that are not suspects. */
 export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
-  const pass: Pass = { state, queue: state.queueOf(request), request, now, taken: [], bytes: 0, parked: [] }
-  endLostLeases(pass)
-  parkExhausted(pass)
+  const pass = startPass(state, request, now)
   const lanesFirst = (pass.queue.lanesFirst = !pass.queue.lanesFirst)
   if (lanesFirst) takeLanes(pass)
   takeUnordered(pass)
@@ -43,15 +44,35 @@ export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: numb
 
 /** Leases exactly one suspect, when there is one. */
 export function leaseSuspect(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
-  const pass: Pass = { state, queue: state.queueOf(request), request, now, taken: [], bytes: 0, parked: [] }
-  endLostLeases(pass)
-  parkExhausted(pass)
-  const row = findSuspect(pass)
+  const pass = startPass(state, request, now)
+  const row = isFull(pass) ? undefined : findSuspect(pass)
   const envelopes = row === undefined ? [] : [take(pass, row)]
   return {
     batch: batchOf(pass, envelopes, row === undefined),
     suspectsWaiting: findSuspect(pass) !== undefined,
   }
+}
+
+/** The result of a request if the limits of its group allow no lease now. */
+export function batchAtLimit(state: AxisState, request: LeaseRequest, now: number): LeaseBatch | undefined {
+  if (!hasGroupLimit(request)) return undefined
+  assertLeaseRequest(request)
+  request.signal?.throwIfAborted()
+  const allowance = state.queueOf(request).limits.allowance(request, now)
+  if (allowedCount(request, allowance) > 0) return undefined
+  const pass = startPass(state, request, now)
+  const batch = limitedBatch(request, allowance, hasDue(pass) || findSuspect(pass) !== undefined)
+  return { ...batch, parked: pass.parked.length, parkedMessages: pass.parked }
+}
+
+/** Ends lost leases, and reduces the request to what the limits of its group allow. */
+function startPass(state: AxisState, request: LeaseRequest, now: number): Pass {
+  const queue = state.queueOf(request)
+  const limit = allowedCount(request, queue.limits.allowance(request, now))
+  const pass: Pass = { state, queue, request: { ...request, limit }, now, taken: [], bytes: 0, parked: [] }
+  endLostLeases(pass)
+  parkExhausted(pass)
+  return pass
 }
 
 function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
@@ -60,6 +81,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
   row.lease = { owner: request.owner, generation, expiresAt: now + request.leaseMs }
   row.lostLease = undefined
   row.attempts += 1
+  queue.limits.charge(request, row, now)
   queue.lost.delete(row)
   leasedLike(state, row).add(row)
   return {
@@ -113,34 +135,44 @@ function takeUnordered(pass: Pass): void {
     if (isFull(pass)) return
     if (isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)) select(pass, row)
   }
-  const foreign: Row[] = []
-  for (let row = queue.due.first; row !== undefined && row.dueAt <= now; row = queue.due.first) {
-    if (isFull(pass)) break
-    queue.due.pop()
-    if (row.place !== 'queue' || row.lease !== undefined) continue
-    if (matches(request, row)) select(pass, row)
-    else foreign.push(row)
-  }
-  for (const row of foreign) queue.due.push(row)
+  takeRuns(pass, queue.dueTurns, queue.due.heads, (heads) => queue.due.take(heads, now))
 }
 
 function takeLanes(pass: Pass): void {
-  const { queue, request } = pass
-  for (const lane of [...queue.lanes.values()]) {
-    if (isFull(pass)) return
-    if (!isOpen(pass, lane)) continue
-    const before = pass.taken.length
-    for (const row of lane.rows) {
-      const size = pass.taken.length - before
-      if (size >= (request.maxPerKey ?? leaseRequestDefaults.maxPerKey)) break
-      if (isFull(pass)) break
-      if (!isDue(row, pass.now) || isSuspect(row, request.maxAttempts) || !matches(request, row)) break
+  const { lanes, laneTurns } = pass.queue
+  takeRuns(
+    pass,
+    laneTurns,
+    [...lanes.values()].flatMap(({ rows }) => rows[0] ?? []),
+    (heads) => runsOfLanes(pass, heads),
+  )
+}
+
+function takeRuns(pass: Pass, turns: TenantTurns, heads: readonly Row[], runsOf: RunsOf): void {
+  if (isFull(pass)) return
+  const wanted = heads.filter((row) => matches(pass.request, row))
+  for (const run of pass.request.fairTenants === true ? turns.interleave(wanted, runsOf) : runsOf(wanted)) {
+    for (const row of run) {
       select(pass, row)
+      if (isFull(pass)) return
     }
-    if (pass.taken.length > before) {
-      queue.lanes.delete(lane.id)
-      queue.lanes.set(lane.id, lane)
-    }
+  }
+}
+
+/** Yields the leasable rows of each lane, and moves that lane behind the others. */
+function* runsOfLanes(pass: Pass, heads: readonly Row[]): Generator<Row[]> {
+  const { state, queue, request, now } = pass
+  for (const head of heads) {
+    const lane = state.laneOf(head)
+    if (lane === undefined || !isOpen(pass, lane)) continue
+    const rows = lane.rows.slice(0, request.maxPerKey ?? leaseRequestDefaults.maxPerKey)
+    const end = rows.findIndex(
+      (row) => !isDue(row, now) || isSuspect(row, request.maxAttempts) || !matches(request, row),
+    )
+    if (end === 0) continue
+    queue.lanes.delete(lane.id)
+    queue.lanes.set(lane.id, lane)
+    yield end < 0 ? rows : rows.slice(0, end)
   }
 }
 
@@ -195,7 +227,7 @@ function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean
   const { queue, now, parked } = pass
   const more = full && hasDue(pass)
   const next = Math.min(
-    queue.due.first?.dueAt ?? Infinity,
+    queue.due.heads.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity),
     ...(queue.lanes.size > 1000
       ? []
       : [...queue.lanes.values()].map((lane) => lane.rows[0]?.dueAt ?? Infinity)),
@@ -211,8 +243,7 @@ function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean
 
 function hasDue(pass: Pass): boolean {
   const { queue, now, request } = pass
-  const first = queue.due.first
-  if (first !== undefined && first.dueAt <= now) return true
+  if (queue.due.heads.some((row) => isDue(row, now) && matches(request, row))) return true
   const { maxAttempts } = request
   for (const row of queue.lost) {
     if (isDue(row, now) && !isSuspect(row, maxAttempts) && matches(request, row)) return true

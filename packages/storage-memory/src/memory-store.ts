@@ -19,7 +19,7 @@ import {
 import * as administration from './administration.ts'
 import { append, takeTurns, type AppendContext } from './append.ts'
 import type { AxisState } from './axis-state.ts'
-import { leaseOrdinary, leaseSuspect } from './lease.ts'
+import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
 import { fenced, release, renew, settle, succeed } from './settle.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -43,14 +43,14 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   return {
     axis,
     isVolatile: true,
-    leaseFeatures: { group: true },
+    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
-    lease(request) {
+    async lease(request) {
       signal.seen()
-      return leaser.lease(request)
+      return batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
     },
     get: (id) =>
       attempt(() => {

@@ -1,11 +1,15 @@
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
+import { backoffRule } from '../policies/backoff.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 const shape: OptionShape<MessageHandler<unknown>> = {
   contract: 'object',
   name: 'text?',
   group: 'text?',
+  maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
+  backoff: backoffRule(),
+  timeoutMs: optional.duration(undefined, { min: 1 }),
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),

@@ -12,6 +12,8 @@ export interface RetryResult {
   readonly code: string
   /** Delay that the handler asks for; absent or `NaN`: the backoff decides. */
   readonly afterMs?: number
+  /** Set by {@link postpone}: this run does not count as an attempt. */
+  readonly isPostponed?: boolean
 }
 
 /** The handler will never be able to handle the message. */
@@ -30,6 +32,19 @@ export function retry(options: { readonly code: string; readonly afterMs?: numbe
   return options.afterMs === undefined
     ? { kind: 'retry', code }
     : { kind: 'retry', code, afterMs: options.afterMs }
+}
+
+/**
+ * Runs the message again after `afterMs` without counting an attempt, for example after HTTP 429. A handler's transaction
+ * is rolled back, and later messages of the ordering key wait. If `afterMs` is `NaN`, the backoff decides.
+ */
+export function postpone({ afterMs }: { readonly afterMs: number }): RetryResult {
+  return { kind: 'retry', code: 'POSTPONED', afterMs, isPostponed: true }
+}
+
+/** Whether a handler returned {@link postpone}. */
+export function isPostponed(result: HandlerResult): boolean {
+  return result?.kind === 'retry' && result.isPostponed === true
 }
 
 /** Dead-letters the message: category `REJECTED`, permanent. */

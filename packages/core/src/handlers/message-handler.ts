@@ -1,4 +1,5 @@
 import type { MessageContract } from '../contracts/message-contract.ts'
+import type { BackoffOptions } from '../policies/backoff.ts'
 import type { HandlerContext } from './handler-context.ts'
 import type { HandlerResult } from './handler-result.ts'
 
@@ -21,9 +22,15 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue 'default'
    */
   readonly group?: string
+  /** Attempts before a message is dead-lettered, including the first. Inbox only. @defaultValue the processor's */
+  readonly maxAttempts?: number
+  /** Delay between attempts; each member overrides the processor's. Inbox only. */
+  readonly backoff?: BackoffOptions
+  /** Milliseconds until an attempt's signal is aborted. Inbox only. @defaultValue the processor's `executionBudgetMs` */
+  readonly timeoutMs?: number
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
-  /** Handles the message. Returns nothing, `retry(...)` or `reject(...)`; a throw is a failure. */
+  /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
   readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn
 }
 

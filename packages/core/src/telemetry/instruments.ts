@@ -113,6 +113,19 @@ export const axisInstruments: Readonly<Record<Axis, AxisInstruments>> = Object.f
   outbox: ofAxis('outbox'),
 })
 
+function groupWaiting(axis: Axis): Instrument {
+  return define(scopeOf(axis), 'gauge', `litebus.${axis}.group.waiting`, {
+    description: '1 while a group waits for its rateLimit, globalConcurrency or concurrency.',
+    attributes: ['litebus.group', 'litebus.waiting_for'],
+  })
+}
+
+/** The gauge that tells waiting for a limit from falling behind. */
+export const groupWaitingInstruments: Readonly<Record<Axis, Instrument>> = Object.freeze({
+  inbox: groupWaiting('inbox'),
+  outbox: groupWaiting('outbox'),
+})
+
 const transport = 'LiteBus.Transport'
 const system = 'messaging.system'
 const destination = 'messaging.destination.name'
@@ -217,6 +230,7 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
   [
     ...Object.values<Instrument>({ ...axisInstruments.inbox }),
     ...Object.values<Instrument>({ ...axisInstruments.outbox }),
+    ...Object.values(groupWaitingInstruments),
     ...Object.values<Instrument>({ ...transportInstruments }),
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
 )

@@ -1,0 +1,22 @@
+import { expect, it } from '@jest/globals'
+import { defineHandler, postpone } from '@litebus/core'
+import { bench, done, orderPlaced } from './arrange.ts'
+
+it('reruns a postponed delivery after the delay without counting an attempt, and requeues it at a stop', async () => {
+  const { clock, consumer, order, seen, waiting } = bench()
+  const subject = consumer(() => postpone({ afterMs: 1000 }), {
+    retry: { deadLetterDestination: 'orders.dead', maxAttempts: 1 },
+  })
+  order('a')
+  await subject.start()
+  await clock.advance(2500)
+  await subject.stop()
+  expect(seen.map(({ context }) => context.attempt)).toEqual([1, 1, 1])
+  expect([waiting('orders').length, waiting('orders.dead').length]).toEqual([1, 0])
+})
+
+it('warns of handler options that only an inbox applies', () => {
+  const { consumer, logged } = bench()
+  consumer(done, { handlers: [defineHandler({ contract: orderPlaced, timeoutMs: 5, handle: done })] })
+  expect(logged.filter(({ message }) => message.includes('timeoutMs'))).toHaveLength(1)
+})

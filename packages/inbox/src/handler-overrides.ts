@@ -1,0 +1,24 @@
+import type { AnyMessageHandler } from '@litebus/core'
+import type { HandlerRegistry } from '@litebus/core/adapter'
+import type { Dispatcher } from '@litebus/processing'
+
+/** The handlers' own attempts, backoff and timeout. An older version of a message gets those of the handler that it is upcast to. */
+export function handlerOverrides<TTransaction>(
+  handlers: readonly AnyMessageHandler<TTransaction>[],
+  registry: HandlerRegistry<TTransaction>,
+): NonNullable<Dispatcher['overrides']> {
+  return {
+    all: handlers
+      .map(({ contract }) => registry.find(contract.name, contract.version))
+      .filter(({ maxAttempts, backoff, timeoutMs }) => (maxAttempts ?? backoff ?? timeoutMs) !== undefined),
+    of({ contractName, contractVersion }) {
+      try {
+        const { name, version } = registry.contracts.resolve(contractName, contractVersion)
+        return registry.find(name, version)
+      } catch {
+        // The dispatch reports the unknown contract.
+        return undefined
+      }
+    },
+  }
+}

@@ -1,0 +1,38 @@
+import type { StoredMessage } from '@litebus/core'
+import { definedOptions } from '@litebus/core/adapter'
+import type { Dispatcher, DispatchOverride } from './dispatcher.ts'
+import type { SettlementPolicy } from './settlement-of.ts'
+
+/** The attempts, backoff and timeout that apply to a message. */
+export interface DispatchPolicy extends SettlementPolicy {
+  readonly executionBudgetMs: number
+}
+
+/** The options of a processor, combined with the overrides of its dispatcher. */
+export interface DispatchPolicies {
+  readonly of: (message: StoredMessage) => DispatchPolicy
+  /** The highest `maxAttempts`. The store applies only this one to lost leases. */
+  readonly mostAttempts: number
+  /** The lowest `executionBudgetMs`. */
+  readonly shortestBudgetMs: number
+}
+
+/** Resolves each override once. */
+export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Dispatcher): DispatchPolicies {
+  const resolved = new Map<DispatchOverride | undefined, DispatchPolicy>()
+  for (const override of overrides?.all ?? []) {
+    const { maxAttempts = base.maxAttempts, backoff = {}, timeoutMs = base.executionBudgetMs } = override
+    resolved.set(override, {
+      ...base,
+      maxAttempts,
+      backoff: { ...base.backoff, ...definedOptions(backoff) },
+      executionBudgetMs: timeoutMs,
+    })
+  }
+  const all = [base, ...resolved.values()]
+  return {
+    of: resolved.size === 0 ? () => base : (message) => resolved.get(overrides?.of(message)) ?? base,
+    mostAttempts: Math.max(...all.map(({ maxAttempts }) => maxAttempts)),
+    shortestBudgetMs: Math.min(...all.map(({ executionBudgetMs }) => executionBudgetMs)),
+  }
+}
