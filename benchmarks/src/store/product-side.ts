@@ -1,4 +1,5 @@
 import { defineContract, defineHandler, type Telemetry } from '@litebus/core'
+import type { NewMessage } from '@litebus/core/adapter'
 import { createInboxProcessor } from '@litebus/inbox'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import type { Side } from '../harness/benchmark.ts'
@@ -11,6 +12,10 @@ const contract = defineContract<unknown>({ name: 'order-placed', version: 1 })
 export interface ProductRound extends StoreRound {
   /** Ordering keys; absent: unordered. */
   readonly keys?: number
+  /** Tenants that the messages are spread over; absent: none. */
+  readonly tenants?: number
+  /** Whether the tenants take turns. */
+  readonly fairTenants?: boolean
   /** Schema of its own. */
   readonly schema?: string
   /** Where measurements and spans go. */
@@ -44,6 +49,7 @@ export async function productSide(
             },
           }),
         ],
+        fairTenants: round.fairTenants ?? false,
         batchSize: batch,
         concurrency: batch,
         ...(telemetry === undefined ? {} : { telemetry }),
@@ -63,7 +69,8 @@ export async function productSide(
 /** Appends the messages of a round; not timed. */
 export async function fill(
   storage: PostgresStorage,
-  { kind, messages, keys }: Pick<ProductRound, 'kind' | 'messages' | 'keys'>,
+  { kind, messages, keys, tenants }: Pick<ProductRound, 'kind' | 'messages' | 'keys' | 'tenants'>,
+  over: Pick<Partial<NewMessage>, 'group' | 'contractName' | 'tenantId'> = {},
 ): Promise<void> {
   for (let from = 0; from < messages; from += 1000) {
     const size = Math.min(1000, messages - from)
@@ -74,6 +81,8 @@ export async function fill(
         contractVersion: contract.version,
         body: Buffer.from(payload(kind, from + offset)),
         ...(keys === undefined ? {} : { orderingKey: `key-${String((from + offset) % keys)}` }),
+        ...(tenants === undefined ? {} : { tenantId: `tenant-${String((from + offset) % tenants)}` }),
+        ...over,
       })),
     )
   }

@@ -9,6 +9,10 @@ export async function advanceTime(database: Database, names: Names, ms: number):
     await run(`update ${names.inbox.queue} set due_at = greatest(${earlier}, now()) where due_at > now()`, [
       ms,
     ])
+    await run(
+      `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
+      [ms],
+    )
     await run(`update ${names.timer} set due_at = ${earlier} where fired_at is null`, [ms])
   })
 }

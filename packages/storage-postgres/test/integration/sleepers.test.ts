@@ -31,7 +31,7 @@ afterAll(async () => {
 })
 
 /** A process with a runtime role that polls for one contract. */
-function sleeperFor(contract: string): Sleeper {
+function sleeperFor(contract: string, group = 'default'): Sleeper {
   const database = createDatabase({
     pool: workers,
     clock: systemClock,
@@ -39,7 +39,7 @@ function sleeperFor(contract: string): Sleeper {
     statementTimeoutMs: 5000,
     logger: silentLogger,
   })
-  const sleeper = new Sleeper({ database, names, axis: 'inbox', id: contract, monotonic: () => 0 })
+  const sleeper = new Sleeper({ database, names, axis: 'inbox', id: contract, group, monotonic: () => 0 })
   sleeper.seeks({ contracts: [contract] })
   return sleeper
 }
@@ -76,4 +76,26 @@ it('notifies idle processes only of the messages that they poll for', async () =
   expect(await notificationsFor('other')).toBe(2)
   await other.close()
   expect(await notificationsFor('other')).toBe(0)
+})
+
+it('notifies an idle group only of its own messages', async () => {
+  const sleeper = sleeperFor('one', 'mail')
+  await sleeper.sleep()
+  expect(await notificationsFor('one')).toBe(0)
+  const payloads: unknown[] = []
+  listener.on('notification', ({ payload }) => payloads.push(payload))
+  for (const groups of [['audit'], ['mail'], ['audit', 'mail', 'default']]) {
+    await storage.inbox.append(
+      groups.map((group) => ({
+        id: uuidV7(),
+        contractName: 'one',
+        contractVersion: 1,
+        body: Buffer.from('{}'),
+        group,
+      })),
+    )
+  }
+  await listener.query('select 1')
+  expect(payloads).toEqual(['inbox:mail', 'inbox:mail'])
+  await sleeper.close()
 })

@@ -34,6 +34,10 @@ const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan,
       title: 'ends each key on its last message while one worker is cut off, with the default lease',
       plan: { ...interrupted, leaseMs: 60_000, interruption: 'disconnect' },
     },
+    {
+      title: 'holds in a limited group with fair shares, while workers die',
+      plan: { ...interrupted, keys: 30, leaseMs: 400, deaths: true, isShared: true },
+    },
   ]
 
 /**
@@ -46,12 +50,18 @@ export function checkerCases(options: StoreSuiteOptions): readonly StoreCase[] {
     concern: 'randomized checker',
     title,
     needs:
-      plan.interruption === 'disconnect'
+      plan.isShared === true
         ? {
-            capability: 'earlyTakeover',
-            met: ({ earlyTakeover, callersTransactions }) => earlyTakeover === true && callersTransactions,
+            capability: 'groupLimits and fairTenants',
+            met: ({ groupLimits, fairTenants, callersTransactions }) =>
+              groupLimits === true && fairTenants === true && callersTransactions,
           }
-        : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
+        : plan.interruption === 'disconnect'
+          ? {
+              capability: 'earlyTakeover',
+              met: ({ earlyTakeover, callersTransactions }) => earlyTakeover === true && callersTransactions,
+            }
+          : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
     timeoutMs: durationMs + 60_000,
     run: (fixture) => runChecker(fixture, { ...plan, durationMs, seed: options.seed ?? Date.now() }),
   }))

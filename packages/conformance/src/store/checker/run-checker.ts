@@ -1,6 +1,6 @@
 import { AssertionError, ok } from 'node:assert/strict'
 import type { MessageStore, StatusCounts } from '@litebus/core'
-import type { LeasedEnvelope, LeaseGuard, SettleOutcome } from '@litebus/core/adapter'
+import type { LeasedEnvelope, LeaseGuard, SettleOutcome, NewMessage } from '@litebus/core/adapter'
 import type { StoreFixture } from '../store-fixture.ts'
 import { aMessage, aRequest, eventually } from '../support.ts'
 import { Ledger, type Entry, type Run } from './ledger.ts'
@@ -26,6 +26,8 @@ export interface CheckerPlan {
    * was disconnected. The last effects of each key are then checked too.
    */
   readonly interruption?: 'stall' | 'disconnect'
+  /** Runs in a handler group with three tenants, fair shares and a global concurrency. */
+  readonly isShared?: boolean
   readonly durationMs: number
   readonly seed: number
 }
@@ -41,6 +43,14 @@ interface Checker {
   readonly isInterrupting: () => boolean
   /** False once the time is up. */
   readonly isProducing: () => boolean
+}
+
+const sharedGroup = { group: 'shared', fairTenants: true, globalConcurrency: 30 }
+
+/** All messages of an ordering key get the same tenant. */
+function inSharedGroup(message: NewMessage): NewMessage {
+  const name = message.orderingKey ?? message.id
+  return { ...message, group: sharedGroup.group, tenantId: String(name.charCodeAt(name.length - 1) % 3) }
 }
 
 /** Drives producers and workers against a store, and fails on any invariant violation. */
@@ -106,7 +116,10 @@ async function produce(checker: Checker): Promise<void> {
       const key = `k${String(random(plan.keys))}`
       const message = aMessage({ orderingKey: key })
       entries.push(ledger.started(message.id, key))
-      await fixture.outbox.append([message], transaction)
+      await fixture.outbox.append(
+        [checker.plan.isShared === true ? inSharedGroup(message) : message],
+        transaction,
+      )
       if (random(3) === 0) await fixture.pass(random(6))
     }
     const commits = random(20) !== 0
@@ -125,7 +138,13 @@ async function work(checker: Checker, store: MessageStore, owner: string): Promi
   ) {
     const startedMs = fixture.now()
     const { envelopes, guard } = await store.lease(
-      aRequest({ owner, leaseMs: plan.leaseMs, maxAttempts: 1_000_000, ...limitsOf(checker, owner) }),
+      aRequest({
+        owner,
+        leaseMs: plan.leaseMs,
+        maxAttempts: 1_000_000,
+        ...limitsOf(checker, owner),
+        ...(plan.isShared === true ? sharedGroup : {}),
+      }),
     )
     idle = envelopes.length === 0 ? idle + 1 : 0
     if (envelopes.length === 0) await fixture.pass(2)
