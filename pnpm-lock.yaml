@@ -54,6 +54,9 @@ importers:
       '@azure/service-bus':
         specifier: 7.10.0
         version: 7.10.0(supports-color@8.1.1)
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../packages/bus
       '@litebus/core':
         specifier: workspace:^
         version: link:../packages/core

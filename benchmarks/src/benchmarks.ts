@@ -20,6 +20,7 @@ import { wakeBenchmark } from './store/wake-benchmark.ts'
 type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([
+  ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
   ['store', storeBenchmark],
   ['store-held', storeHeldBenchmark],
   ['store-backlog', storeBacklogBenchmark],

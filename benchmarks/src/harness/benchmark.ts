@@ -57,6 +57,7 @@ export interface BenchmarkContext {
 /** Command line options of all benchmarks. */
 export const benchmarkOptions = {
   rounds: { type: 'string', default: '5' },
+  case: { type: 'string' },
   keys: { type: 'string' },
   messages: { type: 'string' },
 } as const

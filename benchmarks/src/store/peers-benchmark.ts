@@ -9,6 +9,8 @@ export const peersBenchmark: Benchmark = {
   summary: 'engine + PostgreSQL / the faster of graphile-worker and pg-boss; pg-transactional-outbox shown',
   bar: 2,
   async run(context) {
+    const oneInsert = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
+    context.say(`one insert: ${JSON.stringify(oneInsert)}`)
     const small = await comparePeers(context, 'small', smallMessages)
     const real = await comparePeers(context, 'real', realMessages)
     return {
@@ -17,7 +19,7 @@ export const peersBenchmark: Benchmark = {
       floor: small.fastest.median,
       unit: 'messages/s',
       runs: context.rounds,
-      details: { small: small.details, real: { bar: 1.2, ratio: real.ratio, ...real.details } },
+      details: { oneInsert, small: small.details, real: { bar: 1.2, ratio: real.ratio, ...real.details } },
     }
   },
 }

@@ -1,0 +1,73 @@
+/* The job of the bus benchmarks: one insert in a transaction. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { defineContract, defineTransactionalHandler, type MessageHandler } from '@litebus/core'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
+import pg from 'pg'
+import type { Side } from '../harness/benchmark.ts'
+
+export const invoiceDue = defineContract<{ n: number }>({ name: 'invoice-due', version: 1 })
+export const insertOne = 'insert into invoices (n) values ($1)'
+export const insertMany = 'insert into invoices (n) select unnest($1::int[])'
+
+/** The default concurrency of a bus. */
+const concurrency = 8
+const roundLimitMs = 300_000
+
+/** The table of the job, which also tells when a round is complete. */
+export interface Invoices extends AsyncDisposable {
+  clear(): Promise<void>
+  /** Resolves with `count` when that many rows are committed. */
+  untilCommitted(count: number): Promise<number>
+}
+
+export async function createInvoices(databaseUrl: string): Promise<Invoices> {
+  const pool = new pg.Pool({ connectionString: databaseUrl, max: 1 })
+  await pool.query('create table invoices (n int primary key)')
+  return {
+    clear: async () => void (await pool.query('truncate invoices')),
+    async untilCommitted(count) {
+      for (const end = performance.now() + roundLimitMs; performance.now() < end; await delay(20)) {
+        const { rows } = await pool.query<{ n: number }>('select count(*)::int as n from invoices')
+        if (rows[0]?.n === count) return count
+      }
+      throw new Error(`expected ${String(count)} invoices within ${String(roundLimitMs)} ms`)
+    },
+    [Symbol.asyncDispose]: () => pool.end(),
+  }
+}
+
+export function invoiceHandler(
+  onStart: (n: number) => void = () => undefined,
+): MessageHandler<{ n: number }, PostgresTransaction> {
+  return defineTransactionalHandler({
+    contract: invoiceDue,
+    async handle({ n }, { transaction }) {
+      onStart(n)
+      await transaction.query(insertOne, [n])
+    },
+  })
+}
+
+/** The baseline: the handler's transactions without any messaging. */
+export function bareSide(databaseUrl: string, invoices: Invoices, messages: number): Side & AsyncDisposable {
+  const pool = new pg.Pool({ connectionString: databaseUrl, idleTimeoutMillis: 0 })
+  return {
+    name: 'bare transactions',
+    prepare: () => invoices.clear(),
+    async run() {
+      let next = 0
+      const work = async (): Promise<void> => {
+        const client = await pool.connect()
+        for (let n = next++; n < messages; n = next++) {
+          await client.query('begin')
+          await client.query(insertOne, [n])
+          await client.query('commit')
+        }
+        client.release()
+      }
+      await Promise.all(Array.from({ length: concurrency }, work))
+      return messages
+    },
+    [Symbol.asyncDispose]: () => pool.end(),
+  }
+}
