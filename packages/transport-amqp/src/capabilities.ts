@@ -18,7 +18,9 @@ export function amqpCapabilities(
   destination: string,
   { deadLetters, defaultLimit }: LimitFacts,
 ): TransportCapabilities {
-  const queue = options.topology.queues?.find(({ name }) => name === destination)
+  const queue =
+    options.topology.queues?.find(({ name }) => name === destination) ??
+    options.services.queues.get(destination)
   const delays = queue?.delays ?? []
   const kind = queue === undefined ? 'classic' : (queue.kind ?? queueDefaults.kind)
   const isKept = deadLetters.areKept(queue)

@@ -14,7 +14,7 @@ import {
 import type { AmqpDriverConnection } from './driver.ts'
 import { topologyFaults } from './topology/check-topology.ts'
 import { limitsInArguments, withNamedQueueArguments } from './topology/named-arguments.ts'
-import type { AmqpTopology } from './topology/topology.ts'
+import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
 
 /** The role of a connection. A transport has two, so that a blocked publisher cannot hold up acknowledgements. */
 export type AmqpConnectionRole = 'publish' | 'consume'
@@ -98,6 +98,8 @@ export type ResolvedAmqpOptions = Required<Omit<AmqpTransportOptions, Optional>>
   Pick<AmqpTransportOptions, Optional> & {
     /** Queues whose delivery limit was given in `arguments`. */
     readonly limitsInArguments: ReadonlySet<string>
+    /** The queues and stream exchanges of services, which `topologyOf` adds. */
+    readonly services: { readonly queues: Map<string, AmqpQueue>; readonly streams: Set<string> }
   }
 
 const shape: OptionShape<AmqpTransportOptions> = {
@@ -146,6 +148,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     ...resolved,
     topology: withNamedQueueArguments(resolved.topology),
     limitsInArguments: limitsInArguments(resolved.topology),
+    services: { queues: new Map(), streams: new Set() },
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
     reconnect: resolveReconnect(resolved.reconnect),

@@ -37,7 +37,8 @@ export function publishProperties(
   const all = {
     ...properties,
     ...(expirationMs === undefined || !mayExpire(message) ? {} : { expiration: String(expirationMs) }),
-    mandatory: true,
+    // An event may have no subscribers.
+    mandatory: message.routingKey === undefined || !options.services.streams.has(message.destination),
     persistent,
     messageId: message.messageId,
     contentType: message.contentType ?? defaultContentType,

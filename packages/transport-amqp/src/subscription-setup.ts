@@ -12,7 +12,7 @@ export interface SubscriptionSetup {
   /** The consume connection. */
   readonly connection: AmqpConnection
   /** What is known about the topology. */
-  readonly topology: Pick<TopologyState, 'harmOf' | 'declareWaysTo'>
+  readonly topology: Pick<TopologyState, 'harmOf' | 'declareWaysTo' | 'restore'>
   /** Whether discarded deliveries have a dead-letter target. */
   readonly deadLetters: DeadLetters
   /** The server's default delivery limit. */

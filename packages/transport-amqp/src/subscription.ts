@@ -23,7 +23,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   const { options, connection, deadLetters, request } = setup
   const { clock, logger } = options
   const { source, prefetch } = request
-  const declared = options.topology.queues?.find(({ name }) => name === source)
+  const configured = options.topology.queues?.find(({ name }) => name === source)
+  const declared = configured ?? options.services.queues.get(source)
   /**
    * With a single active consumer, the broker fails over as soon as the consumer is cancelled. To keep order, close the
    * channel instead, which ends the consumer and requeues its deliveries together. An undeclared queue may be of this
@@ -89,7 +90,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     if (on === undefined) return
     const harm = setup.topology.harmOf(source)
     if (harm !== undefined) throw harm
-    await checkSource(on, source, { declared, mode: options.topology.mode })
+    await setup.topology.restore(on.driver, source)
+    await checkSource(on, source, { declared: configured, mode: options.topology.mode })
     if (declared !== undefined) await setup.topology.declareWaysTo(on.driver, source)
     await deadLetters.look(on.driver, declared)
     if (signal.aborted) return

@@ -20,6 +20,7 @@ import { warnOfIgnoredSettings } from './topology/check-topology.ts'
 import { createDeadLetters } from './topology/dead-letters.ts'
 import { createDefaultLimit } from './topology/default-limit.ts'
 import { waitingPlace } from './topology/delay-queues.ts'
+import { amqpServiceTopology } from './topology/service-topology.ts'
 import { createTopologyState } from './topology/topology-state.ts'
 import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
 
@@ -79,6 +80,8 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     keepsHeaderTypes: true,
     capabilitiesOf: (destination) => amqpCapabilities(options, destination, { deadLetters, defaultLimit }),
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
+    topologyOf: (service) =>
+      amqpServiceTopology(service, { options, connection: publishing, state: topology }),
     publisher,
     consumer,
     scanner: consumer.scanner,

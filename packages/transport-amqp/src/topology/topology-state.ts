@@ -12,6 +12,10 @@ export interface TopologyState {
   apply(driver: AmqpDriverConnection, role: AmqpConnectionRole): Promise<void>
   /** Redeclares the exchanges and bindings that lead to a queue, since deleting the queue can remove them. */
   declareWaysTo(driver: AmqpDriverConnection, queue: string): Promise<void>
+  /** Remembers declarations that a service has applied, and repeats them on every new publishing connection. */
+  keep(declarations: AmqpTopology): void
+  /** Repeats the kept declarations of a queue and its bindings, since it may have been deleted. */
+  restore(driver: AmqpDriverConnection, queue: string): Promise<void>
   /** The error of a declaration that is currently skipped because it makes the broker close the connection. */
   harmOf(name: string): TopologyMismatchError | undefined
   /** Whether the broker has refused any declaration. */
@@ -57,6 +61,12 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     },
   })
 
+  const kept = new Set<AmqpTopology>()
+  const redeclare = async (driver: AmqpDriverConnection, declarations: AmqpTopology): Promise<void> => {
+    const found = await applyTopology(driver, declarations, partFor('publish'))
+    for (const problem of found.values()) logger.error(problem.message, { code: problem.code })
+  }
+
   const ask = async (driver: AmqpDriverConnection, names: readonly string[]): Promise<void> => {
     const part = partFor('publish')
     const only = new Set(names.filter((name) => problems.has(name) && !part.without.has(name)))
@@ -75,6 +85,16 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
       const unasked = [...problems].filter(([name]) => part.withoutExclusive && isExclusive(name))
       problems = new Map([...unasked, ...part.without, ...found])
       for (const problem of problems.values()) logger.error(problem.message, { code: problem.code })
+      if (role === 'publish') for (const declarations of kept) await redeclare(driver, declarations)
+    },
+    keep(declarations) {
+      kept.add(declarations)
+    },
+    async restore(driver, queue) {
+      for (const declarations of kept) {
+        const queues = declarations.queues?.filter(({ name }) => name === queue) ?? []
+        await redeclare(driver, { ...waysTo(declarations, queue), queues })
+      }
     },
     async declareWaysTo(driver, queue) {
       if (topology.mode === 'verify') return

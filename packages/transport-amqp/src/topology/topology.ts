@@ -242,7 +242,7 @@ export function misnamed(topology: AmqpTopology): readonly string[] {
 }
 
 /** An effectively infinite delivery limit: the largest value that every server version accepts. */
-const unreachedLimit = 2_147_483_647
+export const unreachedLimit = 2_147_483_647
 
 /** Arguments of the declaration of a queue, in the names of the broker. */
 export function queueArguments(queue: AmqpQueue): Record<string, unknown> {

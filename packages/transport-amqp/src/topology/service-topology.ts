@@ -1,0 +1,131 @@
+import { isLiteBusError, OptionsError, type TopologyMismatchError } from '@litebus/core'
+import {
+  brokerUnavailable,
+  type ServiceDescription,
+  type ServiceTopology,
+  type TopologyResource,
+} from '@litebus/core/adapter'
+import {
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
+  withTimeout,
+  type ServiceLayout,
+} from '@litebus/core/internal'
+import type { AmqpConnection } from '../connection.ts'
+import { safeText } from '../errors.ts'
+import type { ResolvedAmqpOptions } from '../options.ts'
+import { readServerClose } from '../server-close.ts'
+import { secretsOf } from '../socket.ts'
+import { applyTopology } from './apply-topology.ts'
+import type { TopologyState } from './topology-state.ts'
+import { queueArguments, unreachedLimit, type AmqpQueue, type AmqpTopology } from './topology.ts'
+
+type Declarations = Required<Omit<AmqpTopology, 'mode'>>
+
+interface ServiceTopologySetup {
+  readonly options: ResolvedAmqpOptions
+  readonly connection: AmqpConnection
+  readonly state: Pick<TopologyState, 'keep'>
+}
+
+const maxRoutingKeyLength = 255
+
+/** A topic exchange per stream, and an ordered quorum queue with a dead-letter queue per source. */
+export function amqpServiceTopology(
+  description: ServiceDescription,
+  { options, connection, state }: ServiceTopologySetup,
+): ServiceTopology {
+  const layout = serviceLayout(description)
+  const declarations = declarationsOf(layout)
+  const resources = resourcesOf(declarations)
+  if (resources.some(({ name }) => name.startsWith('amq.')))
+    throw new OptionsError('amqpTransport', [
+      'expected a service or stream name that RabbitMQ does not reserve, found amq; rename it',
+    ])
+  for (const queue of declarations.queues) options.services.queues.set(queue.name, queue)
+
+  const run = async (mode: 'assert' | 'verify'): Promise<void> => {
+    if (resources.length === 0) return
+    const { driver } = await connection.ready()
+    const applying = applyTopology(
+      driver,
+      { ...declarations, mode },
+      {
+        without: new Map(),
+        withoutExclusive: false,
+        onRefusedByLoss(_name, problem) {
+          throw problem
+        },
+      },
+    )
+    const limits = { clock: options.clock, limitMs: options.connectTimeoutMs * resources.length }
+    const [problem] = await withTimeout(applying, limits).catch((error: unknown) => {
+      if (isLiteBusError(error)) throw error
+      throw brokerUnavailable('the broker does not answer', safeText(error, secretsOf(options)), error)
+    })
+    if (problem !== undefined) throw explain(...problem, mode)
+    if (mode === 'assert') state.keep(declarations)
+  }
+  return {
+    ...layout.paths,
+    resources,
+    eventRoute(stream, contractName) {
+      const destination = serviceNames.stream(stream)
+      options.services.streams.add(destination)
+      // Services bind with `#`: the routing key is only for other consumers.
+      return { destination, routingKey: contractName.slice(0, maxRoutingKeyLength) }
+    },
+    apply: () => run('assert'),
+    verify: () => run('verify'),
+  }
+}
+
+function declarationsOf({ streams, subscriptions, commandQueues, paths }: ServiceLayout): Declarations {
+  return {
+    exchanges: streams.map((name) => ({ name })),
+    queues: [...paths.eventSources, ...commandQueues].flatMap((name): AmqpQueue[] => [
+      // With the default limit of RabbitMQ 4, listing the dead letters twenty times would delete them.
+      { name: `${name}.dead`, deliveryLimit: unreachedLimit },
+      {
+        name,
+        ordered: true,
+        overflow: 'reject-publish',
+        deadLetter: { routingKey: `${name}.dead`, strategy: 'at-least-once' },
+      },
+    ]),
+    bindings: subscriptions.map(({ name, stream }) => ({ exchange: stream, queue: name, routingKey: '#' })),
+  }
+}
+
+/** The settings have the names of a RabbitMQ definitions file. */
+function resourcesOf({ exchanges, queues, bindings }: Declarations): TopologyResource[] {
+  return [
+    ...exchanges.map(({ name }) => ({ kind: 'exchange', name, settings: { type: 'topic', durable: true } })),
+    ...queues.map((queue) => ({
+      kind: 'queue',
+      name: queue.name,
+      settings: { durable: true, arguments: queueArguments(queue) },
+    })),
+    ...bindings.map(({ exchange, queue = '', routingKey }) => ({
+      kind: 'binding',
+      name: queue,
+      settings: { source: exchange, destination: queue, destination_type: 'queue', routing_key: routingKey },
+    })),
+  ]
+}
+
+function explain(name: string, problem: TopologyMismatchError, mode: 'assert' | 'verify'): Error {
+  const { code, text, queueMissing, exchange } = readServerClose(problem.cause)
+  if (code === 403)
+    return missingPermission(
+      'configure (to bind: read on the exchange, write on the queue; to dead-letter: read on the queue, write on amq.default)',
+      `${name} (${text})`,
+    )
+  if (code !== 404) return problem
+  if (mode === 'verify' && (queueMissing || exchange !== undefined))
+    return missingResource({ kind: queueMissing ? 'queue' : 'exchange', name })
+  // The node of the queue is down, or another instance is still creating it.
+  return brokerUnavailable(`${name} is not available`, text, problem.cause)
+}
