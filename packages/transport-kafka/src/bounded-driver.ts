@@ -2,6 +2,7 @@ import { boundCalls, type AnswerLimits } from '@litebus/core/adapter'
 import type { KafkaDriver } from './driver.ts'
 
 const questions = [
+  'createTopic',
   'describeTopic',
   'topicId',
   'replicasNeeded',

@@ -166,6 +166,10 @@ export interface KafkaDriver {
   openProducer(): Promise<KafkaDriverProducer>
   /** Joins a group; partitions without a committed offset start at the first record. Resolves once joined. */
   join(request: GroupTopic, events: MembershipEvents, options?: JoinOptions): Promise<KafkaMembership>
+  /** Creates a topic with the broker's default replication factor, unless it exists. */
+  createTopic(topic: string, partitions: number): Promise<void>
+  /** The protocol's name for an error, if it is a known response of the broker. */
+  protocolErrorOf(error: unknown): string | undefined
   /** Partitions of a topic; undefined where it does not exist. */
   describeTopic(topic: string): Promise<readonly DescribedPartition[] | undefined>
   /**

@@ -24,7 +24,8 @@ export interface KafkaTransportOptions {
   readonly client?: KafkaJsClient | ConfluentClient
   /**
    * Consumer group, the same for every instance of a service. Members of a group consume the same topic: a transport
-   * that consumes several topics needs a function of the topic. Required to subscribe.
+   * that consumes several topics needs a function of the topic. Required to subscribe, except to the topics of a
+   * service, which have their own groups.
    */
   readonly groupId?: string | ((source: string) => string)
   /**

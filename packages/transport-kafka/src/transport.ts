@@ -3,7 +3,7 @@ import { brokerUnavailable, transportClosed } from '@litebus/core/adapter'
 import { withTimeoutOr } from '@litebus/core/internal'
 import { boundDriver } from './bounded-driver.ts'
 import { kafkaCapabilities } from './capabilities.ts'
-import { createKafkaConsumer } from './consuming/consumer.ts'
+import { configuredGroup, createKafkaConsumer } from './consuming/consumer.ts'
 import { missingTopic, safeText } from './errors.ts'
 import { createConfluentDriver } from './confluent/confluent-driver.ts'
 import { isConfluentClient } from './confluent/confluent-client.ts'
@@ -12,6 +12,7 @@ import { createKafkaJsDriver } from './kafkajs/kafkajs-driver.ts'
 import { resolveKafkaOptions, type KafkaTransportOptions, type ResolvedKafkaOptions } from './options.ts'
 import { createKafkaPublisher } from './publishing/publisher.ts'
 import { createTopics } from './publishing/topics.ts'
+import { kafkaServiceTopology } from './service-topology.ts'
 
 /**
  * Connects to Kafka lazily, and reconnects indefinitely after a connection loss.
@@ -25,7 +26,9 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const topics = createTopics(driver, options)
   const publisher = createKafkaPublisher(options, driver, topics)
   const asking = boundDriver(driver, { clock, limitMs: options.connectTimeoutMs })
-  const consumer = createKafkaConsumer(options, driver)
+  const groups = new Map<string, string>()
+  const groupOf = (topic: string): string | undefined => groups.get(topic) ?? configuredGroup(options, topic)
+  const consumer = createKafkaConsumer(options, driver, groupOf)
   let closing: Promise<void> | undefined
 
   const shut = async (): Promise<void> => {
@@ -67,11 +70,8 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     system: 'kafka',
     keepsHeaderTypes: true,
     capabilitiesOf: () => kafkaCapabilities(options),
-    readerOf(topic) {
-      const { groupId } = options
-      const group = typeof groupId === 'function' ? groupId(topic) : groupId
-      return JSON.stringify(['kafka', group ?? null, topic])
-    },
+    readerOf: (topic) => JSON.stringify(['kafka', groupOf(topic) ?? null, topic]),
+    topologyOf: (service) => kafkaServiceTopology(service, { options, driver: asking, groups }),
     publisher,
     consumer,
     scanner: consumer.scanner,

@@ -76,6 +76,11 @@ export interface ConfluentAdmin {
   connect(): Promise<void>
   /** Disconnects. */
   disconnect(): Promise<void>
+  /** Creates topics; false if they exist. @defaultValue topics cannot be created */
+  createTopics?(options: {
+    topics: { topic: string; numPartitions: number }[]
+    timeout?: number
+  }): Promise<boolean>
   /** Names of all topics. */
   listTopics(options?: { timeout?: number }): Promise<string[]>
   /** Partitions of topics. */

@@ -1,11 +1,12 @@
 import { createAdminCalls } from '../admin-calls.ts'
 import { WriteFailures, type KafkaDriver, type KafkaDriverProducer } from '../driver.ts'
+import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
 import { messageOf } from '../kafkajs/records.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { adminSettings, clientLogger, consumerSettings, producerSettings } from './client-settings.ts'
 import type { ConfluentKafka, ConfluentProducer } from './client-shape.ts'
-import { isAnswer, isMissingTopic, refusalOf } from './confluent-errors.ts'
+import { isAnswer, isMissingTopic, protocolErrorOf, refusalOf } from './confluent-errors.ts'
 import { joinGroup } from './membership.ts'
 
 /** `@confluentinc/kafka-javascript`. */
@@ -39,6 +40,11 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
             },
           }),
       }),
+    async createTopic(topic, numPartitions) {
+      const request = { topics: [{ topic, numPartitions }], timeout }
+      await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
+    },
+    protocolErrorOf,
     async describeTopic(topic) {
       try {
         const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))

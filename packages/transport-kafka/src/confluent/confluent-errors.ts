@@ -4,6 +4,7 @@ import { isRefusal } from '../publishing/refusals.ts'
 /** Errors of the protocol by number, as this client passes them on. */
 const names: ReadonlyMap<number, string> = new Map([
   [3, 'UNKNOWN_TOPIC_OR_PARTITION'],
+  [5, 'LEADER_NOT_AVAILABLE'],
   [10, 'MESSAGE_TOO_LARGE'],
   [17, 'INVALID_TOPIC_EXCEPTION'],
   [18, 'RECORD_LIST_TOO_LARGE'],
@@ -12,15 +13,23 @@ const names: ReadonlyMap<number, string> = new Map([
   [29, 'TOPIC_AUTHORIZATION_FAILED'],
   [31, 'CLUSTER_AUTHORIZATION_FAILED'],
   [32, 'INVALID_TIMESTAMP'],
+  [37, 'INVALID_PARTITIONS'],
+  [38, 'INVALID_REPLICATION_FACTOR'],
+  [40, 'INVALID_CONFIG'],
   [43, 'UNSUPPORTED_FOR_MESSAGE_FORMAT'],
   [44, 'POLICY_VIOLATION'],
   [76, 'UNSUPPORTED_COMPRESSION_TYPE'],
   [87, 'INVALID_RECORD'],
 ])
 
+/** The protocol error name in a client error, if it is listed above. */
+export function protocolErrorOf(error: unknown): string | undefined {
+  return names.get(codeOf(error) ?? 0)
+}
+
 /** The broker's refusal in a record's error, if any. */
 export function refusalOf(error: unknown): BrokerRefusal | undefined {
-  const protocolError = names.get(codeOf(error) ?? 0)
+  const protocolError = protocolErrorOf(error)
   return protocolError !== undefined && isRefusal(protocolError) ? { protocolError } : undefined
 }
 
@@ -35,6 +44,8 @@ export function isAnswer(error: unknown): boolean {
 }
 
 function codeOf(error: unknown): number | undefined {
-  const { code } = (error ?? {}) as { readonly code?: unknown }
+  // A request to create topics fails with one error per topic.
+  const { errors } = (error ?? {}) as { readonly errors?: readonly unknown[] }
+  const { code } = (errors?.[0] ?? error ?? {}) as { readonly code?: unknown }
   return typeof code === 'number' ? code : undefined
 }

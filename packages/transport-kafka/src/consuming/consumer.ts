@@ -3,12 +3,19 @@ import type { KafkaDriver } from '../driver.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { startKafkaSubscription } from './subscription.ts'
 
+/** The consumer group of a topic according to the option `groupId`. */
+export function configuredGroup({ groupId }: ResolvedKafkaOptions, topic: string): string | undefined {
+  return typeof groupId === 'function' ? groupId(topic) : groupId
+}
+
 /** Consumes as a member of a group. */
-export function createKafkaConsumer(options: ResolvedKafkaOptions, driver: KafkaDriver): ManagedConsumer {
+export function createKafkaConsumer(
+  options: ResolvedKafkaOptions,
+  driver: KafkaDriver,
+  groupOf = (topic: string): string | undefined => configuredGroup(options, topic),
+): ManagedConsumer {
   /** Each group's topic and subscription count, including subscriptions that are still joining. */
   const groups = new Map<string, { readonly source: string; subscriptions: number }>()
-  const groupOf = (source: string): string | undefined =>
-    typeof options.groupId === 'function' ? options.groupId(source) : options.groupId
   const enter = (group: string, { source }: SubscribeOptions): (() => void) => {
     const entry = groups.get(group) ?? { source, subscriptions: 0 }
     groups.set(group, entry)

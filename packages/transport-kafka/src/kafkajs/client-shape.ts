@@ -147,6 +147,11 @@ export interface KafkaJsAdmin {
   connect(): Promise<void>
   /** Disconnects. */
   disconnect(): Promise<void>
+  /** Creates topics; false if they exist. @defaultValue topics cannot be created */
+  createTopics?(request: {
+    topics: { topic: string; numPartitions: number }[]
+    waitForLeaders: boolean
+  }): Promise<boolean>
   /** Brokers of the cluster. */
   describeCluster(): Promise<{ readonly brokers: readonly unknown[] }>
   /** Partitions of topics. */

@@ -7,6 +7,7 @@ import {
   type KafkaDriverProducer,
   type ProducedRecord,
 } from '../driver.ts'
+import { missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
@@ -37,6 +38,8 @@ export function createKafkaJsDriver(
       return driver.openProducer()
     },
     join: async (...args) => (await loaded()).join(...args),
+    createTopic: async (...args) => (await loaded()).createTopic(...args),
+    protocolErrorOf,
     describeTopic: async (topic) => (await loaded()).describeTopic(topic),
     replicasNeeded: async (topic) => (await loaded()).replicasNeeded(topic),
     topicId: async (topic) => (await loaded()).topicId(topic),
@@ -116,6 +119,11 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
         throw error
       }
     },
+    async createTopic(topic, numPartitions) {
+      const request = { topics: [{ topic, numPartitions }], waitForLeaders: false }
+      await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
+    },
+    protocolErrorOf,
     async describeTopic(topic) {
       try {
         const { topics } = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic] }))

@@ -56,6 +56,8 @@ interface Cause {
   readonly message?: unknown
   readonly type?: unknown
   readonly cause?: unknown
+  /** The errors of a request to create topics, one per topic. */
+  readonly errors?: readonly unknown[]
 }
 
 /** An error and what caused it, from the outside in. */
@@ -63,7 +65,7 @@ function causesOf(error: unknown): readonly Cause[] {
   const causes: Cause[] = []
   for (let cause = error; cause !== null && typeof cause === 'object' && causes.length < 5;) {
     causes.push(cause)
-    cause = (cause as Cause).cause
+    cause = (cause as Cause).cause ?? (cause as Cause).errors?.[0]
   }
   return causes
 }

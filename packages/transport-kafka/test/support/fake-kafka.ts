@@ -116,6 +116,8 @@ export function fakeKafka(): FakeKafka {
     },
     describeTopic: () =>
       answer(fake.exists ? [...bounds.keys()].map((partition) => ({ partition, leader: 1 })) : undefined),
+    createTopic: () => Promise.reject(new Error('this Kafka creates no topics')),
+    protocolErrorOf: () => undefined,
     replicasNeeded: () => Promise.resolve(1),
     topicId: () => (fake.log instanceof Error ? Promise.reject(fake.log) : Promise.resolve(fake.log)),
     committedOffsets: () => answer(new Map(committed)),
