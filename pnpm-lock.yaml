@@ -8,6 +8,9 @@ importers:
 
   .:
     dependencies:
+      '@aws-sdk/client-sns':
+        specifier: ^3.572.0
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: ^3.572.0
         version: 3.1183.0
@@ -719,6 +722,9 @@ importers:
         specifier: workspace:^
         version: link:../core
     devDependencies:
+      '@aws-sdk/client-sns':
+        specifier: 3.1183.0
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: 3.1183.0
         version: 3.1183.0

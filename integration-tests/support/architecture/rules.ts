@@ -64,7 +64,7 @@ export const architectureRules: ArchitectureRules = {
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],
     '@litebus/transport-kafka': ['kafkajs'],
-    '@litebus/transport-sqs': ['@aws-sdk/client-sqs'],
+    '@litebus/transport-sqs': ['@aws-sdk/client-sns', '@aws-sdk/client-sqs'],
     '@litebus/transport-azure-service-bus': ['@azure/service-bus'],
     '@litebus/opentelemetry': ['@opentelemetry/api'],
   },

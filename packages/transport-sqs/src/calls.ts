@@ -1,18 +1,21 @@
 import {
   ChangeMessageVisibilityBatchCommand,
+  CreateQueueCommand,
   DeleteMessageBatchCommand,
   GetQueueAttributesCommand,
   GetQueueUrlCommand,
   ReceiveMessageCommand,
   SendMessageBatchCommand,
   SQSClient,
-  type BatchResultErrorEntry,
   type Message,
+  type QueueAttributeName,
   type SendMessageBatchRequestEntry,
   type SQSClientConfig,
 } from '@aws-sdk/client-sqs'
 import { abortableRequest } from './abortable-request.ts'
+import type { BatchAnswer } from './batch-answer.ts'
 import type { ResolvedSqsOptions } from './options.ts'
+import { createSnsCalls, type SnsCalls } from './sns-calls.ts'
 
 /** Most entries of one request. */
 export const maxEntries = 10
@@ -21,16 +24,6 @@ export const maxEntries = 10
 export const entryIds: readonly string[] = Array.from({ length: maxEntries }, (_, index) => String(index))
 
 const manySockets = { keepAlive: true, maxSockets: Infinity }
-
-/** Answer to a request with several entries; the service may leave some out. */
-export interface BatchAnswer {
-  /** Entries that succeeded. */
-  readonly Successful?: readonly { readonly Id?: string | undefined }[] | undefined
-  /** Entries that failed. */
-  readonly Failed?: readonly BatchResultErrorEntry[] | undefined
-  /** How often the client sent the request; the entries reflect only the last attempt. */
-  readonly $metadata?: { readonly attempts?: number | undefined }
-}
 
 /** What a receive asks for. */
 interface ReceiveRequest {
@@ -52,8 +45,10 @@ export interface HeldEntry {
 
 /** The transport's SQS requests. Each has a timeout, enforced even if the SDK client hangs. */
 export interface SqsCalls {
+  readonly sns: SnsCalls
   urlOf(name: string): Promise<string>
-  attributesOf(url: string): Promise<Readonly<Record<string, string>>>
+  createQueue(name: string, attributes: Readonly<Record<string, string>>): Promise<unknown>
+  attributesOf(url: string, names?: QueueAttributeName[]): Promise<Readonly<Record<string, string>>>
   send(url: string, entries: SendMessageBatchRequestEntry[]): Promise<BatchAnswer>
   receive(url: string, request: ReceiveRequest): Promise<readonly Message[]>
   remove(url: string, entries: readonly HeldEntry[]): Promise<BatchAnswer>
@@ -71,6 +66,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
   // The transport does its own retries, since it knows which outcomes are certain.
   const open = (more: SQSClientConfig = {}): SQSClient =>
     client ?? new SQSClient({ maxAttempts: 1, ...more, ...clientOptions })
+  const sns = createSnsCalls(options)
   const sender = open()
   const receiver = open({ requestHandler: { httpAgent: manySockets, httpsAgent: manySockets } })
 
@@ -78,16 +74,19 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
     abortableRequest(send, { clock, limitMs: requestTimeoutMs })
 
   return {
+    sns,
+    createQueue: (QueueName, Attributes) =>
+      ask((abortSignal) => sender.send(new CreateQueueCommand({ QueueName, Attributes }), { abortSignal })),
     async urlOf(name) {
       const command = new GetQueueUrlCommand({ QueueName: name })
       const { QueueUrl } = await ask((abortSignal) => sender.send(command, { abortSignal }))
       if (QueueUrl === undefined) throw new Error('expected the URL of a queue, found none')
       return QueueUrl
     },
-    async attributesOf(url) {
+    async attributesOf(url, names = ['MaximumMessageSize', 'MessageRetentionPeriod', 'RedrivePolicy']) {
       const command = new GetQueueAttributesCommand({
         QueueUrl: url,
-        AttributeNames: ['MaximumMessageSize', 'MessageRetentionPeriod', 'RedrivePolicy'],
+        AttributeNames: names,
       })
       const { Attributes = {} } = await ask((abortSignal) => sender.send(command, { abortSignal }))
       return Attributes
@@ -144,6 +143,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
         ),
       ),
     close() {
+      sns.close()
       if (client !== undefined) return
       sender.destroy()
       receiver.destroy()

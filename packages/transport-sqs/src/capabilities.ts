@@ -2,6 +2,7 @@ import type { TransportCapabilities } from '@litebus/core/adapter'
 import { maxEntries } from './calls.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isFifo, type QueueFacts } from './queues.ts'
+import { isTopic, topicLimits } from './sns-calls.ts'
 
 /** What a queue can do, from its name and, once it was looked up, from its attributes. */
 export function sqsCapabilities(
@@ -10,6 +11,7 @@ export function sqsCapabilities(
   known: QueueFacts | undefined,
 ): TransportCapabilities {
   const ordered = isFifo(destination)
+  const maxBytes = isTopic(destination) ? topicLimits.maxBytes : Number.POSITIVE_INFINITY
   return {
     orderedStream: ordered,
     // A requeue cannot carry the attempt count, so the consumer holds a message for an in-order retry while its
@@ -29,8 +31,8 @@ export function sqsCapabilities(
     maxHoldMs: 11 * 3_600_000,
     batchPublish: true,
     maxBatchMessages: maxEntries,
-    maxBatchBytes,
-    maxMessageBytes: known?.maxMessageBytes ?? maxMessageBytes,
+    maxBatchBytes: Math.min(maxBatchBytes, maxBytes),
+    maxMessageBytes: known?.maxMessageBytes ?? Math.min(maxMessageBytes, maxBytes),
     binaryBody: false,
     deduplication: ordered,
     sessions: ordered,

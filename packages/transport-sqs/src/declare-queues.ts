@@ -84,7 +84,7 @@ const queueShape: OptionShape<SqsQueue> = {
 const deadLetterDefaults = { MessageRetentionPeriod: String(14 * 24 * 3600) }
 
 /** AWS documents that a new queue may be unusable for a second. */
-const newQueuePolls = { attempts: 40, intervalMs: 250 }
+export const newQueuePolls = { attempts: 40, intervalMs: 250 }
 
 type Attributes = Readonly<Partial<Record<string, string>>>
 

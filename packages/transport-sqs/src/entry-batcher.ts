@@ -1,6 +1,7 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { entryIds, maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
+import type { BatchAnswer } from './batch-answer.ts'
+import { entryIds, maxEntries, type HeldEntry } from './calls.ts'
 import { plainCode, readFault } from './errors.ts'
 
 /** The result of one entry: `done`; `refused` (a retry would not help); or `failed` (a retry may help). */

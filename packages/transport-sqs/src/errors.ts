@@ -28,10 +28,13 @@ interface SdkError {
 
 const throttles: ReadonlySet<string> = new Set([
   'KMS.ThrottlingException',
+  'KMSThrottling',
+  'KMSThrottlingException',
   'KmsThrottled',
   'OverLimit',
   'RequestThrottled',
   'SlowDown',
+  'Throttled',
   'Throttling',
   'ThrottlingException',
   'ThrottledException',
@@ -46,7 +49,11 @@ const neverConnected: ReadonlySet<string> = new Set([
 ])
 /** The SDK's error names for a response that is not JSON or names no error, such as a gateway's error page. */
 const unreadable: ReadonlySet<string> = new Set(['SyntaxError', 'Unknown'])
-const missingQueues: ReadonlySet<string> = new Set(['NonExistentQueue', 'QueueDoesNotExist'])
+const missingQueues: ReadonlySet<string> = new Set([
+  'NonExistentQueue',
+  'QueueDoesNotExist',
+  'NotFoundException',
+])
 
 /** Reads an error of the SDK. */
 export function readFault(error: unknown): RequestFault {
@@ -87,14 +94,14 @@ export function plainCode(code: string): string {
   return code.replace(/^(?:AWS\.SimpleQueueService\.|com\.amazonaws\.sqs#)/u, '')
 }
 
-/** Whether the queue does not exist. */
+/** Whether the queue or topic does not exist. */
 export function isMissingQueue({ code }: RequestFault): boolean {
   return missingQueues.has(code)
 }
 
 /** Whether the code is about permissions, credentials or the queue's encryption key, and so not about a message. */
 export function isAccess(code: string): boolean {
-  return /^(?:Kms|KMS\.|AccessDenied|InvalidClientTokenId|UnrecognizedClient|ExpiredToken|SignatureDoesNotMatch|InvalidSecurity|InvalidAddress|MissingAuthenticationToken|OptInRequired|NotAuthorized|IncompleteSignature|InvalidSignature|RequestExpired)/u.test(
+  return /^(?:Kms|KMS|AccessDenied|AuthorizationError|InvalidClientTokenId|UnrecognizedClient|ExpiredToken|SignatureDoesNotMatch|InvalidSecurity|InvalidAddress|MissingAuthenticationToken|OptInRequired|NotAuthorized|IncompleteSignature|InvalidSignature|RequestExpired)/u.test(
     code,
   )
 }
@@ -112,7 +119,7 @@ export function mayBeAboutMessage(fault: RequestFault): boolean {
 export function failureOf(code: string, about: 'message' | 'queue'): Failure {
   if (missingQueues.has(code)) return publishFailures.destinationMissing
   if (isAccess(code)) return { category: 'AUTHORIZATION', code: 'SQS_ACCESS_REFUSED' }
-  if (code === 'BatchRequestTooLong') return publishFailures.messageTooLarge
+  if (code.startsWith('BatchRequestTooLong')) return publishFailures.messageTooLarge
   const category = about === 'message' ? 'VALIDATION' : 'DEPENDENCY'
   return { category, code: `SQS_${code.replaceAll(/[^A-Za-z0-9]/gu, '').slice(0, 56)}` }
 }
@@ -145,7 +152,7 @@ const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
     'the credentials are not valid, or the queue URL is in another region: a transport serves one region',
   ],
   [
-    /^AccessDenied/u,
+    /^(?:AccessDenied|AuthorizationError)/u,
     'a permission is missing; the README of @litebus/transport-sqs lists those that are needed',
   ],
 ]

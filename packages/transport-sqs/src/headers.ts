@@ -9,7 +9,7 @@ import {
 import { bodyText, isCarriedText } from './text.ts'
 
 /** Most attributes of one message. */
-const maxAttributes = 10
+const maxQueueAttributes = 10
 
 /** Longest header name that every reader accepts. */
 const maxNameBytes = 255
@@ -54,7 +54,10 @@ interface Packed {
 }
 
 /** Writes a message; undefined where a header or the id could not be read again. */
-export function writeMessage(message: OutboundMessage): WrittenMessage | undefined {
+export function writeMessage(
+  message: OutboundMessage,
+  maxAttributes: number = maxQueueAttributes,
+): WrittenMessage | undefined {
   const { headers, messageId, deduplicationId, contentType, body } = message
   if (!messageId.isWellFormed() || !isOptionalText(contentType) || !isOptionalText(deduplicationId))
     return undefined

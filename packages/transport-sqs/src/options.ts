@@ -30,6 +30,11 @@ export interface SqsTransportOptions {
    */
   readonly client?: SQSClient
   /**
+   * Options of the SNS client that streams use, if they differ from those for SQS, such as a VPC `endpoint`.
+   * @defaultValue `clientOptions`, or the region, credentials and endpoint of `client`
+   */
+  readonly snsClientOptions?: Readonly<Record<string, unknown>>
+  /**
    * Visibility timeout of received messages, in milliseconds; must be whole seconds. It is extended for as long as a
    * message is held, so handlers may take longer. After a crash, the message is redelivered when the timeout expires.
    * @defaultValue 30 000
@@ -87,7 +92,7 @@ export interface SqsTransportOptions {
   readonly random?: () => number
 }
 
-type Optional = 'client'
+type Optional = 'client' | 'snsClientOptions'
 
 /** Options with their defaults filled in. */
 export type ResolvedSqsOptions = Required<Omit<SqsTransportOptions, Optional>> &
@@ -99,6 +104,7 @@ const longestVisibilityMs = 12 * 3_600_000
 const shape: OptionShape<SqsTransportOptions> = {
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: { members: ['send', 'destroy'], optional: true },
+  snsClientOptions: 'object?',
   visibilityTimeoutMs: wholeSeconds(optional.duration(30_000, { min: 1000, max: longestVisibilityMs })),
   receiveWaitMs: wholeSeconds(optional.duration(20_000, { max: 20_000 })),
   maxConcurrentReceives: optional.integer(4, { min: 1 }),

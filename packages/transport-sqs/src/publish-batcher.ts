@@ -2,7 +2,8 @@ import type { SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs'
 import type { Clock, Failure } from '@litebus/core'
 import { backoffDelayMs, publishFailures, sleep, type PublishOutcome } from '@litebus/core/adapter'
 import type { PendingPublish } from '@litebus/core/internal'
-import { maxEntries, type BatchAnswer } from './calls.ts'
+import type { BatchAnswer } from './batch-answer.ts'
+import { maxEntries } from './calls.ts'
 import {
   failureOf,
   isThrottle,

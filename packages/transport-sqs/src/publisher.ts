@@ -21,6 +21,7 @@ import { writeMessage, type WrittenMessage } from './headers.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { createPublishBatcher, type PublishBatcher, type PublishEntry } from './publish-batcher.ts'
 import { isFifo, type QueueFacts, type Queues } from './queues.ts'
+import { isTopic, topicLimits } from './sns-calls.ts'
 import { groupFor, idFor } from './text.ts'
 
 /** Dependencies of a publisher. */
@@ -48,7 +49,7 @@ export function createSqsPublisher({
   isClosed,
   over: closed,
 }: SqsPublisherSetup): TransportPublisher {
-  const { clock, logger, random, maxBatchBytes, publishTimeoutMs } = options
+  const { clock, logger, random, publishTimeoutMs } = options
   const batchers = new Map<string, PublishBatcher>()
   /** Why queues could not be found, which is logged once for each reason. */
   const unfound = new Map<string, string>()
@@ -61,13 +62,13 @@ export function createSqsPublisher({
     const known = batchers.get(url)
     if (known !== undefined) return known
     const batcher = createPublishBatcher({
-      send: (entries) => calls.send(url, entries),
+      send: (entries) => (isTopic(name) ? calls.sns.publish(url, entries) : calls.send(url, entries)),
       onFault: (fault) => {
         if (isMissingQueue(fault)) queues.forget(name)
         logger.debug('a publishing request failed', { queue: name, kind: fault.kind, code: fault.code })
       },
       closed,
-      maxBatchBytes,
+      maxBatchBytes: sqsCapabilities(options, name, undefined).maxBatchBytes,
       maxRequests: options.maxConcurrentPublishes,
       clock,
       random,
@@ -87,7 +88,7 @@ export function createSqsPublisher({
       if (unfound.get(name) !== code)
         logger.warn('nothing can be published: the queue lookup failed', {
           queue: name,
-          reason: explained(code),
+          reason: isLiteBusError(error) ? error.message : explained(code),
         })
       setBounded(unfound, name, code)
       if (kind === 'refused') return { refused: { status: 'rejected', failure: failureOf(code, 'queue') } }
@@ -152,7 +153,7 @@ export function createSqsPublisher({
         const capabilities = sqsCapabilities(options, facts === undefined ? '' : message.destination, facts)
         let written: WrittenMessage | undefined
         const refusal = publishRefusal(message, capabilities, (valid) => {
-          written = writeMessage(valid)
+          written = writeMessage(valid, isTopic(valid.destination) ? topicLimits.maxAttributes : undefined)
           return written?.bytes
         })
         if (refusal !== undefined) answer({ status: 'rejected', failure: refusal })

@@ -1,13 +1,15 @@
 import { isLiteBusError } from '@litebus/core'
 import { backoffDelayMs, sleep } from '@litebus/core/adapter'
+import { missingResource } from '@litebus/core/internal'
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { isAccess, isMissingQueue, isTransient, missingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
+import { isTopic, topicLimits, topicPrefix } from './sns-calls.ts'
 
 /** What is known about a queue. */
 export interface QueueFacts {
-  /** The queue URL. */
+  /** The queue URL, or the ARN of a topic. */
   readonly url: string
   /** Most bytes of one message. */
   readonly maxMessageBytes: number
@@ -56,12 +58,19 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
       }
     }
   }
+  const arnOf = async (name: string): Promise<string> => {
+    const arn = await retrying(() => calls.sns.arnOf(name))
+    if (arn === undefined) throw missingResource({ kind: 'topic', name })
+    return arn
+  }
   const urlOf = async (name: string): Promise<string> => {
+    if (isTopic(name)) return await arnOf(name.slice(topicPrefix.length))
     if (/^https?:\/\//u.test(name)) return name
     if (!queueName.test(name.replace(/\.fifo$/u, ''))) throw missingQueue(JSON.stringify(name))
     return await retrying(() => calls.urlOf(name))
   }
   const attributesOf = async (name: string, url: string): Promise<Readonly<Record<string, string>>> => {
+    if (isTopic(name)) return { MaximumMessageSize: String(topicLimits.maxBytes) }
     try {
       return await retrying(() => calls.attributesOf(url))
     } catch (error) {

@@ -7,6 +7,7 @@ import { readFault, unavailable } from './errors.ts'
 import { resolveSqsOptions, type SqsTransportOptions } from './options.ts'
 import { createSqsPublisher } from './publisher.ts'
 import { createQueues } from './queues.ts'
+import { sqsServiceTopology } from './services/service-topology.ts'
 import { createSqsSubscription } from './subscription.ts'
 
 /**
@@ -42,6 +43,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
     system: 'aws_sqs',
     keepsHeaderTypes: true,
     capabilitiesOf: (destination) => sqsCapabilities(options, destination, queues.known(destination)),
+    topologyOf: (service) => sqsServiceTopology(service, calls, clock),
     publisher: createSqsPublisher({
       options,
       calls,

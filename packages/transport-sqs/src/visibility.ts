@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { maxEntries, type BatchAnswer, type HeldEntry } from './calls.ts'
+import type { BatchAnswer } from './batch-answer.ts'
+import { maxEntries, type HeldEntry } from './calls.ts'
 import { sendEntries } from './entry-batcher.ts'
 import type { HeldMessage } from './held-message.ts'
 

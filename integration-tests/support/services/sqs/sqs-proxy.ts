@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { createSqsRules, refuse, type JsonObject, type SqsAnswer } from './sqs-rules.ts'
 import { hideAstral, showAstral } from './astral-text.ts'
+import { askSns, refuseSns } from './sns-rules.ts'
 
 /** What becomes of one request. */
 export type SqsFault =
@@ -27,7 +28,7 @@ interface SeenRequest {
 
 /**
  * A proxy for an SQS emulator: refuses requests that the real service refuses but emulators accept, and injects faults
- * on demand.
+ * on demand. It also serves SNS, with the faults `refuse`, `stall` and `lose`.
  */
 export interface SqsProxy extends AsyncDisposable {
   readonly url: string
@@ -81,8 +82,20 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     }
     answerWith(response, fault?.kind === 'change' ? { ...answer, body: fault.answer(answer.body) } : answer)
   }
+  const handleSns = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const fields = new URLSearchParams(await text(request))
+    const action = fields.get('Action') ?? ''
+    requests.push({ action, body: Object.fromEntries(fields) })
+    const fault = next.get(action)?.shift() ?? lasting.get(action)
+    if (fault?.kind === 'stall') return
+    const { status, xml } =
+      fault?.kind === 'refuse' ? refuseSns(fault.code, fault.status) : await askSns(target, fields)
+    if (fault?.kind === 'lose') response.destroy()
+    else response.writeHead(status, { 'content-type': 'text/xml' }).end(xml)
+  }
   const server = createServer((request, response) => {
-    handle(request, response).catch(() => response.destroy())
+    const serve = 'x-amz-target' in request.headers ? handle : handleSns
+    serve(request, response).catch(() => response.destroy())
   })
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
