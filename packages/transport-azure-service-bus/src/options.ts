@@ -1,5 +1,6 @@
 import {
   parseServiceBusConnectionString,
+  type ServiceBusAdministrationClient,
   type ServiceBusClient,
   type ServiceBusClientOptions,
 } from '@azure/service-bus'
@@ -69,6 +70,11 @@ export interface AzureServiceBusTransportOptions {
   }
   /** Creates a client; called again after a lost connection. LiteBus closes the clients. */
   readonly createClient?: () => ServiceBusClient
+  /**
+   * Creates and verifies the entities of a service.
+   * @defaultValue a client for `connectionString` or `namespace`
+   */
+  readonly administrationClient?: ServiceBusAdministrationClient
   /** Options passed to the clients that LiteBus creates: `webSocketOptions`, `retryOptions` … @defaultValue none */
   readonly clientOptions?: ServiceBusClientOptions
   /** Entities other than plain queues with the Service Bus defaults. @defaultValue none */
@@ -90,7 +96,7 @@ export interface AzureServiceBusTransportOptions {
   readonly answerTimeoutMs?: number
   /** Maximum number of sessions received concurrently per source. @defaultValue 8 */
   readonly maxConcurrentSessions?: number
-  /** How long an idle session is kept before it is released to make room for another. @defaultValue 1000 */
+  /** How long an idle session is kept while other slots are free. If none is, it is released at once. @defaultValue 1000 */
   readonly sessionIdleMs?: number
   /**
    * Backoff between attempts to resume receiving.
@@ -112,7 +118,7 @@ export interface AzureServiceBusTransportOptions {
   readonly random?: () => number
 }
 
-type Access = 'connectionString' | 'namespace' | 'createClient'
+type Access = 'connectionString' | 'namespace' | 'createClient' | 'administrationClient'
 
 /** Options with their defaults filled in. */
 export type ResolvedServiceBusOptions = Required<Omit<AzureServiceBusTransportOptions, Access>> &
@@ -131,6 +137,7 @@ const shape: OptionShape<AzureServiceBusTransportOptions> = {
     },
   ),
   createClient: 'function?',
+  administrationClient: { members: ['getTopic', 'createTopic'], optional: true },
   clientOptions: optional.kind('object?', Object.freeze({})),
   entities: optional.each(
     optional.kind('list?', Object.freeze([])),

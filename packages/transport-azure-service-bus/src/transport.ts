@@ -6,8 +6,13 @@ import { createServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { isReadOnlyPath } from './entity-path.ts'
 import { codeOf, isRefusal, tooSmall, unusable } from './errors.ts'
-import { resolveServiceBusOptions, type AzureServiceBusTransportOptions } from './options.ts'
+import {
+  resolveServiceBusOptions,
+  type AzureServiceBusTransportOptions,
+  type ServiceBusEntity,
+} from './options.ts'
 import { createServiceBusPublisher } from './publisher.ts'
+import { serviceBusServiceTopology } from './service-topology.ts'
 import { peek } from './source-intake.ts'
 import { createServiceBusSubscription } from './subscription.ts'
 
@@ -18,7 +23,13 @@ import { createServiceBusSubscription } from './subscription.ts'
  * @throws OptionsError naming every wrong option.
  */
 export function azureServiceBusTransport(given: AzureServiceBusTransportOptions): Transport {
-  const options = resolveServiceBusOptions(given)
+  const resolved = resolveServiceBusOptions(given)
+  const options = { ...resolved, entities: [...resolved.entities] }
+  /** Adds or updates an entity of a service. Settings in the option `entities` take precedence. */
+  const declare = (entity: ServiceBusEntity): void => {
+    const index = options.entities.findIndex(({ name }) => name.toLowerCase() === entity.name.toLowerCase())
+    options.entities[index < 0 ? options.entities.length : index] = { ...entity, ...resolved.entities[index] }
+  }
   // Separate connections, so that publishing and consuming do not block each other.
   const consuming = createServiceBusConnection(options)
   // A partitioned entity needs 15 s of a send's timeout to fail over to another partition.
@@ -63,6 +74,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
     capabilitiesOf: (path) => serviceBusCapabilities(options, path),
     readerOf: (path) =>
       JSON.stringify(['servicebus', consuming.current().client.fullyQualifiedNamespace, path.toLowerCase()]),
+    topologyOf: (service) => serviceBusServiceTopology(service, options, declare),
     publisher: createServiceBusPublisher(options, publishing),
     consumer,
     browser: {

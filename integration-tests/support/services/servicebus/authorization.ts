@@ -1,7 +1,7 @@
 import type { Message } from 'rhea'
 import type { Fields } from './wire.ts'
 
-type AccessRight = 'Send' | 'Listen'
+type AccessRight = 'Send' | 'Listen' | 'Manage'
 
 /** Rights by the name of a shared access key; a key that is not listed has none. */
 export type AccessKeys = Readonly<Record<string, readonly AccessRight[]>>
@@ -19,9 +19,7 @@ export function createAuthorization(keys: AccessKeys | undefined): Authorization
   return {
     put(request) {
       const { name } = request.application_properties as Fields
-      const token = request.body as string
-      const key = /[?& ]skn=([^&]*)/.exec(token)?.[1] ?? ''
-      const rights = keys === undefined ? (['Send', 'Listen'] as const) : keys[decodeURIComponent(key)]
+      const rights = rightsOf(request.body as string, keys)
       if (rights === undefined || typeof name !== 'string') return false
       granted.set(pathOf(name), rights)
       return true
@@ -33,6 +31,12 @@ export function createAuthorization(keys: AccessKeys | undefined): Authorization
       )
     },
   }
+}
+
+/** The rights of a shared access signature; undefined for an unknown key. */
+export function rightsOf(token: string, keys: AccessKeys | undefined): readonly AccessRight[] | undefined {
+  const key = /[?& ]skn=([^&]*)/.exec(token)?.[1] ?? ''
+  return keys === undefined ? ['Send', 'Listen', 'Manage'] : keys[decodeURIComponent(key)]
 }
 
 /** `sb://host/entity/$management` → `entity`. */

@@ -24,6 +24,8 @@ export interface SendTarget {
 export interface Namespace {
   createQueue(name: string, options?: EntityOptions): Entity
   createTopic(name: string, subscriptions: Readonly<Record<string, TopicSubscription>>): void
+  /** False if the topic does not exist. */
+  createSubscription(topic: string, name: string, options: TopicSubscription): boolean
   /** Ends a queue, or a topic with its subscriptions. */
   remove(name: string): readonly Entity[]
   /** A queue, a subscription, or the sub-queue of its dead letters. */
@@ -33,7 +35,7 @@ export interface Namespace {
 }
 
 interface Topic extends SendTarget {
-  readonly subscriptions: readonly Entity[]
+  readonly subscriptions: { readonly entity: Entity; readonly filter: CorrelationFilter | undefined }[]
 }
 
 const deadLetterSuffix = /\/\$deadletterqueue$/
@@ -41,21 +43,28 @@ const deadLetterSuffix = /\/\$deadletterqueue$/
 export function createNamespace(): Namespace {
   const entities = new Map<string, Entity>()
   const topics = new Map<string, Topic>()
+  const createSubscription: Namespace['createSubscription'] = (topic, name, { filter, ...options }) => {
+    const subscriptions = topics.get(keyOf(topic))?.subscriptions
+    if (subscriptions === undefined) return false
+    const entity = createEntity(`${topic}/Subscriptions/${name}`, options)
+    entities.set(keyOf(entity.name), entity)
+    subscriptions.push({ entity, filter })
+    return true
+  }
   return {
+    createSubscription,
     createQueue(name, options) {
       const queue = createEntity(name, options)
       entities.set(keyOf(name), queue)
       return queue
     },
     createTopic(name, subscriptions) {
-      const taking = Object.entries(subscriptions).map(([subscription, { filter, ...options }]) => {
-        const entity = createEntity(`${name}/Subscriptions/${subscription}`, options)
-        entities.set(keyOf(entity.name), entity)
-        return { entity, filter }
-      })
+      const taking: Topic['subscriptions'] = []
       topics.set(keyOf(name), {
-        subscriptions: taking.map(({ entity }) => entity),
-        requiresSession: taking.some(({ entity }) => entity.options.requiresSession),
+        subscriptions: taking,
+        get requiresSession() {
+          return taking.some(({ entity }) => entity.options.requiresSession)
+        },
         enqueue(message, scheduledAt) {
           const numbers = taking
             .filter(({ filter }) => matches(message, filter))
@@ -64,11 +73,16 @@ export function createNamespace(): Namespace {
         },
         cancelScheduled: () => false,
       })
+      for (const [subscription, options] of Object.entries(subscriptions))
+        createSubscription(name, subscription, options)
     },
     remove(name) {
       const key = keyOf(name)
       const queue = entities.get(key)
-      const removed = [...(queue === undefined ? [] : [queue]), ...(topics.get(key)?.subscriptions ?? [])]
+      const removed = [
+        ...(queue === undefined ? [] : [queue]),
+        ...(topics.get(key)?.subscriptions.map(({ entity }) => entity) ?? []),
+      ]
       topics.delete(key)
       for (const entity of removed) {
         entities.delete(keyOf(entity.name))

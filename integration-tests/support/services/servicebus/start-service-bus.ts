@@ -8,6 +8,7 @@ import rhea, {
   type Receiver,
   type Sender,
 } from 'rhea'
+import { serveAdministration } from './administration.ts'
 import { createAuthorization, type AccessKeys, type Authorization } from './authorization.ts'
 import type { EntityCounts, EntityOptions, SettlementKind } from './entity.ts'
 import { isNext, noFaults, type ServiceBusFaults, type ServiceBusOperations } from './faults.ts'
@@ -242,6 +243,7 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     sender_options: { treat_modified_as_released: false },
     session_buffer_size: { outgoing: 16_384, incoming: 16_384 },
   } as Parameters<typeof container.listen>[0])
+  const closeAdministration = serveAdministration(server, namespace, options.keys)
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const cutConnections = (): void => {
@@ -288,6 +290,7 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     async [Symbol.asyncDispose]() {
       const closed = once(server, 'close')
       server.close()
+      closeAdministration()
       cutConnections()
       namespace.close()
       await closed

@@ -1,0 +1,110 @@
+import { createServer, type IncomingMessage } from 'node:http'
+import type { Server, Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { rightsOf, type AccessKeys } from './authorization.ts'
+import type { Namespace } from './namespace.ts'
+
+type Answer = readonly [status: number, xml: string]
+
+const forever = 'P10675199DT2H48M5.4775807S'
+
+/** Properties that the SDK requires in a response, and that the stand-in does not implement. */
+const fixedProperties = {
+  MaxSizeInMegabytes: 1024,
+  EnablePartitioning: false,
+  EnableBatchedOperations: true,
+  EnableExpress: false,
+  SupportOrdering: true,
+  DefaultMessageTimeToLive: forever,
+  AutoDeleteOnIdle: forever,
+  RequiresDuplicateDetection: false,
+  DuplicateDetectionHistoryTimeWindow: 'PT10M',
+  DeadLetteringOnMessageExpiration: false,
+  DeadLetteringOnFilterEvaluationExceptions: true,
+  Status: 'Active',
+  EntityAvailabilityStatus: 'Available',
+}
+
+/**
+ * Serves the Atom API that gets and creates entities. It shares the AMQP port, because a connection string has only
+ * one. Returns a function that closes its connections.
+ */
+export function serveAdministration(
+  server: Server,
+  namespace: Namespace,
+  keys: AccessKeys | undefined,
+): () => void {
+  const http = createServer((request, response) => {
+    text(request).then(
+      (body) => {
+        const mayManage = rightsOf(request.headers.authorization ?? '', keys)?.includes('Manage') === true
+        const [status, xml] = mayManage
+          ? administer(namespace, request, body)
+          : failure(401, 'Manage claim is required.')
+        response.writeHead(status, { 'content-type': 'application/atom+xml' }).end(xml)
+      },
+      () => response.destroy(),
+    )
+  })
+  const [acceptAmqp] = server.listeners('connection') as [(socket: Socket) => void]
+  const sockets = new Set<Socket>()
+  server.removeAllListeners('connection').on('connection', (socket: Socket) => {
+    sockets.add(socket)
+    socket.on('error', () => undefined).on('close', () => sockets.delete(socket))
+    socket.once('data', (first: Buffer) => {
+      socket.pause().unshift(first)
+      if (first.toString('latin1', 0, 1) === 'A') {
+        sockets.delete(socket)
+        acceptAmqp(socket)
+      } else http.emit('connection', socket)
+      socket.resume()
+    })
+  })
+  return () => {
+    for (const socket of sockets) socket.destroy()
+  }
+}
+
+function administer(namespace: Namespace, { method, url = '' }: IncomingMessage, body: string): Answer {
+  const path = url.slice(1).replace(/\?.*/u, '')
+  const [topic = '', subscription] = path.split(/\/subscriptions\//iu)
+  const exists = (namespace.source(path) ?? namespace.target(path)) !== undefined
+  if (method === 'GET') {
+    if (exists) return [200, entryOf(namespace, path)]
+    // The service answers a request for a missing queue or topic with an empty feed.
+    return subscription === undefined
+      ? [200, '<feed><title>Publicly Listed Services</title></feed>']
+      : failure(404, 'Entity was not found.')
+  }
+  if (method !== 'PUT') return failure(405, 'Not supported.')
+  if (exists) return failure(409, 'The messaging entity already exists.')
+  const options = {
+    requiresSession: body.includes('<RequiresSession>true<'),
+    maxDeliveryCount: Number(/<MaxDeliveryCount>(\d+)/u.exec(body)?.[1] ?? 10),
+    lockDurationMs: Number(/<LockDuration>PT(\d+)M/u.exec(body)?.[1] ?? 1) * 60_000,
+  }
+  if (body.includes('<TopicDescription')) namespace.createTopic(path, {})
+  else if (subscription === undefined) namespace.createQueue(path, options)
+  else if (!namespace.createSubscription(topic, subscription, options))
+    return failure(404, 'Entity was not found.')
+  return [201, entryOf(namespace, path)]
+}
+
+function entryOf(namespace: Namespace, path: string): string {
+  const options = namespace.source(path)?.options
+  const kind =
+    options === undefined ? 'Topic' : namespace.target(path) === undefined ? 'Subscription' : 'Queue'
+  const own = options && {
+    RequiresSession: options.requiresSession,
+    MaxDeliveryCount: options.maxDeliveryCount,
+    LockDuration: `PT${String(options.lockDurationMs / 1000)}S`,
+  }
+  const properties = Object.entries({ ...fixedProperties, ...own }).map(
+    ([name, value]) => `<${name}>${String(value)}</${name}>`,
+  )
+  return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}</${kind}Description></content></entry>`
+}
+
+function failure(status: number, detail: string): Answer {
+  return [status, `<Error><Code>${String(status)}</Code><Detail>${detail}</Detail></Error>`]
+}

@@ -1,0 +1,186 @@
+import { ServiceBusAdministrationClient } from '@azure/service-bus'
+import { OptionsError, TopologyMismatchError } from '@litebus/core'
+import {
+  sleep,
+  type ServiceDescription,
+  type ServiceTopology,
+  type TopologyResource,
+} from '@litebus/core/adapter'
+import {
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
+  withTimeout,
+  type ServiceLayout,
+} from '@litebus/core/internal'
+import { codeOf, unusable } from './errors.ts'
+import type { ResolvedServiceBusOptions, ServiceBusEntity } from './options.ts'
+
+/** The properties of an entity that the transport depends on. */
+interface Properties {
+  readonly requiresSession?: boolean
+  readonly maxDeliveryCount?: number
+  readonly enablePartitioning?: boolean
+}
+
+type Request = (
+  admin: ServiceBusAdministrationClient,
+  how: { abortSignal: AbortSignal },
+) => Promise<Properties>
+
+interface ManagedEntity extends TopologyResource {
+  readonly get: Request
+  readonly create: Request
+}
+
+const topicSettings = Object.freeze({ supportOrdering: true })
+
+/** Handlers retry in the inbox, so only crashes and outages use up deliveries; a dead letter would break key order. */
+const sourceSettings = Object.freeze({
+  requiresSession: true,
+  maxDeliveryCount: 1000,
+  lockDuration: 'PT1M',
+  deadLetteringOnMessageExpiration: true,
+})
+
+/** Service Bus answers 409 while another instance is creating the entity. */
+const conflictRetries = { attempts: 20, intervalMs: 250 }
+
+/** A topic per stream with a session subscription per service, and a session queue per receiver of commands. */
+export function serviceBusServiceTopology(
+  description: ServiceDescription,
+  options: ResolvedServiceBusOptions,
+  declare: (entity: ServiceBusEntity) => void,
+): ServiceTopology {
+  const layout = serviceLayout(description, {
+    ...serviceNames,
+    subscription: (service, stream) => `${serviceNames.stream(stream)}/Subscriptions/${service}`,
+  })
+  const entities = entitiesOf(description.service, layout)
+  const declared = new Set<string>()
+  const declareAs = (kind: string, name: string, found: Properties = {}): void => {
+    const { maxDeliveryCount = sourceSettings.maxDeliveryCount, enablePartitioning = false } = found
+    declared.add(name)
+    declare({
+      name,
+      sessions: true,
+      queue: kind === 'queue',
+      maxDeliveryCount,
+      partitioned: enablePartitioning,
+    })
+  }
+  /** Rows of an earlier release can have destinations that the description lacks; they need sessions too. */
+  const routeTo = (kind: string, destination: string) => {
+    if (!declared.has(destination)) declareAs(kind, destination)
+    return { destination }
+  }
+  for (const { kind, name } of entities) declareAs(kind, name)
+
+  const run = async (creates: boolean): Promise<void> => {
+    if (entities.length === 0) return
+    const admin = administrationClientOf(options)
+    for (const entity of entities) {
+      const found = await ensure(entity, { admin, options, creates })
+      if (found.requiresSession === false)
+        throw new TopologyMismatchError(
+          `expected the ${entity.kind} ${entity.name} to require sessions, found that it does not, so keys would lose their order; empty it, and recreate it as bus.topology() lists it`,
+        )
+      declareAs(entity.kind, entity.name, found)
+    }
+  }
+  return {
+    ...layout.paths,
+    resources: entities.map(({ kind, name, settings }) => ({ kind, name, settings })),
+    eventRoute: (stream) => routeTo('topic', serviceNames.stream(stream)),
+    commandRoute: (service) => routeTo('queue', serviceNames.commands(service)),
+    apply: () => run(true),
+    verify: () => run(false),
+  }
+}
+
+function entitiesOf(
+  service: string,
+  { streams, subscriptions, commandQueues }: ServiceLayout,
+): ManagedEntity[] {
+  return [
+    ...streams.map((name): ManagedEntity => ({
+      kind: 'topic',
+      name,
+      settings: topicSettings,
+      get: (admin, how) => admin.getTopic(name, how),
+      create: (admin, how) => admin.createTopic(name, { ...topicSettings, ...how }),
+    })),
+    ...subscriptions.map(({ name, stream }): ManagedEntity => ({
+      kind: 'subscription',
+      name,
+      settings: sourceSettings,
+      get: (admin, how) => admin.getSubscription(stream, service, how),
+      create: (admin, how) => admin.createSubscription(stream, service, { ...sourceSettings, ...how }),
+    })),
+    ...commandQueues.map((name): ManagedEntity => ({
+      kind: 'queue',
+      name,
+      settings: sourceSettings,
+      get: (admin, how) => admin.getQueue(name, how),
+      create: (admin, how) => admin.createQueue(name, { ...sourceSettings, ...how }),
+    })),
+  ]
+}
+
+interface Namespace {
+  readonly admin: ServiceBusAdministrationClient
+  readonly options: ResolvedServiceBusOptions
+  /** Whether a missing entity is created, or is an error. */
+  readonly creates: boolean
+}
+
+async function ensure(entity: ManagedEntity, { admin, options, creates }: Namespace): Promise<Properties> {
+  const { clock, answerTimeoutMs: limitMs } = options
+  /** Undefined if the entity is missing, or another request is creating it. */
+  const ask = async (request: Request): Promise<Properties | undefined> => {
+    const abort = new AbortController()
+    try {
+      return await withTimeout(request(admin, { abortSignal: abort.signal }), { clock, limitMs })
+    } catch (error) {
+      abort.abort()
+      const { statusCode } = error as { readonly statusCode?: number }
+      if (statusCode === 404 || statusCode === 409 || codeOf(error) === 'MessageEntityNotFoundError')
+        return undefined
+      throw explain(entity, statusCode) ?? unusable(entity.name, error)
+    }
+  }
+  for (let attempt = 0; attempt < conflictRetries.attempts; attempt += 1) {
+    const found = (await ask(entity.get)) ?? (creates ? await ask(entity.create) : undefined)
+    if (found !== undefined) return found
+    if (!creates) throw missingResource(entity)
+    await sleep(clock, conflictRetries.intervalMs)
+  }
+  throw unusable(entity.name, { code: 'a conflicting operation' })
+}
+
+/** Omits the SDK's error, which holds the request with its token. */
+function explain({ kind, name }: ManagedEntity, status: number | undefined): Error | undefined {
+  if (status === 401)
+    return missingPermission("Manage (the role Azure Service Bus Data Owner; 'verify' needs it too)", name)
+  if (status === undefined || ![200, 400, 403].includes(status)) return undefined
+  return new TopologyMismatchError(
+    `expected Service Bus to provide the ${kind} ${name}, found an error with HTTP status ${String(status)}; check that the namespace is Standard or Premium, is within its quotas, and has no other kind of entity with this name`,
+  )
+}
+
+function administrationClientOf({
+  administrationClient,
+  connectionString,
+  namespace,
+}: ResolvedServiceBusOptions): ServiceBusAdministrationClient {
+  if (administrationClient !== undefined) return administrationClient
+  // The bus repeats a start that finds the service unavailable.
+  const settings = { retryOptions: { maxRetries: 0 } }
+  if (connectionString !== undefined) return new ServiceBusAdministrationClient(connectionString, settings)
+  if (namespace !== undefined && !('signature' in namespace.credential))
+    return new ServiceBusAdministrationClient(namespace.host, namespace.credential, settings)
+  throw new OptionsError('azureServiceBusTransport', [
+    "expected administrationClient beside createClient or a SAS credential, found none; pass one, or create the entities that bus.topology() lists and set the bus option topology: 'assume'",
+  ])
+}
