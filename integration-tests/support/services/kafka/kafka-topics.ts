@@ -17,7 +17,8 @@ export function kafkaTopics({
   }
 }
 
-async function removeAll(url: string, prefix: string): Promise<void> {
+/** Deletes the topics and groups that begin with a prefix. */
+export async function removeAll(url: string, prefix: string): Promise<void> {
   await withKafkaAdmin(url, async (admin) => {
     const topics = (await admin.listTopics()).filter((topic) => topic.startsWith(prefix))
     if (topics.length > 0) await admin.deleteTopics({ topics })

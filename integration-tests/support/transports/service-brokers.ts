@@ -1,0 +1,98 @@
+import { randomBytes } from 'node:crypto'
+import type { Logger, Transport } from '@litebus/core'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { describeWithServices, type Provided, type ServiceName } from '../services/describe-with-services.ts'
+import { brokersOf, startServiceBus, startSqsProxy } from '../services/index.ts'
+import { removeAll } from '../services/kafka/kafka-topics.ts'
+import { startFauxqs } from '../services/sqs/start-fauxqs.ts'
+import { connectTo, type ServiceBrokerAddress } from './service-transport.ts'
+
+/** A broker without any topology. */
+export interface ServiceBroker extends AsyncDisposable {
+  /** Begin the names of services and streams with it. */
+  readonly prefix: string
+  /** Undefined if other processes cannot reach it. */
+  readonly address?: ServiceBrokerAddress
+  connect(logger: Logger): Promise<Transport>
+}
+
+type Open = (services: Provided<ServiceName>, prefix: string) => Promise<Omit<ServiceBroker, 'prefix'>>
+
+const remote = (
+  address: ServiceBrokerAddress,
+  ...owned: readonly AsyncDisposable[]
+): Omit<ServiceBroker, 'prefix'> => ({
+  address,
+  connect: (logger) => connectTo(address, logger),
+  async [Symbol.asyncDispose]() {
+    for (const resource of owned) await resource[Symbol.asyncDispose]()
+  },
+})
+
+const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], open: Open])[] = [
+  [
+    'memory',
+    [],
+    () => {
+      const broker = memoryBroker()
+      return Promise.resolve({
+        connect: (logger) => Promise.resolve(memoryTransport({ broker, logger })),
+        [Symbol.asyncDispose]() {
+          broker[Symbol.dispose]()
+          return Promise.resolve()
+        },
+      })
+    },
+  ],
+  [
+    'RabbitMQ',
+    ['rabbitmq'],
+    async ({ rabbitmq }) => {
+      const vhost = await rabbitmq.createVhost()
+      return remote({ system: 'rabbitmq', url: vhost.url }, vhost)
+    },
+  ],
+  [
+    'Kafka',
+    ['kafka'],
+    ({ kafka: { url } }, prefix) =>
+      Promise.resolve(
+        remote(
+          { system: 'kafka', url: brokersOf(url).join() },
+          { [Symbol.asyncDispose]: () => removeAll(url, prefix) },
+        ),
+      ),
+  ],
+  [
+    'SNS with SQS',
+    [],
+    async () => {
+      const server = await startFauxqs()
+      const proxy = await startSqsProxy(server.url)
+      return remote({ system: 'aws_sqs', url: proxy.url }, proxy, server)
+    },
+  ],
+  [
+    'Service Bus',
+    [],
+    async () => {
+      const server = await startServiceBus()
+      return remote({ system: 'servicebus', url: server.connectionString() }, server)
+    },
+  ],
+]
+
+/** Describes the same tests for each of the five transports. */
+export async function describeServiceBrokers<Name extends ServiceName>(
+  title: string,
+  needs: readonly Name[],
+  define: (open: () => Promise<ServiceBroker>, services: Provided<Name>) => void,
+): Promise<void> {
+  for (const [name, own, open] of brokers)
+    await describeWithServices<ServiceName>(`${title} on ${name}`, [...needs, ...own], (services) => {
+      define(async () => {
+        const prefix = `t${randomBytes(3).toString('hex')}-`
+        return { ...(await open(services, prefix)), prefix }
+      }, services)
+    })
+}

@@ -1,0 +1,32 @@
+import type { Logger, Transport } from '@litebus/core'
+
+export interface ServiceBrokerAddress {
+  readonly system: 'rabbitmq' | 'kafka' | 'aws_sqs' | 'servicebus'
+  readonly url: string
+}
+
+/** The transport line of a service: connection options, and shorter timeouts for the takeover from an ended process. */
+export async function connectTo({ system, url }: ServiceBrokerAddress, logger: Logger): Promise<Transport> {
+  switch (system) {
+    case 'rabbitmq':
+      return (await import('@litebus/transport-amqp')).amqpTransport({ url, logger })
+    case 'kafka': {
+      const { kafkaTransport } = await import('@litebus/transport-kafka')
+      return kafkaTransport({ brokers: url, logger, sessionTimeoutMs: 10_000, heartbeatIntervalMs: 500 })
+    }
+    case 'aws_sqs': {
+      const { sqsTransport } = await import('@litebus/transport-sqs')
+      const { sqsSettings } = await import('../services/sqs/sqs-client.ts')
+      return sqsTransport({
+        clientOptions: sqsSettings(url),
+        logger,
+        visibilityTimeoutMs: 5000,
+        receiveWaitMs: 2000,
+      })
+    }
+    case 'servicebus': {
+      const { azureServiceBusTransport } = await import('@litebus/transport-azure-service-bus')
+      return azureServiceBusTransport({ connectionString: url, logger })
+    }
+  }
+}
