@@ -25,9 +25,9 @@ await Promise.all([relay.stop(), ingress.stop(), worker.stop()])
 process.exit()
 `
 
-/** The program under 'Quick start' in the README of the repository. */
+/** The program that assembles the components itself. Earlier releases have it in their README. */
 export async function readQuickStart(
-  readme: string = fileURLToPath(new URL('../../../README.md', import.meta.url)),
+  readme: string = fileURLToPath(new URL('../../../docs/guides/components.md', import.meta.url)),
 ): Promise<string> {
   const [example, ...others] = (await readExamples(readme, 'readme')).filter(({ runnable }) => runnable)
   if (example === undefined || others.length > 0)

@@ -16,7 +16,8 @@ const fence = /^```(\S+)[ \t]*([^\n]*)\n([\s\S]*?)^```[ \t]*$/gm
 
 /**
  * The blocks of a README. A block of language `ts` is type-checked; with `ts runnable` it is executed as well, and a
- * block `text output` behind it is what it must print. Without that block it must print nothing.
+ * block `text output` behind it is what it must print. Without that block it must print nothing. A block
+ * `ts file=name.ts` can be imported by the other such blocks of its page, and is run by a test that provides its servers.
  */
 export async function readExamples(file: string, label: string): Promise<readonly Example[]> {
   const text = await readFile(file, 'utf8')
@@ -25,10 +26,11 @@ export async function readExamples(file: string, label: string): Promise<readonl
     code,
   }))
   return blocks.flatMap(({ kind, code }, index) => {
-    if (kind !== 'ts' && kind !== 'ts runnable') return []
+    if (!/^ts\b/.test(kind)) return []
+    const fileName = /^ts file=(.+)\.ts$/.exec(kind)?.[1]
     const next = blocks[index + 1]
     return {
-      name: `${label}-${String(index + 1)}`,
+      name: fileName !== undefined ? `${label}/${fileName}` : `${label}-${String(index + 1)}`,
       code,
       runnable: kind === 'ts runnable',
       output: next?.kind === 'text output' ? next.code : undefined,

@@ -7,9 +7,9 @@ import { readExamples, type Example } from './read-examples.ts'
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
 
-/** The blocks of the how-to. Each runnable one writes an order and its message to the database that it is given. */
+/** The blocks of the guide. Each runnable one writes an order and its message to the database that it is given. */
 export function readTransactionExamples(): Promise<readonly Example[]> {
-  return readExamples(pathOf('../../../docs/how-to/your-transaction.md'), 'your-transaction')
+  return readExamples(pathOf('../../../docs/guides/transactions.md'), 'your-transaction')
 }
 
 /** Stands in for the client that Prisma generates in a user's project. */
@@ -22,11 +22,15 @@ export const prismaClient: Pick<Example, 'name' | 'code'> = {
 export async function runTransactionExamples(
   examples: readonly Example[],
   postgres: PostgresService,
+  { schema, axis }: { readonly schema: string; readonly axis: 'inbox' | 'outbox' } = {
+    schema: 'litebus',
+    axis: 'outbox',
+  },
 ): Promise<{ readonly orders: number; readonly messages: number }> {
   await using project = await createExampleProject()
   await project.add(prismaClient)
   await using database = await postgres.createDatabase()
-  await using storage = postgresStorage({ connection: database.url, listen: false })
+  await using storage = postgresStorage({ connection: database.url, schema, listen: false })
   await storage.schema.migrate()
   const pool = new pg.Pool({ connectionString: database.url })
   try {
@@ -36,7 +40,7 @@ export async function runTransactionExamples(
       await project.run(example.name, { DATABASE_URL: database.url })
     }
     const { rows } = await pool.query('select id from orders')
-    return { orders: rows.length, messages: (await storage.outbox.query({})).records.length }
+    return { orders: rows.length, messages: (await storage[axis].query({})).records.length }
   } finally {
     await pool.end()
   }

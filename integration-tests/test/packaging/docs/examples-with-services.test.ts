@@ -11,14 +11,16 @@ import {
 } from '../../../support/readmes/transaction-examples.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 
-await describeWithServices('the how-to for transactions of libraries', ['postgres'], ({ postgres }) => {
+await describeWithServices('the guide to ORM transactions', ['postgres'], ({ postgres }) => {
   test('stores an order and its message with each of them', async () => {
     const examples = await readTransactionExamples()
-    expect(await runTransactionExamples(examples, postgres)).toEqual({ orders: 7, messages: 7 })
+    expect(
+      await runTransactionExamples(examples, postgres, { schema: 'litebus_shop', axis: 'inbox' }),
+    ).toEqual({ orders: 7, messages: 7 })
   }, 120_000)
 })
 
-await describeWithServices('the quick start of the repository', ['postgres', 'rabbitmq'], (services) => {
+await describeWithServices('the guide to the components', ['postgres', 'rabbitmq'], (services) => {
   test('carries an order through PostgreSQL and RabbitMQ to one invoice', async () => {
     await using project = await createExampleProject()
     const quickStart: QuickStartProject = {

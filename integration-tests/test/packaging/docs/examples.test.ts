@@ -1,41 +1,32 @@
-import { existsSync, readdirSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
-import { readExamples } from '../../../support/readmes/read-examples.ts'
+import { pages, readPage, root } from '../../../support/readmes/pages.ts'
+import { readExamples, type Example } from '../../../support/readmes/read-examples.ts'
 import { prismaClient, readTransactionExamples } from '../../../support/readmes/transaction-examples.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
-const readmes = readdirSync(join(root, 'packages'))
-  .map((name) => ({ name, file: join(root, 'packages', name, 'README.md') }))
-  .filter(({ file }) => existsSync(file))
-const packageExamples = (await Promise.all(readmes.map(({ name, file }) => readExamples(file, name)))).flat()
-/** Pages whose code is whole programs; what a page builds step by step is run by the tests of its package. */
-const pages = [
-  'receive-from-anything',
-  'write-a-handler',
-  'test-a-handler',
-  'order-and-retries',
-  'change-a-contract',
-  'operate',
+/** The conformance tests compare the toy broker's examples on this page with their own sources. */
+const checkedElsewhere = 'docs/contributing/custom-adapters.md'
+/** `examples-with-services.test.ts` runs these. */
+const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
+
+async function examplesOf(list: readonly string[]): Promise<Example[]> {
+  const read = list.map((page) => readExamples(join(root, page), page.slice(0, -3).replaceAll('/', '-')))
+  return (await Promise.all(read)).flat()
+}
+
+const examples = [
+  ...(await examplesOf(pages.filter((page) => page !== checkedElsewhere))),
+  ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
 ]
-const pageExamples = (
-  await Promise.all(pages.map((name) => readExamples(join(root, 'docs/how-to', `${name}.md`), name)))
-).flat()
+const standalone = await examplesOf(pages.filter((page) => !needServers.includes(page)))
 const transactionExamples = await readTransactionExamples()
-const rootExamples = await readExamples(join(root, 'README.md'), 'readme')
 
 let project: ExampleProject
 
 beforeAll(async () => {
   project = await createExampleProject()
-  await Promise.all(
-    [...packageExamples, ...pageExamples, ...transactionExamples, ...rootExamples].map((example) =>
-      project.add(example),
-    ),
-  )
+  await Promise.all(examples.map((example) => project.add(example)))
   await project.add(prismaClient)
 })
 
@@ -43,40 +34,30 @@ afterAll(async () => {
   await project[Symbol.asyncDispose]()
 })
 
-test('every block of TypeScript in a README has strict types', async () => {
-  expect(packageExamples.length).toBeGreaterThanOrEqual(7)
+test('every block of TypeScript in the documentation has strict types', async () => {
+  expect(examples.length).toBeGreaterThanOrEqual(50)
   await expect(project.check()).resolves.toBeUndefined()
 }, 150_000)
 
-describe('each runnable block does what its README says', () => {
-  const runnable = [...packageExamples, ...pageExamples].filter((example) => example.runnable)
+describe('each runnable block does what its page says', () => {
+  const runnable = standalone.filter((example) => example.runnable)
   test.each(runnable.map((example) => [example.name, example] as const))('%s', async (name, { output }) => {
     expect(await project.run(name)).toBe(output ?? '')
   })
 })
 
-describe('every README of a package', () => {
-  test.each(readmes.map(({ name, file }) => [name, file] as const))(
-    '%s says what it is and how to install it, and has an example',
-    async (name, file) => {
-      const text = await readFile(file, 'utf8')
-      expect(text.startsWith(`# @litebus/${name}\n`)).toBe(true)
-      expect(text).toMatch(/^npm install /m)
-      expect(packageExamples.some((example) => example.name.replace(/-\d+$/, '') === name)).toBe(true)
-    },
-  )
+test.each(pages.flatMap((page) => /^packages\/([^/]+)\/README/.exec(page)?.[1] ?? []))(
+  'the README of %s has its name, an install command, an example and a link to the manual',
+  (name) => {
+    const text = readPage(`packages/${name}/README.md`)
+    expect(text.startsWith(`# @litebus/${name}\n`)).toBe(true)
+    expect(text).toMatch(/^npm install /m)
+    expect(text).toMatch(/^```ts/m)
+    expect(text).toContain('](../../docs/')
+  },
+)
 
-  // The kit for tests of adapters has suites in the place of options and errors.
-  test.each(
-    readmes.filter(({ name }) => name !== 'conformance').map(({ name, file }) => [name, file] as const),
-  )('%s names options, guarantees and errors', async (_name, file) => {
-    const headings = [...(await readFile(file, 'utf8')).matchAll(/^#+ (.*)$/gm)].map(([, text]) => text)
-    const wanted = ['Quick start', 'Options', 'Guarantees', 'Errors']
-    expect(wanted.filter((heading) => !headings.some((text) => text?.startsWith(heading)))).toEqual([])
-  })
-})
-
-describe('the how-to for transactions of libraries', () => {
+describe('the guide to ORM transactions', () => {
   const programs = transactionExamples.filter(({ runnable }) => runnable)
 
   test.each(programs.map(({ name, code }) => [name, code] as const))(

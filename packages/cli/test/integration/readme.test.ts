@@ -15,7 +15,7 @@ const wordsOf = (line: string): readonly string[] =>
 
 it.each([
   ['its README', '../../README.md', 8],
-  ['the page on operation', '../../../../docs/how-to/operate.md', 6],
+  ['the page on operation', '../../../../docs/operations/dead-letters.md', 6],
 ])('does what %s shows', async (_, page, least) => {
   const commands = await commandsOf(page)
   const migrates = commands.includes('litebus migrate')

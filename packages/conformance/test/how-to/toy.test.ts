@@ -46,7 +46,7 @@ registerSuite(
 describe('the how-to', () => {
   it('shows the adapter and the test that run here', () => {
     const page = readFileSync(
-      new URL('../../../../docs/how-to/bring-your-own-broker.md', import.meta.url),
+      new URL('../../../../docs/contributing/custom-adapters.md', import.meta.url),
       'utf8',
     )
     for (const file of ['toy-transport.ts', 'toy.test.ts']) {

@@ -1,0 +1,22 @@
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { brokenLinks, linksOf, pages, root } from '../../../support/readmes/pages.ts'
+
+test('every relative link leads to a file and heading', () => {
+  expect(pages).toEqual(expect.arrayContaining(['docs/start/tutorial.md', 'packages/bus/README.md']))
+  expect(pages.flatMap((page) => brokenLinks(page).map((link) => `${page}: ${link}`))).toEqual([])
+})
+
+test('a missing file or heading is reported', () => {
+  const text = '[a](#install) [b](#absent) [c](absent.md) [d](packages/bus#example) [e](https://example.org)'
+  expect(brokenLinks('README.md', text)).toEqual(['#absent', 'absent.md'])
+})
+
+test('every page of the manual is within two links of the README', () => {
+  const linkedFrom = (from: string): string[] => {
+    const files = linksOf(from).map(({ file }) => file)
+    return pages.filter((page) => files.includes(join(root, page)))
+  }
+  const near = new Set(linkedFrom('README.md').flatMap((page) => [page, ...linkedFrom(page)]))
+  expect(pages.filter((page) => page.startsWith('docs/') && !near.has(page))).toEqual([])
+})
