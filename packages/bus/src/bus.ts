@@ -31,16 +31,20 @@ export interface BusStopReport extends ShutdownReport {
   readonly left?: Backlog
 }
 
-/** Sends and handles messages, and starts and stops all the components needed for that. */
-export interface Bus<TTransaction> extends Host, Timers<TTransaction> {
-  /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
-  readonly storage: BusStorage<TTransaction>
+/** The part of a {@link LiteBus} that sends, starts and stops. */
+export interface Bus<TTransaction> extends Host {
   /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
   send<T, TInput = T>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
+}
+
+/** Sends and handles messages, and starts and stops all the components needed for that. */
+export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
+  /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
+  readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event: every subscriber gets it, and having none is no error. */
   publish<T, TInput = T>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
@@ -71,7 +75,7 @@ export interface Bus<TTransaction> extends Host, Timers<TTransaction> {
  *
  * @throws OptionsError naming every fault.
  */
-export function createBus<TTransaction>(given: BusOptions<TTransaction>): Bus<TTransaction> {
+export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction> {
   const plan = planBus(given)
   const { options, storage } = plan
   const { clock, transport, shutdownBudgetMs } = options

@@ -1,5 +1,6 @@
 import { withMiddleware, type AnyMessageHandler, type BusContext, type HandlerContext } from '@litebus/core'
-import { defaultGroup } from '@litebus/core/internal'
+import { isolateLogger } from '@litebus/core/adapter'
+import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
@@ -68,6 +69,18 @@ export function createIngresses<TTransaction>(
     allowUnknownContracts: true,
     groupsOf,
   })
+  const throttle = createLogThrottle(options.clock, 60_000)
+  /** A worker with a filter never leases such a message, so it cannot report it. */
+  const ignoreOrReport = (contractName: string): boolean => {
+    if (isIgnored(contractName)) return true
+    const count = options.worker?.contracts === undefined ? 0 : throttle(contractName)
+    if (count > 0)
+      isolateLogger(options.logger).warn(
+        'a message outside worker.contracts waits for another worker, and so does its ordering key: if none handles it, list it in ignore and purge it',
+        { contractName, count },
+      )
+    return false
+  }
   const ingressOf = (source: string): Ingress =>
     createIngress({
       // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
@@ -77,7 +90,7 @@ export function createIngresses<TTransaction>(
       ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
-      ignore: events.includes(source) ? (name) => groupsOf(name).length === 0 : isIgnored,
+      ignore: events.includes(source) ? (name) => groupsOf(name).length === 0 : ignoreOrReport,
       refresh,
       transport,
       source,

@@ -1,6 +1,6 @@
 export { type SendReceipt } from '@litebus/core'
 export { type Backlog } from './backlog.ts'
-export { createBus, type Bus, type BusStopReport } from './bus.ts'
+export { createBus, type Bus, type BusStopReport, type LiteBus } from './bus.ts'
 export {
   type BusOptions,
   type BusStorage,

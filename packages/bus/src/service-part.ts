@@ -89,13 +89,14 @@ export function createServicePart<TTransaction>(
 }
 
 function instanceOf<TTransaction>(plan: BusPlan<TTransaction>): ServiceInstance {
-  const { service, transport, publishes, sendOnly } = plan.options
+  const { service, transport, publishes, sendOnly, worker } = plan.options
   return {
     id: uuidV7(),
     ...(service === undefined ? {} : { service }),
     groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
-    handles: sendOnly ? [] : valuesOf(plan.handled, 'name'),
+    // A worker with a filter takes no messages of others.
+    handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
     sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
   }
 }

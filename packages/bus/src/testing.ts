@@ -13,6 +13,7 @@ export type {
   BusStopReport,
   BusStorage,
   GroupOptions,
+  LiteBus,
   OutgoingMessage,
   Schedule,
   SendMiddleware,

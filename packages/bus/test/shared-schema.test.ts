@@ -26,6 +26,13 @@ describe('two buses on one storage', () => {
     ['replicas', ['a'], {}, ['a'], {}],
     ['releases that replace a handler and a send', ['a'], sending('x'), ['b'], sending('y')],
     ['releases that add a send', [], sending('x'), [], sending('x', 'y')],
+    [
+      'workers split by contract',
+      ['a'],
+      { ...(local as object), worker: { contracts: ['a'] } },
+      ['b'],
+      { ...(local as object), worker: { contracts: ['b'] } },
+    ],
     ['a web process and a worker', [], sending('x'), ['a'], {}],
   ])('raise no alarm if they are %s', async (_what, names, options, otherNames, otherOptions) => {
     await using f = fixture()

@@ -57,6 +57,13 @@ describe('a delivery of an unknown contract', () => {
     },
   )
 
+  it('is reported by the ingress if the worker has a filter', async () => {
+    await using f = fixture()
+    await f.start(['placed'], { worker: { contracts: ['placed'] } })
+    await f.deliver(one, refunded)
+    expect(f.logged).toEqual([expect.stringMatching(/worker.contracts.*refunded/)])
+  })
+
   it('goes to an explicit onDiscard', async () => {
     await using f = fixture()
     await f.start(['placed'], { ingress: { onDiscard: { deadLetter: 'dead' } } })

@@ -43,3 +43,4 @@ export {
 } from './store-outage.ts'
 export { answerMs, untilProbed } from './intake.ts'
 export { type KeyPosition } from './key-position.ts'
+export { orderingKeyOf } from './lanes.ts'

@@ -24,6 +24,7 @@ import {
   storableId,
 } from '@litebus/core/adapter'
 import { applicationHeaders } from '@litebus/core/internal'
+import { orderingKeyOf } from '@litebus/delivery'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { unreadableContract, type MapDelivery, type Received } from './map-delivery.ts'
@@ -137,7 +138,11 @@ export function createUnreadableHandler(
         return undefined
       } catch (error) {
         if (IngressAckPolicy.shouldRequeue(error, true)) throw error
-        return reject({ code: classifyFailure(error).code, reason: errorText(error) ?? '' })
+        const order =
+          orderingKeyOf(delivery) === undefined
+            ? ''
+            : '. It does not block its ordering key: a redrive delivers it after newer messages'
+        return reject({ code: classifyFailure(error).code, reason: (errorText(error) ?? '') + order })
       }
     },
   }

@@ -38,9 +38,9 @@ export class Transactions {
     })
   }
 
-  /** Whether `begin` has returned this handle. */
+  /** Whether `begin` has returned this handle, and it has not committed. */
   owns(handle: object): boolean {
-    return handle instanceof OpenTransaction && handle.owner === this
+    return handle instanceof OpenTransaction && handle.owner === this && handle.end !== 'committed'
   }
 
   /** The open transaction behind a handle. */

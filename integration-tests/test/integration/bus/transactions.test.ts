@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { createBus, type Bus, type BusStorage } from '@litebus/bus'
+import { createBus, type LiteBus, type BusStorage } from '@litebus/bus'
 import {
   defineContract,
   defineHandler,
@@ -46,15 +46,17 @@ describe.each([
       contracts: [issued],
       logger: { ...silentLogger, warn },
     })
+    const late = new Map<boolean, () => Promise<unknown>>()
     const bill = defineTransactionalHandler({
       contract: placed,
       async handle({ fails }, from) {
         await bus.send(issued, {}, { from })
         await elsewhere.enqueue(issued, {}, { from })
+        late.set(fails, () => bus.send(issued, {}, { from }))
         return fails ? reject({ code: 'CREDIT_LIMIT' }) : undefined
       },
     })
-    const bus: Bus<unknown> = scope.use(
+    const bus: LiteBus<unknown> = scope.use(
       createBus({ storage, handlers: [bill, defineHandler({ contract: issued, handle: () => undefined })] }),
     )
     await bus.start()
@@ -71,6 +73,9 @@ describe.each([
     const { records } = await storage.inbox.query({ contracts: [issued.name] })
     expect(records).toMatchObject([{ message: { causationId: sent[1]?.id } }])
     expect(warn.mock.calls).toEqual([[expect.stringContaining('another storage'), expect.anything()]])
+    await bus.stopHandlers()
+    await expect(late.get(false)?.()).resolves.toMatchObject({ outcome: 'sent' })
+    await expect(late.get(true)?.()).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
   })
 
   it('one idempotency key for two topics is a conflict', async () => {

@@ -46,3 +46,12 @@ describe('filters that are undefined', () => {
     expect(warnings).toEqual([{ subject, filters: 'tenants, contracts' }])
   })
 })
+
+it.each(['ids', 'orderingKey'])(
+  'a purge rejects %s: undefined, which would delete other messages',
+  (name) => {
+    expect(() => readPurge({ states: ['awaiting'], [name]: undefined })).toThrow(
+      `expected ${name} to have a value`,
+    )
+  },
+)

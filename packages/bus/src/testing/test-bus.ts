@@ -23,7 +23,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { countBacklog } from '../backlog.ts'
-import { transactionOn, type Bus } from '../bus.ts'
+import { transactionOn, type LiteBus } from '../bus.ts'
 import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
 import { createWorkers } from '../engines.ts'
 import { distinct, planBus } from '../plan.ts'
@@ -61,7 +61,7 @@ export interface TestDeadLetter {
 }
 
 /** A bus without a broker or background work: handlers run only when the test says so. */
-export interface TestBus<TTransaction> extends Bus<TTransaction> {
+export interface TestBus<TTransaction> extends LiteBus<TTransaction> {
   /** Delivers a message as if another service had sent it, and runs until idle. */
   readonly deliver: SendMessage<TTransaction>
   /** Runs handlers until no message is due. */

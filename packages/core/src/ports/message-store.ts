@@ -87,7 +87,7 @@ export interface MessageAppender<TTransaction> {
     options: AppendOptions<TTransaction>,
   ): Promise<readonly AppendResult[]>
   /**
-   * Whether a handler's transaction belongs to this storage, so that a write with `from` can join it.
+   * Whether a handler's transaction belongs to this storage and has not committed, so that a write with `from` can join it.
    * @defaultValue false: such a write commits on its own, with a warning
    */
   ownsTransaction?(transaction: object): boolean

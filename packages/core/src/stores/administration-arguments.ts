@@ -131,6 +131,16 @@ export function readPurge(
       'expected a filter or { all: true }: this purge would delete every message',
     )
   }
+  // These name particular messages, so `undefined` is a lookup that failed, not a request for all.
+  const lost = (['ids', 'orderingKey'] as const).filter(
+    (name) => name in filter && filter[name] === undefined,
+  )
+  refuse(
+    'purge',
+    lost.map(
+      (name) => `expected ${name} to have a value, found undefined; omit it to delete regardless of it`,
+    ),
+  )
   warnOfUndefinedFilters('purge', 'limit' in options ? { ...filter, limit: options.limit } : filter, logger)
   return { filter: read, limit }
 }

@@ -129,7 +129,7 @@ export function createMessageWriter<TTransaction>(
       if (store.ownsTransaction?.(transaction) === true) return transaction
       warn(
         contract,
-        "a transactional handler sends through another storage, so the message survives the handler's rollback: pass transaction, or use the handler's storage",
+        "a transactional handler sends through another storage or after its commit, so the message is not part of its transaction: await the send, and pass transaction or use the handler's storage",
       )
     }
     return undefined

@@ -28,7 +28,7 @@ export interface Database {
   ): Promise<T>
   /** Records that handlers of a group may call {@link Database.transactionOf}. */
   expectGroup(group: string): void
-  /** Whether {@link Database.transactionOf} has lent this client to a handler. */
+  /** Whether {@link Database.transactionOf} has lent this client to a handler, and has not committed. */
   hasLent(client: object): boolean
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
@@ -100,10 +100,15 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         })
         lentClients.add(lent.client)
-        return inTransaction(connection, beginMarked, (run) => work(run, lent)).finally(() => {
-          lent.settled()
-          signal?.removeEventListener('abort', onAbort)
-        })
+        return inTransaction(connection, beginMarked, (run) => work(run, lent))
+          .then((result) => {
+            lentClients.delete(lent.client)
+            return result
+          })
+          .finally(() => {
+            lent.settled()
+            signal?.removeEventListener('abort', onAbort)
+          })
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
       const inSlot = (): ReturnType<typeof work> => {

@@ -69,7 +69,7 @@ export function storageFor<TTransaction extends object>(
   storage: PostgresStorage,
   library: TransactionLibrary<TTransaction>,
 ): LibraryStorage<TTransaction> {
-  const lentHandles = new WeakSet()
+  const lentClients = new WeakMap<object, PostgresTransaction>()
   const clientOf = (handle: TTransaction): PostgresTransaction => {
     if (!isOpen(library, handle)) {
       throw new InvalidOperationError(
@@ -96,7 +96,7 @@ export function storageFor<TTransaction extends object>(
       const { pool, isRolledBack } = lentPool(client)
       let working: Promise<void> | undefined
       await library.lend(pool, (handle) => {
-        lentHandles.add(handle)
+        lentClients.set(handle, client)
         return (working = work(handle))
       })
       // Knex resolves as soon as the work commits or rolls back its `trx`, whatever the work does afterwards.
@@ -113,7 +113,7 @@ export function storageFor<TTransaction extends object>(
       store
     return {
       ...own,
-      ownsTransaction: (transaction) => lentHandles.has(transaction),
+      ownsTransaction: (transaction) => store.ownsTransaction?.(lentClients.get(transaction) ?? {}) === true,
       append: async (messages, options) => store.append(messages, optionsOf(options)),
       appendWhenReady: async (messages, options) => {
         const translated = optionsOf(options)
