@@ -54,12 +54,14 @@ export async function openIngress(
   const counted = new Map<string, number>()
   const store: Pick<MessageStore<never>, 'axis' | 'append'> = inboxStore
   const inbox = createInbox({ store, contracts: [orderPlaced] })
+  let probes = 0
   const ingress = createIngress({
     transport: wrap(opened.transport),
     source: opened.target.source,
     inbox: watched(inbox, { before, after }),
     contracts: [orderPlaced],
-    probe: () => inboxStore.probe(),
+    // The probe at start passes, so that an outage prepared before it begins just after subscribing.
+    probe: () => (probes++ === 0 ? Promise.resolve() : inboxStore.probe()),
     requeueBackoff: { initialDelayMs: 20, maxDelayMs: 100 },
     retryPollIntervalMs: 100,
     // A log-based broker identifies a delivery by its offset; tests use the message id that the publisher set.
