@@ -3,6 +3,7 @@ import { appendFaults } from './broken/append-faults.ts'
 import { damaged } from './broken/broken-store.ts'
 import { describeFaults } from './broken/describe-faults.ts'
 import { goingOnFaults } from './broken/going-on-faults.ts'
+import { groupFaults } from './broken/group-faults.ts'
 import { laneFaults } from './broken/lane-faults.ts'
 import { leaseFaults } from './broken/lease-faults.ts'
 import { otherFaults } from './broken/other-faults.ts'
@@ -10,7 +11,7 @@ import { memoryBinding } from './memory-fixture.ts'
 
 describeFaults({
   subject: 'store',
-  faults: [...appendFaults, ...leaseFaults, ...laneFaults, ...otherFaults, ...goingOnFaults],
+  faults: [...appendFaults, ...leaseFaults, ...laneFaults, ...otherFaults, ...goingOnFaults, ...groupFaults],
   lacks: ['separateClock', 'earlyTakeover'],
   sound: storeConformance(memoryBinding),
   broken: (fault) =>
