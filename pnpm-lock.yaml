@@ -8,6 +8,9 @@ importers:
 
   .:
     dependencies:
+      '@aws-sdk/client-sns':
+        specifier: ^3.572.0
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: ^3.572.0
         version: 3.1183.0
@@ -54,6 +57,9 @@ importers:
       '@azure/service-bus':
         specifier: 7.10.0
         version: 7.10.0(supports-color@8.1.1)
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../packages/bus
       '@litebus/core':
         specifier: workspace:^
         version: link:../packages/core
@@ -719,6 +725,9 @@ importers:
         specifier: workspace:^
         version: link:../core
     devDependencies:
+      '@aws-sdk/client-sns':
+        specifier: 3.1183.0
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: 3.1183.0
         version: 3.1183.0
