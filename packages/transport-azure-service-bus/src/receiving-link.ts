@@ -86,6 +86,8 @@ export interface ReceivingLinkOptions {
   readonly logger: Logger
   /** Called for each received message. */
   readonly onMessage: (held: HeldMessage) => void
+  /** Called when the link becomes empty through a settlement. */
+  readonly onEmpty?: () => void
   /** A message's lock was lost; the message will be redelivered. */
   readonly onLockLost: (held: HeldMessage) => void
   /**
@@ -99,6 +101,8 @@ export interface ReceivingLinkOptions {
 export interface ReceivingLink {
   /** Messages that are not settled, in the order in which they came. */
   readonly held: Pick<LinkedList<HeldMessage>, 'size' | 'values'>
+  /** True if no message is held and every settlement has been answered. */
+  readonly isEmpty: boolean
   /** Number of messages received. */
   readonly received: number
   /**
@@ -166,7 +170,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     closeWhenDone()
   }
   const closeWhenDone = (): void => {
-    if (isDrained && held.size === 0 && unanswered.size === 0) close()
+    if (isDrained && link.isEmpty) close()
   }
   const close = (): void => {
     if (over.signal.aborted) return
@@ -198,6 +202,7 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
     if (isSession && result !== 'settled') end()
     balancePlaces()
     if (isSession && entry.goesBack) handOver()
+    if (link.isEmpty) options.onEmpty?.()
   }
   /** One timer serves all settlements, tracking the oldest. */
   const awaitAnswers = (): void => {
@@ -273,6 +278,9 @@ export function openReceivingLink(options: ReceivingLinkOptions): ReceivingLink 
 
   const link: ReceivingLink = {
     held,
+    get isEmpty() {
+      return held.size === 0 && unanswered.size === 0
+    },
     get received() {
       return received
     },

@@ -16,7 +16,7 @@ export interface SessionIntakeOptions {
   readonly credit: number
   /** Maximum concurrent sessions. */
   readonly sessions: number
-  /** How long an idle session is kept. */
+  /** How long an empty session is kept while a slot is free. */
   readonly idleMs: number
   /** How long the answer to a settlement may take. */
   readonly answerTimeoutMs: number
@@ -49,6 +49,11 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
   /** True if the entity has granted a session and refused none since. */
   let proven = false
 
+  /** If no slot is asking for a session, others may be waiting, and keeping an empty one would limit the rate. */
+  const releaseEmptySessions = (): void => {
+    if (accepting > 0) return
+    for (const link of links) if (link.received > 0 && link.isEmpty) void link.retire()
+  }
   /** Serves a session until it is idle, has used up `turnMs`, or is lost. */
   const serve = async (receiver: ServiceBusSessionReceiver, stopped: AbortSignal): Promise<void> => {
     const lock: HeldLock = {
@@ -57,6 +62,7 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
         link.end()
       },
     }
+    let idleUntil = clock.monotonic() + Math.max(firstMessageMs, options.idleMs)
     const link = openReceivingLink({
       receiver,
       credit: options.credit,
@@ -65,6 +71,10 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       logger: options.logger,
       onMessage: events.onMessage,
       onLockLost: events.onLockLost,
+      onEmpty() {
+        idleUntil = clock.monotonic() + options.idleMs
+        releaseEmptySessions()
+      },
       onEnd: (error) => {
         events.onLinkEnd(link, error)
       },
@@ -80,16 +90,15 @@ export function createSessionIntake(options: SessionIntakeOptions, events: Intak
       },
       { once: true },
     )
+    releaseEmptySessions()
     const began = clock.monotonic()
     const either = AbortSignal.any([stopped, link.closed])
-    for (let before = -1; !either.aborted;) {
-      const servedMs = clock.monotonic() - began
-      const isLate = link.received > 0 || servedMs >= firstMessageMs
-      const isIdle = link.held.size === 0 && link.received === before && isLate
-      const hadItsTurn = accepting === 0 && servedMs >= turnMs
-      if (isIdle || hadItsTurn) break
-      before = link.received
-      await sleep(clock, options.idleMs, either)
+    while (!either.aborted) {
+      const now = clock.monotonic()
+      const idleLeftMs = link.isEmpty ? idleUntil - now : options.idleMs
+      const hadItsTurn = accepting === 0 && now - began >= turnMs
+      if (idleLeftMs <= 0 || hadItsTurn) break
+      await sleep(clock, Math.min(idleLeftMs, options.idleMs), either)
     }
     await link.retire()
     await whenAborted(link.closed)
