@@ -142,6 +142,7 @@ export function unavailable(what: string, { code }: RequestFault, error: unknown
 
 const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
   [/^RegionMissing$/u, 'set a region in clientOptions or AWS_REGION'],
+  [/^InvalidAction/u, 'if the endpoint serves only SQS, set the one of SNS in snsClientOptions'],
   [/^CredentialsProviderError$/u, 'set credentials in clientOptions, or where the AWS SDK looks for them'],
   [
     /^(?:ExpiredToken|InvalidClientTokenId|UnrecognizedClient)/u,

@@ -51,7 +51,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
   ): Promise<T> => {
     const { SNS } = await (sdk ??= loadSns())
     if (isClosed) throw transportClosed('SQS')
-    const sns = (client ??= new SNS(settingsOf(options)))
+    const sns = (client ??= new SNS(snsSettings(options)))
     return abortableRequest((abortSignal) => send(sns, { abortSignal }), {
       clock: options.clock,
       limitMs: options.requestTimeoutMs,
@@ -118,9 +118,15 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
   }
 }
 
-function settingsOf({ client, clientOptions, snsClientOptions }: ResolvedSqsOptions): Sns.SNSClientConfig {
-  const { region, credentials, endpoint } = client?.config ?? {}
-  const shared: object = client === undefined ? clientOptions : { region, credentials, endpoint }
+/** The settings of the SNS client: those of SQS, unless `snsClientOptions` overrides them. */
+export function snsSettings({
+  client,
+  clientOptions,
+  snsClientOptions,
+}: ResolvedSqsOptions): Sns.SNSClientConfig {
+  const { region, credentials, endpoint, useFipsEndpoint } = client?.config ?? {}
+  const shared: object =
+    client === undefined ? clientOptions : { region, credentials, endpoint, useFipsEndpoint }
   return { maxAttempts: 1, ...shared, ...snsClientOptions }
 }
 

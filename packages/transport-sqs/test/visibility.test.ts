@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock, type ManualClock } from '@litebus/conformance'
-import type { BatchAnswer, HeldEntry } from '../src/calls.ts'
+import type { BatchAnswer } from '../src/batch-answer.ts'
+import type { HeldEntry } from '../src/calls.ts'
 import { holdMessage, type HeldMessage } from '../src/held-message.ts'
 import { createSettlements, type Settlements } from '../src/settlements.ts'
 import { createVisibilityKeeper, type VisibilityKeeper } from '../src/visibility.ts'

@@ -14,6 +14,7 @@ const adapters = [
   ['storage-postgres', 'pg', 'conformance'],
   ['transport-amqp', 'amqplib', 'conformance'],
   ['transport-kafka', 'kafkajs', 'conformance'],
+  ['transport-sqs', '@aws-sdk/client-sns', 'services'],
   ['transport-sqs', '@aws-sdk/client-sqs', 'conformance'],
   ['transport-azure-service-bus', '@azure/service-bus', '(conformance|sdk-internals)'],
   ['opentelemetry', '@opentelemetry/api', '.*'],
@@ -57,7 +58,10 @@ test.each(
   '%s passes its suite with the %s version of %s',
   async (name, which, sdk, suite) => {
     const version = which === 'lowest' ? await lowestVersion(name, sdk) : 'latest'
-    const { folder } = await createInstalledProject(join(work, `${name}-${which}`), [`${sdk}@${version}`])
+    const { folder } = await createInstalledProject(
+      join(work, `${name}-${sdk.replace(/\W/gu, '-')}-${which}`),
+      [`${sdk}@${version}`],
+    )
     const installed = join(folder, 'node_modules', sdk)
     const mapper = JSON.stringify({ [`^${sdk}$`]: installed })
     const files = `packages/${name}/test/(.*/)?${suite}.test.ts`

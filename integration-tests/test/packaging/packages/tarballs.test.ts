@@ -178,3 +178,29 @@ describe.each([
     expect(await runCommand(process.execPath, args, { cwd: folder() })).toMatch(printed)
   }, 60_000)
 })
+
+describe('the SQS transport without the SNS client', () => {
+  const folder = (): string => consumerOf('without-sns')
+  const apply = `
+    const credentials = { accessKeyId: 'test', secretAccessKey: 'test' }
+    const server = process.getBuiltinModule('net').createServer((socket) => socket.destroy())
+    server.listen(0, '127.0.0.1', async () => {
+      const endpoint = 'http://127.0.0.1:' + server.address().port
+      const transport = sqsTransport({ clientOptions: { endpoint, region: 'us-east-1', credentials } })
+      for (const publishes of [[], ['orders']])
+        await transport
+          .topologyOf({ service: 'orders', publishes, subscribes: [], sendsTo: [], receivesCommands: true })
+          .apply()
+          .catch((error) => console.log(error.code, error.message))
+      await transport.close()
+      server.close()
+    })`
+  beforeAll(() => installConsumer({ folder: folder(), names: ['@litebus/transport-sqs'], packed }), 120_000)
+
+  test('can be bundled, and asks for the package only for streams', async () => {
+    const bundled = `import { sqsTransport } from '@litebus/transport-sqs'${apply}`
+    expect(await runBundled(folder(), bundled, 'cjs')).toMatch(
+      /^TRANSPORT_UNAVAILABLE.*\nOPTIONS_INVALID.*npm install @aws-sdk\/client-sns.*\n$/u,
+    )
+  }, 60_000)
+})

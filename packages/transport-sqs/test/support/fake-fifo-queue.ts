@@ -1,5 +1,6 @@
 import type { Message } from '@aws-sdk/client-sqs'
-import type { BatchAnswer, HeldEntry, SqsCalls } from '../../src/calls.ts'
+import type { BatchAnswer } from '../../src/batch-answer.ts'
+import type { HeldEntry, SqsCalls } from '../../src/calls.ts'
 
 interface Stored {
   readonly id: string
@@ -83,6 +84,8 @@ export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
     get left() {
       return messages.map(({ id }) => id)
     },
+    sns: {} as SqsCalls['sns'],
+    createQueue: () => Promise.reject(new Error('this fake has one queue')),
     urlOf: (name) => Promise.resolve(`http://fake/${name}`),
     attributesOf: () => Promise.resolve({ RedrivePolicy: JSON.stringify({ maxReceiveCount }) }),
     send: () => Promise.reject(new Error('nothing is published here')),

@@ -1,0 +1,89 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { silentLogger, type Transport } from '@litebus/core'
+import { amqpTransport } from '@litebus/transport-amqp'
+import { connect } from 'amqplib'
+import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
+import { eventually, type ServiceNode } from '../../../../integration-tests/support/services/index.ts'
+import {
+  receiveMessages,
+  subscriber,
+  topologyOf,
+} from '../../../../integration-tests/support/transports/service-topology.ts'
+
+const publish = (transport: Transport, messageId: string) =>
+  transport.publisher.publish([
+    {
+      ...topologyOf(transport, {}).eventRoute('orders', 'placed'),
+      messageId,
+      body: Buffer.from('{}'),
+      headers: {},
+    },
+  ])
+
+await describeWithServices(
+  'the topology of a service on RabbitMQ',
+  ['startRabbitNode'],
+  ({ startRabbitNode }) => {
+    let node: ServiceNode
+    beforeAll(async () => {
+      node = await startRabbitNode()
+    }, 120_000)
+    afterAll(async () => node[Symbol.asyncDispose](), 60_000)
+
+    test('names the missing configure permission, and works without it once it exists', async () => {
+      await node.ctl(['add_user', 'app', 'app'])
+      await node.ctl(['set_permissions', 'app', '^$', '.*', '.*'])
+      await using owner = amqpTransport({ url: node.url })
+      await using app = amqpTransport({
+        url: Object.assign(new URL(node.url), { username: 'app', password: 'app' }).href,
+      })
+      const topology = topologyOf(app, subscriber)
+      await expect(topology.apply()).rejects.toThrow(
+        /configure.*orders.events.*bus.topology.*'verify'.*'assume'/u,
+      )
+      await topologyOf(owner, subscriber).apply()
+      await topology.verify()
+      await publish(app, 'discarded')
+      await app.consumer.subscribe(
+        { source: 'billing.from.orders', maxInFlight: 1 },
+        (delivery) => void delivery.discard({ reason: 'UNREADABLE' }),
+      )
+      expect(await receiveMessages(app, 'billing.from.orders.dead', 1)).toMatchObject([
+        { messageId: 'discarded' },
+      ])
+    }, 90_000)
+
+    test('is restored with its binding when the queue is deleted', async () => {
+      await using transport = amqpTransport({ url: node.url, logger: silentLogger })
+      await topologyOf(transport, { ...subscriber, service: 'mail' }).apply()
+      const received: unknown[] = []
+      await transport.consumer.subscribe(
+        { source: 'mail.from.orders', maxInFlight: 1 },
+        ({ message }) => void received.push(message.messageId),
+      )
+      const connection = await connect(node.url)
+      await (await connection.createChannel()).deleteQueue('mail.from.orders')
+      await connection.close()
+      await eventually(
+        async () => {
+          await publish(transport, 'later')
+          expect(received).toEqual(['later'])
+        },
+        { expectation: 'an event through the new queue' },
+      )
+    }, 60_000)
+
+    test('refuses a conflicting queue and a reserved name', async () => {
+      await using other = amqpTransport({
+        url: node.url,
+        topology: { queues: [{ name: 'billing.commands' }] },
+      })
+      await other.probe()
+      await using transport = amqpTransport({ url: node.url })
+      await expect(topologyOf(transport, { receivesCommands: true }).apply()).rejects.toThrow(
+        'expected queue billing.commands to have',
+      )
+      expect(() => topologyOf(transport, { publishes: ['amq'] })).toThrow('rename it')
+    }, 60_000)
+  },
+)

@@ -1,0 +1,47 @@
+import { ServiceBusAdministrationClient, ServiceBusClient } from '@azure/service-bus'
+import { describe, expect, test } from '@jest/globals'
+import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
+import { startServiceBus } from '../../../../integration-tests/support/services/index.ts'
+import { subscriber, topologyOf } from '../../../../integration-tests/support/transports/service-topology.ts'
+import { arrange } from '../support/arrange.ts'
+
+describe('the topology of a service on Service Bus', () => {
+  test('names the missing Manage right', async () => {
+    await using server = await startServiceBus({ keys: { app: ['Send', 'Listen'] } })
+    await using transport = azureServiceBusTransport({ connectionString: server.connectionString('app') })
+    await expect(topologyOf(transport, subscriber).apply()).rejects.toThrow(/Manage.*bus.topology.*'assume'/u)
+  })
+
+  test('refuses a subscription without sessions', async () => {
+    await using arranged = await arrange()
+    arranged.server.createTopic('orders.events', { billing: {} })
+    await expect(topologyOf(arranged.transport, subscriber).apply()).rejects.toThrow('to require sessions')
+  })
+
+  test('adopts the delivery limit of an existing subscription', async () => {
+    await using arranged = await arrange()
+    arranged.server.createTopic('orders.events', { billing: { requiresSession: true, maxDeliveryCount: 5 } })
+    await topologyOf(arranged.transport, subscriber).verify()
+    expect(arranged.transport.capabilitiesOf('orders.events/Subscriptions/billing').deliveryLimit).toBe(4)
+  })
+
+  test('needs an administration client beside createClient', async () => {
+    await using server = await startServiceBus()
+    const createClient = () => new ServiceBusClient(server.connectionString())
+    await using without = azureServiceBusTransport({ createClient })
+    await expect(topologyOf(without, subscriber).apply()).rejects.toThrow('expected administrationClient')
+    const administrationClient = new ServiceBusAdministrationClient(server.connectionString())
+    await using transport = azureServiceBusTransport({ createClient, administrationClient })
+    await topologyOf(transport, subscriber).apply()
+    expect(await administrationClient.subscriptionExists('orders.events', 'billing')).toBe(true)
+  })
+
+  test('reports an outage as one', async () => {
+    const server = await startServiceBus()
+    await using transport = azureServiceBusTransport({ connectionString: server.connectionString() })
+    await server[Symbol.asyncDispose]()
+    await expect(topologyOf(transport, subscriber).apply()).rejects.toMatchObject({
+      code: 'TRANSPORT_UNAVAILABLE',
+    })
+  })
+})
