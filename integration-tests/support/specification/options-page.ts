@@ -81,8 +81,8 @@ const introduction = `# Options
 
 <!-- Generated from the documented types. To update it, run: npx pnpm@12 docs:options -->
 
-Names that end in \`Ms\` are in milliseconds. A factory reports all invalid or unknown options in one \`OptionsError\`, and treats
-\`undefined\` as omitted.
+A \`?\` marks an optional member. Names that end in \`Ms\` are in milliseconds. A factory reports all invalid or unknown options in
+one \`OptionsError\`, and treats \`undefined\` as omitted.
 
 A bus overrides these defaults of its components: \`retention: true\`, \`unknownContractWaitMs\` of 24 hours,
 \`identity: 'message'\`, \`storeEverything: true\`, and the [stop times](../guides/lifecycle.md#stop).`
@@ -103,18 +103,20 @@ export function optionsPage(): string {
     })),
   }))
 
-  const owners = new Map<ts.Node | undefined, string>()
-  for (const { type, members } of packages.flatMap(({ types }) => types)) {
-    for (const node of members.map(declarationOf)) {
-      const isDeclaredHere = node && ts.isInterfaceDeclaration(node.parent) && node.parent.name.text === type
-      if (isDeclaredHere === true || !owners.has(node)) owners.set(node, type)
+  const owners = new Map<ts.Node | undefined, { type: string; rank: number }>()
+  for (const { name, types } of packages) {
+    for (const { type, members } of types) {
+      for (const node of members.map(declarationOf)) {
+        const rank = rankOf(node, name, type)
+        if (rank > (owners.get(node)?.rank ?? -1)) owners.set(node, { type, rank })
+      }
     }
   }
 
   const blocks = packages.flatMap(({ name, types }) => [
     `## @litebus/${name}`,
     ...types.flatMap(({ type, use, members }) => {
-      const ownerOf = (member: ts.Symbol): string => owners.get(declarationOf(member)) ?? type
+      const ownerOf = (member: ts.Symbol): string => owners.get(declarationOf(member))?.type ?? type
       const links = [...new Set(members.map(ownerOf))]
         .filter((owner) => owner !== type)
         .map((owner) => `[${owner}](#${owner.toLowerCase()})`)
@@ -163,6 +165,13 @@ function membersOf(program: ts.Program, name: string, type: string): readonly ts
 
 function declarationOf(member: ts.Symbol): ts.Node | undefined {
   return member.declarations?.[0]
+}
+
+/** A member is listed under the type that declares it, or else under the first type of the package that does. */
+function rankOf(node: ts.Node | undefined, name: string, type: string): number {
+  if (node === undefined) return 0
+  if (ts.isInterfaceDeclaration(node.parent) && node.parent.name.text === type) return 2
+  return node.getSourceFile().fileName.includes(`/packages/${name}/`) ? 1 : 0
 }
 
 function rowOf(member: ts.Symbol, checker: ts.TypeChecker): string {
