@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { expect, test } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import pg from 'pg'
@@ -95,7 +96,7 @@ await describeServiceBrokers(
           WORKER: JSON.stringify({ prefix, address, url: sharedDatabase.url }),
         })
         await trade()
-        expect(await doomed.ended).toBe('SIGKILL')
+        assert.equal(await doomed.ended, 'SIGKILL')
       }
       await Promise.all([nextBilling.start(), trade()])
       await until('all events after a crash')
