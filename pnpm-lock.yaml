@@ -129,27 +129,21 @@ importers:
 
   examples/orders-and-billing:
     dependencies:
+      '@aws-sdk/client-sns':
+        specifier: 3.1183.0
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: 3.1183.0
         version: 3.1183.0
       '@azure/service-bus':
         specifier: 7.10.0
         version: 7.10.0(supports-color@8.1.1)
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../../packages/bus
       '@litebus/core':
         specifier: workspace:^
         version: link:../../packages/core
-      '@litebus/host':
-        specifier: workspace:^
-        version: link:../../packages/host
-      '@litebus/inbox':
-        specifier: workspace:^
-        version: link:../../packages/inbox
-      '@litebus/ingress':
-        specifier: workspace:^
-        version: link:../../packages/ingress
-      '@litebus/outbox':
-        specifier: workspace:^
-        version: link:../../packages/outbox
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../../packages/storage-postgres
@@ -181,24 +175,18 @@ importers:
 
   examples/quickstart:
     dependencies:
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../../packages/bus
       '@litebus/core':
         specifier: workspace:^
         version: link:../../packages/core
       '@litebus/example-orders-and-billing':
         specifier: workspace:^
         version: link:../orders-and-billing
-      '@litebus/inbox':
-        specifier: workspace:^
-        version: link:../../packages/inbox
-      '@litebus/ingress':
-        specifier: workspace:^
-        version: link:../../packages/ingress
       '@litebus/integration-tests':
         specifier: workspace:^
         version: link:../../integration-tests
-      '@litebus/outbox':
-        specifier: workspace:^
-        version: link:../../packages/outbox
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../../packages/storage-postgres

@@ -18,5 +18,6 @@ export type Order = z.infer<typeof order>
 export const orderPlaced: MessageContract<Order> = defineContract({
   name: 'order-placed',
   version: 1,
+  stream: process.env['STREAM'] ?? 'orders',
   schema: order,
 })

@@ -1,30 +1,45 @@
 import type { Transport } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { connect } from 'amqplib'
+import { demo } from './demo-settings.ts'
 import { within } from './within.ts'
 
-/** How long a real broker may take to answer. */
-const answerMs = 10_000
+/** How long a real broker may take to respond. */
+const timeoutMs = 10_000
+
+/** The broker of the demonstration. Disposing of it deletes the demonstration's queues and exchange. */
+export interface DemoBroker extends AsyncDisposable {
+  /** Creates a transport for one service. */
+  connect(): Transport
+}
 
 /**
- * The broker in memory, or a real one. A real one holds the queue until it is unused.
+ * Opens the in-memory broker, or RabbitMQ if there is a URL.
  *
- * @throws Error when the broker does not answer or refuses the log-in, before anything is sent.
+ * @throws Error if the broker does not respond or rejects the login.
  */
-export async function openBroker(url: string | undefined, queue: string): Promise<Transport> {
+export async function openBroker(url: string | undefined): Promise<DemoBroker> {
   if (url === undefined) {
-    return memoryTransport({ broker: memoryBroker({ queues: [{ name: queue }] }) })
+    const broker = memoryBroker()
+    return { connect: () => memoryTransport({ broker }), [Symbol.asyncDispose]: () => Promise.resolve() }
   }
-  const broker = amqpTransport({
-    url,
-    topology: { queues: [{ name: queue, kind: 'classic', expiresMs: 60_000 }] },
-    connectTimeoutMs: answerMs,
-  })
+  await using transport = amqpTransport({ url, connectTimeoutMs: timeoutMs })
+  await within(timeoutMs, 'the broker of --broker to answer', transport.probe())
+  return {
+    connect: () => amqpTransport({ url }),
+    [Symbol.asyncDispose]: () => within(timeoutMs, 'the broker to delete the queues', deleteTopology(url)),
+  }
+}
+
+async function deleteTopology(url: string): Promise<void> {
+  const connection = await connect(url)
   try {
-    await within(answerMs, 'the broker of --broker to answer', broker.probe(queue))
-    return broker
-  } catch (error) {
-    await broker.close()
-    throw error
+    const channel = await connection.createChannel()
+    await channel.deleteQueue(demo.queue)
+    await channel.deleteQueue(`${demo.queue}.dead`)
+    await channel.deleteExchange(`${demo.stream}.events`)
+  } finally {
+    await connection.close()
   }
 }

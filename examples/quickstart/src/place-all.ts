@@ -1,9 +1,8 @@
-import type { Outbox } from '@litebus/core'
-import { orderPlaced } from '@litebus/example-orders-and-billing/contracts'
+import type { Bus } from '@litebus/bus'
 import { createOrderTable, placeOrder } from '@litebus/example-orders-and-billing/place-order'
-import { inTransaction } from '@litebus/example-orders-and-billing/in-transaction'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { Pool } from 'pg'
+import { orderPlaced } from './demo-settings.ts'
 import type { SampleOrder } from './sample-orders.ts'
 
 /** The orders that were placed, and the one that was not. */
@@ -17,26 +16,26 @@ export interface PlacedOrders {
 /** Places all orders, and one whose transaction is rolled back. */
 export async function placeAll(
   pool: Pool,
-  outbox: Outbox<PostgresTransaction>,
+  bus: Bus<PostgresTransaction>,
   orders: readonly SampleOrder[],
 ): Promise<PlacedOrders> {
   await createOrderTable(pool)
   const ids = new Map<string, string>()
   for (const { orderId, body } of orders) {
-    const placement = await placeOrder({ orderId }, body, { pool, outbox })
+    const placement = await placeOrder({ orderId }, body, { bus, contract: orderPlaced })
     if (placement.outcome === 'placed') ids.set(orderId, placement.messageId)
   }
-  return { ids, rolledBack: await rollBackOne(pool, outbox) }
+  return { ids, rolledBack: await rollBackOne(bus) }
 }
 
-async function rollBackOne(pool: Pool, outbox: Outbox<PostgresTransaction>): Promise<string> {
+async function rollBackOne(bus: Bus<PostgresTransaction>): Promise<string> {
   const cancelled = new Error('the order was cancelled')
   let messageId = ''
   try {
-    await inTransaction(pool, async (client) => {
-      await client.query("insert into orders (order_id) values ('order-rolled-back')")
+    await bus.transaction(async (transaction) => {
+      await transaction.query("insert into orders (order_id) values ('order-rolled-back')")
       const order = { orderId: 'order-rolled-back' }
-      messageId = (await outbox.enqueue(orderPlaced, order, { transaction: client })).id
+      messageId = (await bus.publish(orderPlaced, order, { transaction })).id
       throw cancelled
     })
   } catch (error) {

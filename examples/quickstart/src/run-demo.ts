@@ -1,13 +1,12 @@
-import { createInbox } from '@litebus/inbox'
-import { createIngress } from '@litebus/ingress'
-import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
+import { createBus } from '@litebus/bus'
+import { noTelemetry } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
-import { orderPlaced } from '@litebus/example-orders-and-billing/contracts'
 import { publishTwice } from '@litebus/example-orders-and-billing/publish-twice'
 import { eventually } from '@litebus/integration-tests/services'
 import pg from 'pg'
 import type { QuickstartArguments } from './arguments.ts'
-import { demo } from './demo-settings.ts'
+import { invoiceHandler } from './billing.ts'
+import { demo, orderPlaced } from './demo-settings.ts'
 import { openBroker } from './open-broker.ts'
 import { placeAll } from './place-all.ts'
 import type { Counts } from './report.ts'
@@ -24,42 +23,45 @@ export async function runDemo(
   say: (line: string) => void,
 ): Promise<Counts> {
   await using resources = new AsyncDisposableStack()
-  const broker = resources.use(await openBroker(brokerUrl, demo.queue))
+  const broker = resources.use(await openBroker(brokerUrl))
   const pool = new pg.Pool({ connectionString: databaseUrl, max: 12 })
   resources.defer(() => pool.end())
   pool.on('error', () => undefined)
   await pool.query('create table quickstart_effects (message_id uuid, order_id text, attempt int)')
-  const sender = resources.use(postgresStorage({ pool, schema: 'quickstart_orders' }))
-  const receiver = resources.use(postgresStorage({ pool, schema: 'quickstart_billing' }))
-  await sender.schema.migrate()
-  await receiver.schema.migrate()
-
-  const orders = sampleOrders(demo.orders)
-  const outbox = createOutbox({ store: sender.outbox, contracts: [orderPlaced], requireTransaction: true })
-  say(`placing ${String(orders.length)} orders, each in one transaction with its message`)
-  const { ids, rolledBack } = await placeAll(pool, outbox, orders)
-  say('one more transaction was rolled back')
 
   let published = 0
-  const relay = createOutboxProcessor({
-    retention: true,
-    store: sender.outbox,
-    transport: publishTwice(broker, (count) => (published += count)),
-    routing: { resolve: () => ({ destination: demo.queue }) },
+  const shop = createBus({
+    service: 'orders',
+    storage: postgresStorage({ pool }),
+    transport: publishTwice(broker.connect(), (count) => (published += count)),
+    publishes: [orderPlaced],
+    requireTransaction: true,
+  })
+  let delivered = 0
+  const billing = createBus({
+    service: 'billing',
+    storage: postgresStorage({ pool }),
+    transport: broker.connect(),
+    handlers: [invoiceHandler()],
+    // This instance only receives: the handler runs in worker processes, so that one of them can be killed.
+    worker: { contracts: [] },
+    telemetry: {
+      ...noTelemetry,
+      count({ name }, value, attributes) {
+        if (name === 'litebus.consumer.settlements' && attributes?.['outcome'] === 'acked') delivered += value
+      },
+    },
   })
   resources.defer(async () => {
-    await relay.stop({ graceMs: 2000 })
+    await Promise.all([shop.stop(), billing.stop()])
   })
-  const ingress = createIngress({
-    transport: broker,
-    source: demo.queue,
-    inbox: createInbox({ store: receiver.inbox, contracts: [orderPlaced] }),
-    contracts: [orderPlaced],
-    identity: 'message',
-  })
-  resources.defer(async () => {
-    await ingress.stop({ budgetMs: 2000 })
-  })
+  await Promise.all([shop.start(), billing.start()])
+  const { inbox } = billing.storage
+
+  const orders = sampleOrders(demo.orders)
+  say(`placing ${String(orders.length)} orders, each in one transaction with its message`)
+  const { ids, rolledBack } = await placeAll(pool, shop, orders)
+  say('one more transaction was rolled back')
 
   const inHandler = Promise.withResolvers<undefined>()
   const onNews = (news: WorkerNews): void => {
@@ -69,8 +71,6 @@ export async function runDemo(
   }
   const env = { DATABASE_URL: databaseUrl }
   const first = resources.use(await startWorker({ ...env, HANG_ON: demo.killedAt }, onNews))
-  await ingress.start()
-  relay.start()
   const firstPublish = { expectation: 'the broker to confirm a publish', timeoutMs: 20_000 }
   await eventually(() => {
     if (published === 0) throw new Error('none was confirmed')
@@ -86,13 +86,12 @@ export async function runDemo(
   const second = resources.use(await startWorker(env, onNews))
   say(`worker ${String(second.pid)} takes over when the leases expire`)
   const expectSettled = async (parked: number): Promise<number> => {
-    const counts = await receiver.inbox.statusCounts()
+    const counts = await inbox.statusCounts()
     const waiting = counts.awaiting + counts.leased + counts.retryScheduled
-    const { deliveries, inFlight } = ingress.counts()
-    const settled = deliveries - inFlight === orders.length * 2 && waiting === 0 && counts.parked === parked
+    const settled = delivered === orders.length * 2 && waiting === 0 && counts.parked === parked
     if (settled) return counts.parked
     throw new Error(
-      `${String(waiting)} waiting, ${String(counts.parked)} parked, ${String(deliveries)} delivered`,
+      `${String(waiting)} waiting, ${String(counts.parked)} parked, ${String(delivered)} delivered`,
     )
   }
   const parked = await eventually(() => expectSettled(1), {
@@ -102,17 +101,16 @@ export async function runDemo(
   say('one poison message is parked: UNKNOWN_CURRENCY')
   await second.stop()
   resources.use(await startWorker({ ...env, KNOWS_CURRENCY: 'XTS' }, onNews))
-  const { requeued } = await receiver.inbox.requeue({ failureCode: 'UNKNOWN_CURRENCY' })
+  const { requeued } = await inbox.requeue({ failureCode: 'UNKNOWN_CURRENCY' })
   say('a worker with the fix is running, the poison message is requeued')
   await eventually(() => expectSettled(0), {
     expectation: 'the requeued message to be handled',
     timeoutMs: 20_000,
   })
-  const silent = await countRolledBack(sender.outbox, [rolledBack])
+  const silent = await countRolledBack(shop.storage.outbox, [rolledBack])
   if (silent === 1) say('no message came out of the transaction that was rolled back')
 
   const effects = await countEffects(pool, orders)
-  const delivered = ingress.counts().acked
   return {
     placed: ids.size,
     rolledBack: silent,
@@ -120,7 +118,7 @@ export async function runDemo(
     delivered,
     accepted: effects.rows,
     duplicatesAbsorbed: delivered - effects.rows,
-    identicalBodies: await identicalBodies(receiver.inbox, ids, { orders, source: demo.queue }),
+    identicalBodies: await identicalBodies(inbox, ids, { orders, source: demo.queue }),
     workersKilled: killed === 'SIGKILL' ? 1 : 0,
     recovered: effects.recovered,
     parked,

@@ -1,8 +1,6 @@
-import { defineTransactionalHandler, reject, type HandlerResult } from '@litebus/core'
-import { orderPlaced, type Order } from '@litebus/example-orders-and-billing/contracts'
-import { createInboxProcessor } from '@litebus/inbox'
-import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
-import pg from 'pg'
+import { createBus } from '@litebus/bus'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { invoiceHandler } from './billing.ts'
 import { demo } from './demo-settings.ts'
 
 /** What a worker tells the process that started it. */
@@ -12,51 +10,21 @@ export type WorkerNews =
 const tell = (news: WorkerNews): void => {
   process.send?.(news)
 }
-const { DATABASE_URL: connectionString, HANG_ON: hangOn, KNOWS_CURRENCY: known } = process.env
-const pool = new pg.Pool({ connectionString, max: 12 })
-pool.on('error', () => undefined)
-const storage = postgresStorage({ pool, schema: 'quickstart_billing' })
-
-interface Context {
-  readonly messageId: string
-  readonly attempt: number
-  readonly transaction: PostgresTransaction
+const { DATABASE_URL: connection, HANG_ON: hangOn, KNOWS_CURRENCY: knownCurrency } = process.env
+const onBegin = (orderId: string, attempt: number): void => {
+  tell({ kind: 'began', orderId, attempt })
 }
 
-async function issueInvoice(
-  order: Order,
-  { messageId, attempt, transaction }: Context,
-): Promise<HandlerResult> {
-  tell({ kind: 'began', orderId: order.orderId, attempt })
-  if (order['currency'] !== undefined && order['currency'] !== known)
-    return reject({ code: 'UNKNOWN_CURRENCY' })
-  await transaction.query(
-    'insert into quickstart_effects (message_id, order_id, attempt) values ($1, $2, $3)',
-    [messageId, order.orderId, attempt],
-  )
-  // Stands for a slow call in the middle of the work; the process is killed while it waits here.
-  if (order.orderId === hangOn) await new Promise(() => setInterval(() => undefined, 1000))
-  return undefined
-}
+const bus = createBus({
+  service: 'billing',
+  storage: postgresStorage({ connection }),
+  handlers: [invoiceHandler({ hangOn, knownCurrency, onBegin })],
+  worker: { leaseMs: demo.leaseMs, pollMs: 100 },
+})
 
-const processor = createInboxProcessor({
-  retention: true,
-  store: storage.inbox,
-  handlers: [
-    defineTransactionalHandler({ contract: orderPlaced, name: 'issue-invoice', handle: issueInvoice }),
-  ],
-  leaseMs: demo.leaseMs,
-  heartbeatMs: demo.leaseMs / 4,
-  pollMs: 100,
-})
-process.once('SIGTERM', () => {
-  void processor.stop({ graceMs: 2000 }).then(async () => {
-    await storage.close()
-    await pool.end()
-    process.exit(0)
-  })
-})
 // Whoever started this process is gone: nobody would end it any more.
 process.once('disconnect', () => process.exit(1))
-processor.start()
+await bus.start()
 tell({ kind: 'ready' })
+await bus.run()
+process.channel?.unref()

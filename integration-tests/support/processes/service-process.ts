@@ -27,6 +27,9 @@ export interface ServiceProcess extends AsyncDisposable {
   terminate(): Promise<number | null>
 }
 
+/** A value for `STREAM` that isolates a test, even if it has to share a vhost. */
+export const newStream = (): string => `orders-${crypto.randomUUID().slice(0, 8)}`
+
 /** Starts `main.ts` of a service and waits until it listens. */
 export async function startService(
   service: 'orders' | 'billing',

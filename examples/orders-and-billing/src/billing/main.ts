@@ -1,12 +1,8 @@
-import { createHost, type Host } from '@litebus/host'
-import { createInbox, createInboxProcessor } from '@litebus/inbox'
-import { createIngress } from '@litebus/ingress'
+import { createBus } from '@litebus/bus'
 import { postgresStorage } from '@litebus/storage-postgres'
 import fastify from 'fastify'
-import { orderPlaced } from '../contracts.ts'
-import { openBroker } from '../service/broker.ts'
+import { openTransport } from '../service/broker.ts'
 import { readConfig } from '../service/config.ts'
-import { addHealth, httpPart } from '../service/http-part.ts'
 import { jsonLogger } from '../service/json-logger.ts'
 import { openPool } from '../service/open-pool.ts'
 import { runService } from '../service/run-service.ts'
@@ -16,69 +12,15 @@ const config = readConfig(process.env, 3002)
 const logger = jsonLogger('billing')
 const pool = openPool({ url: config.databaseUrl, max: 20, logger })
 
-const storage = postgresStorage({ pool, schema: 'billing_messages', logger })
-const { queue, discarded } = config
-const {
-  transport: broker,
-  start: declareQueues,
-  stop: closeBroker,
-} = openBroker(config, [queue, discarded], logger)
-const ingress = createIngress({
-  transport: broker,
-  source: queue,
-  inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
-  contracts: [orderPlaced],
-  probe: () => storage.inbox.probe(),
-  onDiscard: { deadLetter: discarded },
-  identity: 'message',
-  maxMessageBytes: 1024 * 1024,
-  logger,
-})
-const worker = createInboxProcessor({
-  retention: true,
-  store: storage.inbox,
+const bus = createBus({
+  service: 'billing',
+  storage: postgresStorage({ pool, logger }),
+  transport: openTransport(config, logger),
   handlers: [invoiceHandler(pool)],
-  leaseMs: config.leaseMs,
-  heartbeatMs: config.leaseMs / 4,
-  logger,
-})
-const app = fastify()
-const host: Host = createHost({
+  maxMessageBytes: 1024 * 1024,
+  worker: { leaseMs: config.leaseMs },
   shutdownBudgetMs: config.shutdownMs,
   logger,
-  parts: [
-    {
-      name: 'database',
-      start: async () => {
-        await storage.schema.migrate({ wait: true })
-        await createBillingTables(pool)
-      },
-      stop: async () => {
-        await storage.close()
-        await pool.end()
-      },
-      probe: () => storage.inbox.probe(),
-    },
-    {
-      name: 'broker',
-      start: declareQueues,
-      stop: closeBroker,
-      probe: () => broker.probe(queue),
-    },
-    {
-      name: 'worker',
-      start: worker.start,
-      stop: (budget) => worker.stop(budget),
-      probe: () => worker.probe(),
-    },
-    {
-      name: 'ingress',
-      start: () => ingress.start(),
-      stop: (budget) => ingress.stop(budget),
-      probe: () => ingress.probe(),
-    },
-    httpPart(app, config.port, logger),
-  ],
 })
-addHealth(app, () => host)
-await runService(host, logger)
+
+await runService({ bus, app: fastify(), pool, createTables: createBillingTables, config, logger })

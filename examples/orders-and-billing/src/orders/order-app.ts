@@ -1,7 +1,7 @@
-import { isLiteBusError, type Outbox } from '@litebus/core'
+import type { Bus } from '@litebus/bus'
+import { isLiteBusError } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import fastify, { type FastifyInstance } from 'fastify'
-import type { Pool } from 'pg'
 import { orderPlaced, type Order } from '../contracts.ts'
 import { placeOrder } from './place-order.ts'
 
@@ -9,10 +9,7 @@ import { placeOrder } from './place-order.ts'
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** The HTTP side of the order service: `POST /orders` with a JSON body that has an `orderId`. */
-export function orderApp(parts: {
-  readonly pool: Pool
-  readonly outbox: Outbox<PostgresTransaction>
-}): FastifyInstance {
+export function orderApp(bus: Bus<PostgresTransaction>): FastifyInstance {
   const app = fastify({ bodyLimit: 1024 * 1024 })
   // The bytes are needed as they came: parsing and printing them again would change them.
   app.removeAllContentTypeParsers()
@@ -23,7 +20,7 @@ export function orderApp(parts: {
     const order = await parseOrder(request.body)
     if (order === undefined) return reply.code(400).send({ error: 'expected a JSON object with an orderId' })
     try {
-      const placement = await placeOrder(order, request.body as Buffer, parts)
+      const placement = await placeOrder(order, request.body as Buffer, { bus })
       return await reply.code(placement.outcome === 'placed' ? 201 : 200).send(placement)
     } catch (error) {
       if (isLiteBusError(error, 'ARGUMENT_INVALID', 'PAYLOAD_INVALID')) {

@@ -1,8 +1,8 @@
-import type { Outbox } from '@litebus/core'
+import type { Bus } from '@litebus/bus'
+import type { MessageContract } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { Pool } from 'pg'
 import { orderPlaced, type Order } from '../contracts.ts'
-import { inTransaction } from '../service/in-transaction.ts'
 
 /** Creates the table of the order service. */
 export async function createOrderTable(pool: Pool): Promise<void> {
@@ -23,14 +23,18 @@ export type Placement =
 export async function placeOrder(
   order: Order,
   body: Uint8Array,
-  { pool, outbox }: { readonly pool: Pool; readonly outbox: Outbox<PostgresTransaction> },
+  {
+    bus,
+    contract = orderPlaced,
+  }: { readonly bus: Bus<PostgresTransaction>; readonly contract?: MessageContract<Order> },
 ): Promise<Placement> {
-  return inTransaction(pool, async (client) => {
-    const inserted = await client.query('insert into orders (order_id) values ($1) on conflict do nothing', [
-      order.orderId,
-    ])
+  return bus.transaction(async (transaction) => {
+    const inserted = await transaction.query(
+      'insert into orders (order_id) values ($1) on conflict do nothing',
+      [order.orderId],
+    )
     if (inserted.rowCount === 0) return { outcome: 'known' }
-    const { id } = await outbox.enqueue(orderPlaced, order, { transaction: client, body })
+    const { id } = await bus.publish(contract, order, { transaction, body })
     return { outcome: 'placed', messageId: id }
   })
 }

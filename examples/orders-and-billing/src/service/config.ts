@@ -12,7 +12,6 @@ const environment = z
     SQS_URL: z.url({ protocol: /^https?$/ }).optional(),
     SERVICEBUS_CONNECTION_STRING: z.string().startsWith('Endpoint=sb://').optional(),
     PORT: wholeNumber.pipe(z.number().max(65_535)),
-    QUEUE: z.string().min(1).max(200).optional(),
     LEASE_MS: wholeNumber.pipe(z.number().min(100)).default(60_000),
     SHUTDOWN_MS: wholeNumber.default(25_000),
     PUBLISH_TWICE: z.stringbool().default(false),
@@ -35,10 +34,6 @@ export interface ServiceConfig {
   readonly serviceBus: string | undefined
   /** HTTP port; 0 takes a free one. */
   readonly port: number
-  /** Queue between the two services. */
-  readonly queue: string
-  /** Queue for what billing cannot accept. */
-  readonly discarded: string
   /** Duration of a lease. */
   readonly leaseMs: number
   /** One deadline for the whole stop. */
@@ -56,17 +51,12 @@ export function readConfig(env: NodeJS.ProcessEnv, defaultPort: number): Service
     process.exit(1)
   }
   const { data } = parsed
-  // SQS takes no dots in names.
-  const separator = data.SQS_URL === undefined ? '.' : '-'
-  const queue = data.QUEUE ?? `billing${separator}orders`
   return {
     databaseUrl: data.DATABASE_URL,
     amqpUrl: data.AMQP_URL,
     sqsUrl: data.SQS_URL,
     serviceBus: data.SERVICEBUS_CONNECTION_STRING,
     port: data.PORT,
-    queue,
-    discarded: `${queue}${separator}discarded`,
     leaseMs: data.LEASE_MS,
     shutdownMs: data.SHUTDOWN_MS,
     publishTwice: data.PUBLISH_TWICE,

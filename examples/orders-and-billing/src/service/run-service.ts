@@ -1,13 +1,50 @@
+import type { Bus } from '@litebus/bus'
 import type { Logger } from '@litebus/core'
-import type { Host } from '@litebus/host'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
+import type { FastifyInstance } from 'fastify'
+import type { Pool } from 'pg'
+import type { ServiceConfig } from './config.ts'
 
-/** Runs a host until SIGTERM or SIGINT. The exit code is 1 when it could not start, or something did not end in time. */
-export async function runService(host: Host, logger: Logger): Promise<void> {
+interface Service {
+  readonly bus: Bus<PostgresTransaction>
+  readonly app: FastifyInstance
+  readonly pool: Pool
+  readonly createTables: (pool: Pool) => Promise<void>
+  readonly config: ServiceConfig
+  readonly logger: Logger
+}
+
+/** Runs a bus and its HTTP server until SIGTERM or SIGINT. The exit code is 1 if the start fails or the stop times out. */
+export async function runService({ bus, app, pool, createTables, config, logger }: Service): Promise<void> {
+  app.get('/health/live', () => ({ status: 'up' }))
+  app.get('/health/ready', async (_request, reply) => {
+    const report = await bus.health()
+    return reply.code(report.status === 'up' ? 200 : 503).send(report)
+  })
+
   try {
-    const { outcome, elapsedMs } = await host.run()
+    await createTables(pool)
+    await bus.start()
+    logger.info('listening', { url: await app.listen({ host: '127.0.0.1', port: config.port }) })
+    const { outcome, elapsedMs } = await bus.run({ beforeStop: () => close(app, config.shutdownMs / 4) })
     logger.info('stopped', { outcome, elapsedMs: Math.round(elapsedMs) })
   } catch (error) {
     logger.error('could not start', { error: error instanceof Error ? error.message : String(error) })
     process.exitCode = 1
+    await bus.stop()
+  } finally {
+    await pool.end()
+  }
+}
+
+/** Lets open requests finish, but disconnects slow clients after `graceMs`. */
+async function close(app: FastifyInstance, graceMs: number): Promise<void> {
+  const grace = setTimeout(() => {
+    app.server.closeAllConnections()
+  }, graceMs)
+  try {
+    await app.close()
+  } finally {
+    clearTimeout(grace)
   }
 }

@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals'
+import { postgresStorage } from '@litebus/storage-postgres'
 import { connect } from 'amqplib'
 import pg from 'pg'
-import { startService } from '../../../support/processes/service-process.ts'
+import { newStream, startService } from '../../../support/processes/service-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 
@@ -22,14 +23,15 @@ await describeWithServices(
   'publishers that are not LiteBus',
   ['postgres', 'rabbitmq', 'foreignPublishers'],
   ({ postgres, rabbitmq, foreignPublishers: { pika, amqpTools } }) => {
-    it('are handled when they send id and contract, and otherwise discarded with event 3005 while the service keeps running', async () => {
+    it('are handled when they send id and contract, and otherwise kept as dead letters while the service keeps running', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
-      const queue = `${vhost.prefix}billing.orders`
+      const stream = newStream()
+      const queue = `billing.from.${stream}`
       await using billing = await startService('billing', {
         DATABASE_URL: database.url,
         AMQP_URL: vhost.url,
-        QUEUE: queue,
+        STREAM: stream,
       })
       const pool = new pg.Pool({ connectionString: database.url, max: 1 })
       await using cleanup = new AsyncDisposableStack()
@@ -40,8 +42,7 @@ await describeWithServices(
         )
         return rows.map((row) => row.order_id)
       }
-      const discarded = (): unknown[] =>
-        billing.log.filter(({ eventId }) => eventId === 3005).map(({ code }) => code)
+      const { inbox } = cleanup.use(postgresStorage({ pool, schema: 'litebus_billing', listen: false }))
 
       await pika(vhost.url, [
         { queue, body: json({ orderId: 'pika-1 ž' }), headers: contract, messageId: 'p-1' },
@@ -89,26 +90,20 @@ await describeWithServices(
         },
         { expectation: 'the valid orders' },
       )
-      await eventually(
-        () => {
-          expect(discarded()).toHaveLength(7)
-        },
-        { expectation: 'seven discards' },
-      )
-      expect(discarded().toSorted()).toEqual([
-        'CONTRACT_NOT_REGISTERED',
-        'INBOX_INGRESS_REFUSED',
-        'INBOX_INGRESS_REFUSED',
-        'INBOX_INGRESS_REFUSED',
-        'INBOX_INGRESS_REFUSED',
-        'PAYLOAD_INVALID',
-        'PAYLOAD_INVALID',
-      ])
+      // The unknown contract is an event that billing has not subscribed to, so it is skipped.
       await eventually(
         async () => {
-          expect(await messagesIn(vhost.url, `${queue}.discarded`)).toBe(7)
+          const { records } = await inbox.query({ states: ['parked'] })
+          expect(records.map(({ message }) => message.contractName).toSorted()).toEqual([
+            'litebus.unreadable',
+            'litebus.unreadable',
+            'litebus.unreadable',
+            'order-placed',
+            'order-placed',
+          ])
+          expect(await messagesIn(vhost.url, `${queue}.dead`)).toBe(1)
         },
-        { expectation: 'a copy of each discarded delivery' },
+        { expectation: 'five dead letters in the inbox, and the oversized one on the broker' },
       )
       const { rows } = await pool.query<{ n: number }>('select count(*)::int as n from handler_runs')
       expect(rows[0]?.n).toBe(4)

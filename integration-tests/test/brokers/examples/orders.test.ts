@@ -5,7 +5,7 @@ import { idOfDelivery } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { webhookBodies } from '../../../support/payloads/webhook-bodies.ts'
-import { startService, type ServiceProcess } from '../../../support/processes/service-process.ts'
+import { newStream, startService, type ServiceProcess } from '../../../support/processes/service-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 
@@ -48,11 +48,11 @@ await describeWithServices(
     it(`handles ${String(orders)} orders once each, though each is published twice and a process is killed on the way`, async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
-      const queue = `${vhost.prefix}billing.orders`
+      const stream = newStream()
       const env = {
         DATABASE_URL: database.url,
         AMQP_URL: vhost.url,
-        QUEUE: queue,
+        STREAM: stream,
         LEASE_MS: '3000',
         PUBLISH_TWICE: 'true',
       }
@@ -92,7 +92,7 @@ await describeWithServices(
         { expectation: 'one invoice per order', timeoutMs: 90_000 },
       )
 
-      const storage = cleanup.use(postgresStorage({ pool, schema: 'billing_messages', listen: false }))
+      const storage = cleanup.use(postgresStorage({ pool, schema: 'litebus_billing', listen: false }))
       await eventually(
         async () => {
           expect(await storage.inbox.statusCounts()).toMatchObject({
@@ -128,7 +128,7 @@ await describeWithServices(
 
       for (const [index, id] of ids) {
         if (index % 20 !== 0) continue
-        const record = await storage.inbox.get(idOfDelivery(queue, id))
+        const record = await storage.inbox.get(idOfDelivery(`billing.from.${stream}`, id))
         expect(Buffer.from(record?.message.body ?? []).equals(orderBody(index))).toBe(true)
       }
       expect(await second.terminate()).toBe(0)
@@ -138,7 +138,7 @@ await describeWithServices(
     it('answers health requests, refuses invalid orders, and exits with 0 on SIGTERM', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
-      const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, QUEUE: `${vhost.prefix}billing.orders` }
+      const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, STREAM: newStream() }
       await using service = await startService('orders', env)
       expect((await fetch(`${service.url}/health/live`)).status).toBe(200)
       expect(await (await fetch(`${service.url}/health/ready`)).json()).toMatchObject({ status: 'up' })
@@ -170,7 +170,7 @@ await describeWithServices(
       await using service = await startService('orders', {
         DATABASE_URL: database.url,
         AMQP_URL: vhost.url,
-        QUEUE: `${vhost.prefix}billing.orders`,
+        STREAM: newStream(),
         SHUTDOWN_MS: '2000',
       })
       const { hostname, port } = new URL(service.url)
@@ -183,13 +183,21 @@ await describeWithServices(
       expect(await service.terminate()).toBe(0)
       await closed
       const stopped = service.log.filter(({ message }) => message === 'part stopped').map(({ part }) => part)
-      expect(stopped).toEqual(['http', 'relay', 'broker', 'database'])
+      expect(stopped).toEqual([
+        'beforeStop',
+        'relay',
+        'topology',
+        'transport',
+        'service',
+        'schema',
+        'storage',
+      ])
     }, 60_000)
 
     it('is not ready while its loops cannot do their work, and names those loops', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
-      const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, QUEUE: `${vhost.prefix}billing.orders` }
+      const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url, STREAM: newStream() }
       await using billing = await startService('billing', env)
       const pool = new pg.Pool({ connectionString: database.url, max: 1 })
       await using cleanup = new AsyncDisposableStack()
@@ -209,9 +217,9 @@ await describeWithServices(
           { expectation: `to be ${String(state[0])}` },
         )
       await become([200])
-      await pool.query('alter table billing_messages.inbox_queue rename to moved')
-      await become([503, 'database', 'worker'])
-      await pool.query('alter table billing_messages.moved rename to inbox_queue')
+      await pool.query('alter table litebus_billing.inbox_queue rename to moved')
+      await become([503, 'storage', 'worker'])
+      await pool.query('alter table litebus_billing.moved rename to inbox_queue')
       await become([200])
       expect(await billing.terminate()).toBe(0)
     }, 60_000)

@@ -4,9 +4,8 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import { startServiceBus } from '../../../support/services/index.ts'
 
 await describeWithServices('orders and billing over Azure Service Bus', ['postgres'], ({ postgres }) => {
-  it('need a database and a namespace with two queues, and nothing else', async () => {
+  it('need a database and a namespace, and nothing else', async () => {
     await using server = await startServiceBus()
-    for (const queue of ['billing.orders', 'billing.orders.discarded']) server.createQueue(queue)
     expect(await orderAndBill(postgres, { SERVICEBUS_CONNECTION_STRING: server.connectionString() })).toBe(
       orders,
     )
