@@ -154,7 +154,7 @@ const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
   ],
   [
     /^(?:AccessDenied|AuthorizationError)/u,
-    'a permission is missing; the README of @litebus/transport-sqs lists those that are needed',
+    'a permission is missing; the README of @litebus/transport-sqs links to the required ones',
   ],
 ]
 

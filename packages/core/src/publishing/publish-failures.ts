@@ -2,7 +2,7 @@ import type { Failure } from '../policies/failure.ts'
 
 /**
  * Reasons why a publish was not confirmed. All adapters return these, so that other code is independent of the broker.
- * Adapters may add codes of their own, documented in their READMEs.
+ * Adapters may add codes of their own.
  */
 export const publishFailures: Readonly<
   Record<
