@@ -85,7 +85,7 @@ export type SendMiddleware<TTransaction = unknown> = (
   next: (options?: TransactionalWriteOptions<TTransaction>) => Promise<SendReceipt>,
 ) => Promise<SendReceipt>
 
-/** Options of {@link createBus}. */
+/** Options of `createBus`. */
 export interface BusOptions<TTransaction> {
   /**
    * Name of the service: up to 40 lower-case letters, digits and hyphens. The service gets its own tables, and its

@@ -12,7 +12,7 @@ export interface RetryResult {
   readonly code: string
   /** Delay that the handler asks for; absent or `NaN`: the backoff decides. */
   readonly afterMs?: number
-  /** Set by {@link postpone}: this run does not count as an attempt. */
+  /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
 }
 
@@ -42,7 +42,7 @@ export function postpone({ afterMs }: { readonly afterMs: number }): RetryResult
   return { kind: 'retry', code: 'POSTPONED', afterMs, isPostponed: true }
 }
 
-/** Whether a handler returned {@link postpone}. */
+/** Whether a handler returned `postpone`. */
 export function isPostponed(result: HandlerResult): boolean {
   return result?.kind === 'retry' && result.isPostponed === true
 }
