@@ -7,7 +7,7 @@ import type { Benchmark, BenchmarkContext } from '../harness/benchmark.ts'
 import { compare } from '../harness/compare.ts'
 import { openChain, type ChainCase } from './chain.ts'
 import { withDelay } from './delay-proxy.ts'
-import { bareSide, createInvoices } from './one-insert.ts'
+import { bareSide, createInvoices, invoiceBatchHandler } from './one-insert.ts'
 
 type Case = ChainCase & { readonly delayMs?: number }
 
@@ -16,6 +16,7 @@ const cases: readonly Case[] = [
   { name: 'ten keys', keys: 10 },
   { name: 'no keys', keys: 0 },
   { name: '2 ms to the database', keys: Infinity, delayMs: 2 },
+  { name: 'batch handler', keys: Infinity, handler: invoiceBatchHandler },
   { name: 'tuned', keys: Infinity, tuning: { maxMessageBytes: 256 * 1024 } },
 ]
 

@@ -11,6 +11,7 @@ import {
   createInvoices,
   insertMany,
   insertOne,
+  invoiceBatchHandler,
   invoiceDue,
   invoiceHandler,
   type Invoices,
@@ -34,6 +35,7 @@ export async function compareOneInsertJobs(context: BenchmarkContext): Promise<R
     [
       scope.use(bareSide(url, round.invoices, jobs.length)),
       busSide('LiteBus, defaults', round, invoiceHandler()),
+      busSide('LiteBus, batch handler', round, invoiceBatchHandler()),
       // With defaults it fetches one job every two seconds.
       await bossSide('pg-boss, defaults', { ...round, jobs: jobs.slice(0, 3) }, {}),
       await bossSide('pg-boss, batches of 100', round, tuned),

@@ -1,6 +1,11 @@
 /* The job of the bus benchmarks: one insert in a transaction. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { defineContract, defineTransactionalHandler, type MessageHandler } from '@litebus/core'
+import {
+  defineBatchHandler,
+  defineContract,
+  defineTransactionalHandler,
+  type MessageHandler,
+} from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { Side } from '../harness/benchmark.ts'
@@ -47,6 +52,16 @@ export function invoiceHandler(
     },
   })
 }
+
+export const invoiceBatchHandler: typeof invoiceHandler = (onStart = () => undefined) =>
+  defineBatchHandler({
+    contract: invoiceDue,
+    async handle(items, { transaction }) {
+      const numbers = items.map(({ message }) => message.n)
+      for (const n of numbers) onStart(n)
+      await transaction.query(insertMany, [numbers])
+    },
+  })
 
 /** The baseline: the handler's transactions without any messaging. */
 export function bareSide(databaseUrl: string, invoices: Invoices, messages: number): Side & AsyncDisposable {

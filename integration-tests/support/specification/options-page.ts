@@ -14,6 +14,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   core: {
     MessageContract: '`defineContract`',
     MessageHandler: '`defineHandler` and `defineTransactionalHandler`',
+    BatchHandlerOptions: '`defineBatchHandler`',
     HandlerContext: 'the second argument of a handler',
     BusContext: 'the second argument of a handler on a bus',
     TransactionalWriteOptions: '`send`, `publish`, `enqueue` and `accept`',

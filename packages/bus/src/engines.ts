@@ -121,8 +121,18 @@ export function createWorkers<TTransaction>(
   )
   const wrap = (handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction> => {
     const wrapped = withMiddleware(handler, options.middleware)
+    const { batch } = wrapped
     return {
       ...wrapped,
+      ...(batch && {
+        batch: {
+          ...batch,
+          handle(items) {
+            for (const { context } of items) Object.assign(context, extend(context))
+            return batch.handle(items)
+          },
+        },
+      }),
       handle: (message, context) => wrapped.handle(message, Object.assign(context, extend(context))),
     }
   }

@@ -67,6 +67,12 @@ export {
   type ForeignContracts,
   type ForeignMessage,
 } from './foreign/foreign-message.ts'
+export {
+  defineBatchHandler,
+  type BatchContext,
+  type BatchHandlerOptions,
+  type BatchItem,
+} from './handlers/define-batch-handler.ts'
 export { defineHandler, defineTransactionalHandler } from './handlers/define-handler.ts'
 export {
   type HandlerReturn,
@@ -74,6 +80,7 @@ export {
   type MessageHandler,
   type AnyMessageHandler,
   type TransactionalContext,
+  type HandlerBatching,
 } from './handlers/message-handler.ts'
 export { idOfDelivery } from './ids/deterministic-ids.ts'
 export { uuidV7 } from './ids/uuid.ts'

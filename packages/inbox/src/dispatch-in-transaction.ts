@@ -1,12 +1,15 @@
-import { isLiteBusError, type MessageStore } from '@litebus/core'
-import type { Lease } from '@litebus/core/adapter'
+import { isLiteBusError } from '@litebus/core'
+import type { Lease, SettleOptions, SettleResult } from '@litebus/core/adapter'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** One dispatch whose handler completes its message in a transaction of the store. */
 export interface TransactionalDispatch<TTransaction> {
-  /** The store that opens the transaction. */
-  readonly store: Pick<MessageStore<TTransaction>, 'completeInTransaction'>
-  /** Lease of the message. */
+  /** Calls the store, which runs `work` and completes the messages in one transaction. */
+  readonly complete: (
+    work: (transaction: TTransaction) => Promise<void>,
+    options: SettleOptions,
+  ) => Promise<SettleResult>
+  /** Lease of the message, or of the first one of a batch. */
   readonly lease: Lease
   /** Signals of the dispatch. */
   readonly context: DispatchContext
@@ -38,7 +41,7 @@ class RolledBack extends Error {
  * Runs a handler and completes its message in one transaction. If the handler cannot be started, no attempt is used.
  */
 export async function dispatchInTransaction<TTransaction>({
-  store,
+  complete,
   lease,
   context,
   handle,
@@ -68,7 +71,7 @@ export async function dispatchInTransaction<TTransaction>({
     progress.at = 'commit'
   }
   try {
-    const result = await store.completeInTransaction(lease, work, { signal: ending.signal })
+    const result = await complete(work, { signal: ending.signal })
     return result === 'applied' ? { kind: 'settled' } : { kind: 'leaseLost' }
   } catch (error) {
     if (error instanceof RolledBack) return error.outcome

@@ -13,8 +13,9 @@ import {
   type RegisteredHandler,
 } from '@litebus/core/adapter'
 import { isPostponed, reasonOfResult } from '@litebus/core/internal'
-import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import type { BatchDispatcher, DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
+import { handlerOf } from './handler-overrides.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
@@ -24,7 +25,12 @@ export interface HandlerDispatcherOptions<TTransaction> {
   /** Handlers by contract. */
   readonly registry: HandlerRegistry<TTransaction>
   /** Store whose transactions complete messages. */
-  readonly store: Pick<MessageStore<TTransaction>, 'completeIn' | 'completeInTransaction'>
+  readonly store: Pick<
+    MessageStore<TTransaction>,
+    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction'
+  >
+  /** The highest `maxMessages` of the batch handlers; 0 without any. */
+  readonly largestBatch?: number
   /** Decides on messages without a handler. */
   readonly onUnknownContract: UnknownContractPolicy
   /** Time source. */
@@ -41,6 +47,7 @@ export interface HandlerDispatcherOptions<TTransaction> {
 export function createHandlerDispatcher<TTransaction>({
   registry,
   store,
+  largestBatch = 0,
   clock,
   givenUp,
   logger,
@@ -64,7 +71,7 @@ export function createHandlerDispatcher<TTransaction>({
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> =>
         outcomeOf(await handler.handle(message, contextOf(call, transaction)))
       return dispatchInTransaction({
-        store,
+        complete: (work, options) => store.completeInTransaction(envelope.lease, work, options),
         lease: envelope.lease,
         context,
         handle: inTransaction,
@@ -114,13 +121,41 @@ export function createHandlerDispatcher<TTransaction>({
     isContractUnknownHere(error)
       ? onUnknownContract(message, error)
       : { kind: 'failed', failure: classifyFailure(error, classifier), error }
+  const decode = ({ message }: LeasedEnvelope): DecodedMessage | Promise<DecodedMessage> =>
+    registry.contracts.decodeNow(message.contractName, message.contractVersion, message.text ?? message.body)
+  const completeBatch = store.completeBatchInTransaction?.bind(store)
+  const batches: BatchDispatcher | undefined = completeBatch && {
+    largest: largestBatch,
+    of: (message) => handlerOf(registry, message)?.batch,
+    async dispatch(envelopes, context) {
+      const [{ lease, message: first }] = envelopes
+      const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
+      const decoded = await Promise.all(
+        envelopes.map(async (envelope) => ({ envelope, message: (await decode(envelope)).message })),
+      )
+      const leases = envelopes.map((envelope) => envelope.lease)
+      return dispatchInTransaction<TTransaction>({
+        complete: (work, options) => completeBatch(leases, work, options),
+        lease,
+        context,
+        async handle(transaction) {
+          const parts = { dispatch: context, store, transaction }
+          const items = decoded.map(({ envelope, message }) => ({
+            message,
+            context: new MessageContext(handler, envelope, parts),
+          }))
+          return outcomeOf((await handler.batch.handle(items)) as HandlerResult)
+        },
+        onNoTransaction,
+      })
+    },
+  }
   return {
+    ...(batches !== undefined && largestBatch > 0 ? { batches } : {}),
     dispatch(envelope, context) {
-      const { contractName, contractVersion, text } = envelope.message
-      const body = text ?? envelope.message.body
       let decoded: DecodedMessage | Promise<DecodedMessage>
       try {
-        decoded = registry.contracts.decodeNow(contractName, contractVersion, body)
+        decoded = decode(envelope)
       } catch (error) {
         return undecodable(envelope, error)
       }

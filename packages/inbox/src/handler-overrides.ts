@@ -1,5 +1,5 @@
-import type { AnyMessageHandler } from '@litebus/core'
-import type { HandlerRegistry } from '@litebus/core/adapter'
+import type { AnyMessageHandler, StoredMessage } from '@litebus/core'
+import type { HandlerRegistry, RegisteredHandler } from '@litebus/core/adapter'
 import type { Dispatcher } from '@litebus/processing'
 
 /** The handlers' own attempts, backoff and timeout. An older version of a message gets those of the handler that it is upcast to. */
@@ -11,14 +11,20 @@ export function handlerOverrides<TTransaction>(
     all: handlers
       .map(({ contract }) => registry.find(contract.name, contract.version))
       .filter(({ maxAttempts, backoff, timeoutMs }) => (maxAttempts ?? backoff ?? timeoutMs) !== undefined),
-    of({ contractName, contractVersion }) {
-      try {
-        const { name, version } = registry.contracts.resolve(contractName, contractVersion)
-        return registry.find(name, version)
-      } catch {
-        // The dispatch reports the unknown contract.
-        return undefined
-      }
-    },
+    of: (message) => handlerOf(registry, message),
+  }
+}
+
+/** The handler of a stored message, if it has one. */
+export function handlerOf<TTransaction>(
+  registry: HandlerRegistry<TTransaction>,
+  { contractName, contractVersion }: StoredMessage,
+): RegisteredHandler<TTransaction> | undefined {
+  try {
+    const { name, version } = registry.contracts.resolve(contractName, contractVersion)
+    return registry.find(name, version)
+  } catch {
+    // The dispatch reports the unknown contract.
+    return undefined
   }
 }

@@ -15,6 +15,7 @@ import {
 import { ignoredNames, ignoreRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import {
   createProcessor,
+  processorDefaults,
   processorStoreRule,
   processorTuningShape,
   type Processor,
@@ -93,6 +94,12 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     clock,
   })
   const { classifier, store } = options
+  const largestBatch = Math.max(...handlers.map(({ batch }) => batch?.maxMessages ?? 0))
+  if (largestBatch > 0 && store.completeBatchInTransaction === undefined) {
+    throw new OptionsError('inbox processor', [
+      'expected a store that supports batch handlers, found one without completeBatchInTransaction: upgrade the storage package',
+    ])
+  }
   const onUnknownContract = createUnknownContractPolicy({
     store,
     groupsOf,
@@ -108,6 +115,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const dispatcher = createHandlerDispatcher({
     registry,
     store,
+    largestBatch,
     clock,
     givenUp,
     logger,
@@ -116,6 +124,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   })
   return createProcessor({
     ...options,
+    batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
+    maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
     dispatcher: recordedDispatcher(
       { ...dispatcher, overrides: handlerOverrides(handlers, registry) },
       isolateTelemetry(telemetry),

@@ -1,3 +1,3 @@
-export { defineHandler, defineTransactionalHandler } from '@litebus/core'
+export { defineBatchHandler, defineHandler, defineTransactionalHandler } from '@litebus/core'
 export { createInbox, type InboxOptions } from './inbox.ts'
 export { createInboxProcessor, type InboxProcessorOptions } from './inbox-processor.ts'

@@ -1,27 +1,15 @@
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { errorType, type Span } from '@litebus/core/adapter'
-import type { Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { errorType, type LeasedEnvelope, type Span } from '@litebus/core/adapter'
+import type { BatchDispatcher, Dispatcher, DispatchOutcome } from '@litebus/processing'
 
 /** Records a span for each run of a handler, which then sends within it. Without telemetry the dispatcher is passed through. */
 export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry): Dispatcher {
   if (telemetry === noTelemetry) return dispatcher
   return {
     ...dispatcher,
+    ...(dispatcher.batches && { batches: recordedBatches(dispatcher.batches, telemetry) }),
     dispatch(envelope, context) {
-      const { id, contractName, trace } = envelope.message
-      const span = telemetry.startSpan(`process ${contractName}`, {
-        scope: 'LiteBus.Inbox',
-        kind: 'consumer',
-        attributes: {
-          'messaging.system': 'litebus',
-          'messaging.destination.name': contractName,
-          'messaging.operation.name': 'process',
-          'messaging.operation.type': 'process',
-          'messaging.message.id': id,
-          'litebus.attempt': envelope.attempt,
-        },
-        ...(trace === undefined ? {} : { trace, traceparent: trace.traceparent }),
-      })
+      const span = startSpan(telemetry, envelope)
       const dispatch = (): ReturnType<Dispatcher['dispatch']> => dispatcher.dispatch(envelope, context)
       try {
         const answer = span.run === undefined ? dispatch() : span.run(dispatch)
@@ -32,6 +20,44 @@ export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry)
         )
       } catch (error) {
         return thrown(span, error)
+      }
+    },
+  }
+}
+
+function startSpan(telemetry: Telemetry, envelope: LeasedEnvelope): Span {
+  const { id, contractName, trace } = envelope.message
+  return telemetry.startSpan(`process ${contractName}`, {
+    scope: 'LiteBus.Inbox',
+    kind: 'consumer',
+    attributes: {
+      'messaging.system': 'litebus',
+      'messaging.destination.name': contractName,
+      'messaging.operation.name': 'process',
+      'messaging.operation.type': 'process',
+      'messaging.message.id': id,
+      'litebus.attempt': envelope.attempt,
+    },
+    ...(trace === undefined ? {} : { trace, traceparent: trace.traceparent }),
+  })
+}
+
+/** Each message gets a span in its own trace. None is active, since the handler runs for all of them. */
+function recordedBatches(batches: BatchDispatcher, telemetry: Telemetry): BatchDispatcher {
+  return {
+    ...batches,
+    async dispatch(envelopes, context) {
+      const spans = envelopes.map((envelope) => startSpan(telemetry, envelope))
+      try {
+        const outcome = await batches.dispatch(envelopes, context)
+        for (const span of spans) ended(span, outcome)
+        return outcome
+      } catch (error) {
+        for (const span of spans) {
+          span.fail(errorType(error))
+          span.end()
+        }
+        throw error
       }
     },
   }

@@ -75,10 +75,28 @@ export interface DispatchOverride {
   readonly timeoutMs?: number
 }
 
+/** Processes several messages atomically, in one concurrency slot. */
+export interface BatchDispatcher {
+  /** The highest `maxMessages`. */
+  readonly largest: number
+  /** Messages for which this returns the same object may share a batch. Must not throw. */
+  readonly of: (message: StoredMessage) => { readonly maxMessages: number } | undefined
+  /**
+   * Completes all messages itself and returns `settled`, or completes none. A failed batch is split, and a single
+   * message goes to {@link Dispatcher.dispatch}.
+   */
+  readonly dispatch: (
+    envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
+    context: DispatchContext,
+  ) => Promise<DispatchOutcome>
+}
+
 /** Processes one message. A thrown error is classified and counts as a failure. */
 export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
+  /** Takes several messages at once. Cannot be combined with hooks. @defaultValue none */
+  readonly batches?: BatchDispatcher
   /** All overrides, and a function that picks the one of a message without throwing. @defaultValue none */
   readonly overrides?: {
     readonly all: readonly DispatchOverride[]

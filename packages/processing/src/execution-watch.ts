@@ -43,9 +43,13 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
   /** Long handlers may be intended, but the warning helps an operator to explain a backlog. */
   const tellStandstill = (now: number): void => {
     if (now - standstillToldAt < 2 * standstillMs) return
+    // Only the first row of a batch has a timeout, so a batch counts once.
     const old = held
       .all()
-      .filter(({ stage, startedAt }) => stage === 'running' && now - startedAt > standstillMs)
+      .filter(
+        ({ stage, startedAt, endsAt }) =>
+          stage === 'running' && endsAt !== Infinity && now - startedAt > standstillMs,
+      )
     if (old.length < options.concurrency) return
     standstillToldAt = now
     options.onStandstill()

@@ -61,8 +61,10 @@ export class HeldWork {
   overdue = false
   /** Its index among the held rows. */
   place = -1
+  /** Size limit of its next batch; lowered after a batch has failed. */
+  batchLimit: number = Number.POSITIVE_INFINITY
   readonly #terms: WorkTerms
-  readonly #context = new WorkContext(this)
+  #context = new WorkContext(this)
 
   /** Creates the local state of a newly leased row. */
   constructor(
@@ -112,9 +114,14 @@ export class HeldWork {
     return this.#terms.stopping
   }
 
+  /** Whether the lease can be trusted and the dispatch was not aborted. */
+  mayBegin(nowMs: number = this.#terms.clock.monotonic()): boolean {
+    return !this.cancelled && this.deadline > nowMs && this.guard?.isValid() !== false
+  }
+
   /** Starts the execution budget. Returns false if the lease cannot be trusted or the dispatch was aborted. */
   begin(nowMs: number = this.#terms.clock.monotonic()): boolean {
-    if (this.cancelled || this.deadline <= nowMs || this.guard?.isValid() === false) return false
+    if (!this.mayBegin(nowMs)) return false
     this.endsAt = nowMs + this.policy.executionBudgetMs
     return true
   }
@@ -123,6 +130,18 @@ export class HeldWork {
   completing(): Promise<DispatchOutcome> {
     this.isCompleting = true
     return this.#terms.completing(this)
+  }
+
+  /** Shares the signals of the first row of its batch, so that aborting any row aborts the batch. */
+  join(first: HeldWork): void {
+    this.#context = first.#context
+  }
+
+  /** Makes the row unstarted again, after its batch was rolled back. */
+  reset(): void {
+    this.stage = 'queued'
+    this.overdue = false
+    this.#context = new WorkContext(this)
   }
 
   /** Aborts the dispatch. */

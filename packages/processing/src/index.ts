@@ -1,4 +1,5 @@
 export {
+  type BatchDispatcher,
   type DispatchContext,
   type Dispatcher,
   type DispatchHooks,

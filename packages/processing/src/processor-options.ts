@@ -42,7 +42,7 @@ export interface ProcessorTuning {
    * @defaultValue the store's axis: 'inbox' or 'outbox'
    */
   readonly name?: string
-  /** Maximum number of messages leased at once. @defaultValue 100 */
+  /** Maximum number of messages leased at once. @defaultValue 100, or a batch handler's larger `maxMessages` */
   readonly batchSize?: number
   /**
    * No further message is leased while the bodies of the leased ones add up to this many bytes. A larger message is still
@@ -71,7 +71,7 @@ export interface ProcessorTuning {
    * @defaultValue 10, one more with each success and every 5 minutes
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
-  /** Maximum number of messages per ordering key in one lease. @defaultValue 100 */
+  /** Maximum number of messages per ordering key in one lease. @defaultValue 100, or a batch handler's larger `maxMessages` */
   readonly maxPerKey?: number
   /** How a dead letter affects later messages of its ordering key. @defaultValue 'block' */
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
@@ -280,6 +280,11 @@ export function resolveProcessorOptions<TTransaction>(
   checks.that(
     !(resolved.heartbeatMs > resolved.leaseMs / 2),
     `expected heartbeatMs of at most half of leaseMs (${String(resolved.leaseMs / 2)}), found ${String(resolved.heartbeatMs)}`,
+  )
+  checks.that(
+    resolved.dispatcher.batches === undefined ||
+      (resolved.hooks.beforeDispatch ?? resolved.hooks.afterDispatch ?? resolved.hooks.abandon) === undefined,
+    'expected no hooks beside a batch handler, found some: hooks surround one message. Move the batch handler to a group with hooks: {}',
   )
   for (const feature of Object.keys(leaseFeaturesOf(resolved)) as LeaseFeature[]) {
     checks.that(

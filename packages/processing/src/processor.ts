@@ -24,7 +24,8 @@ import { createQueueGauges } from './queue-gauges.ts'
 import { resolveProcessorOptions, type ProcessorOptions } from './processor-options.ts'
 import { retain } from './retention.ts'
 import { createRunQueue } from './run-queue.ts'
-import { afterSuccess, createRunner } from './runner.ts'
+import { afterSuccess } from './dispatch.ts'
+import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
 import { createErrorLog } from './error-log.ts'
 
@@ -93,7 +94,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const wakeUp = createWakeUp()
   const idle = createIdleWaiters()
   const drains = createDrains()
-  const demand = createDemand(options)
+  const demand = createDemand({
+    ...options,
+    concurrency: options.concurrency * (options.dispatcher.batches?.largest ?? 1),
+  })
   let state: ProcessorState = 'idle'
   const leaseCalls = createLeaseCalls()
   let loop: Promise<void> | undefined

@@ -1,6 +1,9 @@
 import type { HeldWork } from './held-work.ts'
 
-/** Rows waiting for a worker. Rows of one ordering key are handed out one at a time, in order. */
+/** Consecutive rows of one ordering key, or one row without a key. */
+export type KeyRun = readonly [HeldWork, ...HeldWork[]]
+
+/** Rows waiting for a worker. Rows of one ordering key are handed out in order, one row or run at a time. */
 export interface RunQueue {
   /** Rows that can start as soon as a worker is free. */
   readonly startable: number
@@ -10,6 +13,15 @@ export interface RunQueue {
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
+  /**
+   * Takes rows that may run with `first`, which came from `next`, up to `limit` rows in all. Returns one run of
+   * consecutive rows per key; a row that does not fit ends the run of its key.
+   */
+  takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
+  /** Queues the later rows of a run again, directly behind its first row. */
+  putBehind(run: KeyRun): void
+  /** Makes rows that were taken as the first of their keys startable again, ahead of the others. */
+  putFirst(works: readonly HeldWork[]): void
   /** Makes the next row of this row's key startable. */
   goOn(work: HeldWork): void
   /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
@@ -37,6 +49,10 @@ export function createRunQueue(): RunQueue {
     waitingInLanes -= behind.length
     return behind
   }
+  const behindOf = (work: HeldWork): HeldWork[] => {
+    const lane = laneOf(work)
+    return (lane === undefined ? undefined : lanes.get(lane)) ?? []
+  }
   const next = (): HeldWork | undefined => suspects.shift() ?? ready.shift()
   return {
     get startable() {
@@ -58,6 +74,36 @@ export function createRunQueue(): RunQueue {
       else ready.push(work)
     },
     next,
+    takeBatch(first, limit, fits) {
+      const runs: KeyRun[] = []
+      const skipped: HeldWork[] = []
+      let room = limit
+      for (
+        let work: HeldWork | undefined = first;
+        work !== undefined;
+        work = room > 0 ? ready.shift() : undefined
+      ) {
+        if (work !== first && !fits(work)) {
+          skipped.push(work)
+          continue
+        }
+        const behind = behindOf(work)
+        const end = behind.findIndex((later, index) => index === room - 1 || !fits(later))
+        const following = behind.splice(0, end === -1 ? behind.length : end)
+        waitingInLanes -= following.length
+        room -= 1 + following.length
+        runs.push([work, ...following])
+      }
+      ready.prepend(skipped)
+      return runs
+    },
+    putBehind([first, ...following]) {
+      behindOf(first).unshift(...following)
+      waitingInLanes += following.length
+    },
+    putFirst(works) {
+      ready.prepend(works)
+    },
     goOn(work) {
       const lane = laneOf(work)
       if (lane === undefined) return
@@ -94,6 +140,7 @@ export function createRunQueue(): RunQueue {
 interface Fifo<T> {
   readonly size: number
   push(item: T): void
+  prepend(first: readonly T[]): void
   shift(): T | undefined
 }
 
@@ -107,6 +154,11 @@ function createFifo<T>(): Fifo<T> {
     },
     push: (item) => {
       items.push(item)
+    },
+    prepend(first) {
+      if (first.length === 0) return
+      items = [...first, ...items.slice(head)]
+      head = 0
     },
     shift() {
       if (head === items.length) return undefined

@@ -1,24 +1,17 @@
-import type { Clock, ErrorContext, Failure, FailureClassifier, TimeoutBudgetOptions } from '@litebus/core'
-import {
-  backoffDelayMs,
-  classifyHandlerFailure,
-  createTimeoutBudget,
-  executionBudgetExceeded,
-  failureCode,
-  isFailure,
-  type SettleOutcome,
-} from '@litebus/core/adapter'
+import type { Clock, ErrorContext, Failure, TimeoutBudgetOptions } from '@litebus/core'
+import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
 import { inFreshContext } from '@litebus/core/internal'
-import type { Dispatcher, DispatchHooks, DispatchOutcome, HookFailurePolicy } from './dispatcher.ts'
+import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
+import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
+import { formBatch, isStoreOutcome, splitBatch, type RunningBatch } from './running-batch.ts'
 import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
-import type { ErrorLog } from './error-log.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
 export interface Runner {
@@ -81,7 +74,12 @@ export function createRunner(options: RunnerOptions): Runner {
   const timeouts =
     options.timeoutBudget === undefined ? undefined : createTimeoutBudget(options.timeoutBudget, clock)
   const overdueShare = createOverdueShare(concurrency)
+  const { batches } = options.dispatcher
+  const runningBatches = new Set<RunningBatch>()
+  /** Slots in use. */
   let running = 0
+  /** Rows that run in the slot of another row. */
+  let joined = 0
   let pumping = false
 
   const done = (work: HeldWork, result: Parameters<Pass['done']>[0]): void => {
@@ -237,6 +235,35 @@ export function createRunner(options: RunnerOptions): Runner {
     conclude(work, outcome)
     pump()
   }
+  const runBatch = (batch: RunningBatch): void => {
+    runningBatches.add(batch)
+    joined += batch.works.length - 1
+    void batch.dispatch().then((outcome) => {
+      finishBatch(batch, outcome)
+    })
+  }
+  const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
+    const { first, works, runs } = batch
+    if (!runningBatches.delete(batch) || first.stage !== 'running') return
+    metrics.dispatched(clock.monotonic() - first.startedAt)
+    running -= 1
+    joined -= works.length - 1
+    overdueShare.leave(first.envelope.message.id, false)
+    if (outcome?.kind === 'settled') {
+      timeouts?.succeeded()
+      for (const [head] of runs) queue.goOn(head)
+      for (const work of works) done(work, 'succeeded')
+    } else if (outcome !== undefined && isStoreOutcome(outcome)) {
+      for (const head of splitBatch(batch, queue)) conclude(head, outcome)
+    } else {
+      queue.putFirst(splitBatch(batch, queue))
+      if (first.stopping.aborted) releaseQueued()
+    }
+    pump()
+  }
+  const releaseQueued = (): void => {
+    for (const work of queue.drain()) giveBack(work, 0)
+  }
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
     if (work.expiredHere) leave(work)
@@ -248,8 +275,10 @@ export function createRunner(options: RunnerOptions): Runner {
       running += 1
       work.stage = 'running'
       work.startedAt = now
+      const batch = batches && formBatch(work, queue, batches)
       inFreshContext(() => {
-        run(work)
+        if (batch === undefined) run(work)
+        else runBatch(batch)
       })
     } else {
       overdueShare.leave(work.envelope.message.id, false)
@@ -276,12 +305,10 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   return {
     get running() {
-      return running
+      return running + joined
     },
     pump,
-    releaseQueued() {
-      for (const work of queue.drain()) giveBack(work, 0)
-    },
+    releaseQueued,
     leaseLost(work) {
       work.endsAt = clock.monotonic() + options.abortWaitMs
       work.abort()
@@ -289,6 +316,12 @@ export function createRunner(options: RunnerOptions): Runner {
     giveUp(work) {
       work.giveUp()
       options.errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
+      const batch = [...runningBatches].find(({ works }) => works.includes(work))
+      if (batch !== undefined) {
+        // Let the store roll back first: the next runs send messages with the same ids.
+        setImmediate(finishBatch, batch, undefined)
+        return
+      }
       finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)
       void inFreshContext(() => abandon(work, options))
     },
@@ -307,175 +340,3 @@ const exhausted: DispatchOutcome = {
 }
 
 const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
-
-/** Options of {@link createDispatch}. */
-interface DispatchOptions {
-  /** Processes the messages. */
-  readonly dispatcher: Dispatcher
-  /** Hooks around the dispatch. */
-  readonly hooks: DispatchHooks
-  /** What a failing `afterDispatch` does. */
-  readonly onHookFailure: HookFailurePolicy
-  /** Classifies failures. */
-  readonly classifier: FailureClassifier | undefined
-  /** Where a failing hook is logged. */
-  readonly errorLog: ErrorLog
-}
-
-/**
- * Creates the function that runs hooks and dispatcher for one row. It calls `dispatched` once, always asynchronously;
- * thrown errors become outcomes. Without hooks it awaits only one promise, since a relay runs thousands of dispatches a
- * second.
- */
-function createDispatch(
-  options: DispatchOptions,
-  dispatched: (work: HeldWork, outcome: DispatchOutcome) => void,
-): (work: HeldWork) => void {
-  const { hooks, classifier } = options
-  const end = (work: HeldWork, outcome: DispatchOutcome): void => {
-    if (isComplete(outcome) && hooks.afterDispatch === undefined) {
-      dispatched(work, outcome)
-      return
-    }
-    void ended(work, outcome, options).then((final) => {
-      dispatched(work, final)
-    })
-  }
-  const failed = (error: unknown): DispatchOutcome => ({
-    kind: 'failed',
-    failure: classifyHandlerFailure(error, classifier),
-    error,
-  })
-  /** Reading a result from untyped code can throw. */
-  const outcomeOf = (answer: DispatchOutcome): DispatchOutcome => {
-    try {
-      return soundOutcome(answer)
-    } catch (error) {
-      return failed(error)
-    }
-  }
-  return (work) => {
-    answerOf(work, options).then(
-      (answer) => {
-        end(work, outcomeOf(answer))
-      },
-      (error: unknown) => {
-        end(work, failed(error))
-      },
-    )
-  }
-}
-
-function answerOf(work: HeldWork, options: DispatchOptions): Promise<DispatchOutcome> {
-  const { dispatcher, hooks } = options
-  if (hooks.beforeDispatch !== undefined) return answerAfterHook(work, options)
-  try {
-    return Promise.resolve(dispatcher.dispatch(work.envelope, work.context))
-  } catch (error) {
-    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown is classified as it is
-    return Promise.reject(error)
-  }
-}
-
-async function answerAfterHook(
-  work: HeldWork,
-  { dispatcher, hooks }: DispatchOptions,
-): Promise<DispatchOutcome> {
-  await hooks.beforeDispatch?.(work.envelope)
-  return dispatcher.dispatch(work.envelope, work.context)
-}
-
-function isComplete({ kind }: DispatchOutcome): boolean {
-  return kind === 'succeeded' || kind === 'settled'
-}
-
-async function ended(
-  work: HeldWork,
-  answered: DispatchOutcome,
-  options: DispatchOptions,
-): Promise<DispatchOutcome> {
-  let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
-  // Already abandoned: the result is ignored, so skip the `abandon` hook here.
-  if (work.stage !== 'running') return outcome
-  if (work.overdue && outcome.kind === 'failed') {
-    outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
-  } else if (wasInterrupted(work, outcome)) outcome = { kind: 'unavailable', delayMs: 0 }
-  if (!isComplete(outcome)) await abandon(work, options)
-  return outcome
-}
-
-/** The outcome of a dispatch that was not done within its execution budget. */
-const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> = {
-  kind: 'failed',
-  failure: executionBudgetExceeded,
-  error: new DOMException(
-    'expected the dispatch to end within executionBudgetMs, found it running',
-    'TimeoutError',
-  ),
-}
-
-/** Runs the `afterDispatch` hook and applies `onHookFailure` if it throws. */
-export async function afterSuccess(
-  work: HeldWork,
-  { hooks, onHookFailure, errorLog }: Pick<DispatchOptions, 'hooks' | 'onHookFailure' | 'errorLog'>,
-): Promise<DispatchOutcome> {
-  try {
-    await hooks.afterDispatch?.(work.envelope)
-    return { kind: 'succeeded' }
-  } catch (error) {
-    errorLog.report('afterDispatch hook', error)
-    if (onHookFailure === 'completeDespiteHookFailure') return { kind: 'succeeded' }
-    return { kind: 'rejected', failure: { category: 'UNKNOWN', code: 'HOOK_FAILED' }, error }
-  }
-}
-
-/** A dispatch that was cancelled by a stop or by its lease guard is not a failure and uses no attempt. */
-function wasInterrupted(work: HeldWork, outcome: DispatchOutcome): boolean {
-  if (outcome.kind !== 'failed') return false
-  if (work.guard?.revoked.aborted === true) return true
-  if (!work.context.stopping.aborted) return false
-  return work.cancelled || outcome.failure.category === 'CANCELLED'
-}
-
-/** Runs the `abandon` hook. Never rejects. */
-async function abandon(
-  work: HeldWork,
-  { hooks, errorLog }: Pick<DispatchOptions, 'hooks' | 'errorLog'>,
-): Promise<void> {
-  try {
-    await hooks.abandon?.(work.envelope)
-  } catch (error) {
-    errorLog.report('abandon hook', error)
-  }
-}
-
-const kinds: ReadonlySet<unknown> = new Set<DispatchOutcome['kind']>([
-  'succeeded',
-  'failed',
-  'rejected',
-  'unavailable',
-  'settled',
-  'leaseLost',
-  'persistFailed',
-])
-
-/**
- * Sanitizes a dispatcher's result: untyped code can return anything, and one outcome that the store refuses would fail
- * the whole settle statement. An invalid result is rejected as a dispatcher bug.
- */
-function soundOutcome(answer: DispatchOutcome): DispatchOutcome {
-  const given: unknown = answer
-  if (typeof given !== 'object' || given === null || !kinds.has(answer.kind)) return invalid
-  if (answer.kind !== 'failed' && answer.kind !== 'rejected') return answer
-  return { ...answer, failure: soundFailure(answer.failure) }
-}
-
-function soundFailure(failure: Failure): Failure {
-  if (isFailure(failure)) return { category: failure.category, code: failureCode(failure.code) }
-  return { category: 'UNKNOWN', code: 'UNKNOWN_CATEGORY' }
-}
-
-const invalid: DispatchOutcome = {
-  kind: 'rejected',
-  failure: { category: 'CONFIGURATION', code: 'DISPATCH_RESULT_INVALID' },
-}

@@ -13,6 +13,7 @@ import {
   type Lease,
   type NewMessage,
   type SeparateLeaser,
+  type SettleOptions,
   type SettleResult,
   type SuspectGate,
 } from '@litebus/core/adapter'
@@ -22,7 +23,7 @@ import type { AxisState } from './axis-state.ts'
 import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
 import { fenced, release, renew, settle, succeed } from './settle.ts'
-import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
+import type { MemoryTransaction, Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 
 /** What the two stores of one storage share, and what each has of its own. */
@@ -109,16 +110,8 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         if (delayMs === 0) signal.raise()
       })
     },
-    async completeInTransaction(lease, work, completeOptions) {
-      const transaction = transactions.begin()
-      try {
-        await untilAborted(work(transaction), completeOptions?.signal)
-      } catch (error) {
-        transaction.rollback()
-        throw error
-      }
-      return complete(parts, lease, transaction)
-    },
+    completeInTransaction: (lease, work, given) => complete(parts, [lease], { ...given, work }),
+    completeBatchInTransaction: (leases, work, given) => complete(parts, leases, { ...given, work }),
     completeIn: (lease, transaction) =>
       attempt(() => {
         const open = transactions.use(transaction)
@@ -176,15 +169,22 @@ async function appendIn(
   }
 }
 
-function complete(parts: StoreParts, lease: Lease, transaction: OpenTransaction): SettleResult {
-  const { state, options } = parts
-  const row = fenced(state, lease)
-  if (row === undefined) transaction.rollback()
-  else {
+async function complete(
+  { state, options, transactions }: StoreParts,
+  leases: readonly Lease[],
+  { work, signal }: SettleOptions & { readonly work: (transaction: MemoryTransaction) => Promise<void> },
+): Promise<SettleResult> {
+  const transaction = transactions.begin()
+  try {
+    await untilAborted(work(transaction), signal)
+    const rows = leases.map((lease) => fenced(state, lease))
+    if (!rows.every((row) => row !== undefined)) return 'leaseLost'
     transaction.commit()
-    succeed(state, row, options.clock.now())
+    for (const row of rows) succeed(state, row, options.clock.now())
+    return 'applied'
+  } finally {
+    transaction.rollback()
   }
-  return row === undefined ? 'leaseLost' : 'applied'
 }
 
 /** Makes a synchronous operation a promise: what it throws becomes the rejection. */

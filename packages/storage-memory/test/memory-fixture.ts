@@ -39,7 +39,14 @@ function transactionsOf(storage: MemoryStorage): {
 /** The memory store with an injected clock, as the suite takes it. */
 export const memoryBinding: StoreBinding = {
   adapter: 'memory',
-  capabilities: { ...capabilities, byteLimit: true, groups: true, groupLimits: true, fairTenants: true },
+  capabilities: {
+    ...capabilities,
+    byteLimit: true,
+    groups: true,
+    batchCompletion: true,
+    groupLimits: true,
+    fairTenants: true,
+  },
   open() {
     const clock = manualClock()
     const storage = memoryStorage({ clock })

@@ -105,6 +105,17 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const group = groups.groupOf(lease)
     if (groups.of(group).lanesExist) signals.raise(group)
   }
+  const completeBatch: NonNullable<
+    SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
+  > = async (leases, work, completeOptions) => {
+    const result = await completeInTransaction(context, leases, {
+      work,
+      group: groups.groupOf(leases[0]),
+      signal: completeOptions?.signal,
+    })
+    ended(leases[0])
+    return result
+  }
   const separate: SeparateLeaser<PostgresTransaction> = {
     leaseOrdinary: (request) => leaseOrdinary(groups.of(request.group), request),
     leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
@@ -125,15 +136,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if (delayMs === 0) signals.raise(groups.groupOf(leases[0]))
       else ended(leases[0])
     },
-    async completeInTransaction(held, work, completeOptions) {
-      const result = await completeInTransaction(context, held, {
-        work,
-        group: groups.groupOf(held),
-        signal: completeOptions?.signal,
-      })
-      ended(held)
-      return result
-    },
+    completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),
+    completeBatchInTransaction: completeBatch,
     completeIn: (held, transaction) =>
       completeIn({ ...parts, clock: options.clock }, held, transaction).finally(() => {
         ended(held)

@@ -108,6 +108,7 @@ export const postgresBinding = (
     earlyTakeover: true,
     byteLimit: true,
     groups: true,
+    batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
   },

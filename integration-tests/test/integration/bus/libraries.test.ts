@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, silentLogger } from '@litebus/core'
+import { defineBatchHandler, defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { knexStorage } from '@litebus/storage-postgres/knex'
-import createKnex from 'knex'
+import createKnex, { type Knex } from 'knex'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 const contract = defineContract<{ id: string }>({ name: 'order-placed', version: 1 })
 
@@ -23,5 +24,30 @@ await describeWithServices('a bus on the stores of a library', ['postgres'], ({ 
     await bus.stop()
     await expect(storage.inbox.probe()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
     await expect(storage.close()).resolves.toBeUndefined()
+  })
+
+  it('lends one transaction of the library to a batch handler', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await postgres.createDatabase())
+    const knex = scope.adopt(createKnex({ client: 'pg', connection: url }), (own) => own.destroy())
+    await knex.raw('create table orders (id text, batch int)')
+    const handler = defineBatchHandler<{ id: string }, Knex.Transaction>({
+      contract,
+      async handle(items, { transaction }) {
+        await transaction('orders').insert(items.map(({ message }) => ({ ...message, batch: items.length })))
+      },
+    })
+    const storage = knexStorage(postgresStorage({ connection: url }), knex)
+    const bus = scope.use(createBus({ storage, handlers: [handler], logger: silentLogger }))
+    await bus.start()
+    await knex.transaction(async (transaction) => {
+      for (const id of 'abc') await bus.send(contract, { id }, { transaction })
+    })
+    await eventually(
+      async () => {
+        expect(await knex('orders').pluck('batch')).toEqual([3, 3, 3])
+      },
+      { expectation: 'the batch to commit' },
+    )
   })
 })

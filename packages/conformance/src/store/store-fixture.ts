@@ -59,6 +59,8 @@ export interface StoreCapabilities {
   readonly groupLimits?: boolean
   /** It has the lease feature `fairTenants`. @defaultValue false */
   readonly fairTenants?: boolean
+  /** It has `completeBatchInTransaction`. @defaultValue false */
+  readonly batchCompletion?: boolean
 }
 
 /** How long the long-running cases run. */

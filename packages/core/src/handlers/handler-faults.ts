@@ -1,9 +1,10 @@
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
 import { backoffRule } from '../policies/backoff.ts'
-import type { MessageHandler } from './message-handler.ts'
+import type { HandlerBatching, MessageHandler } from './message-handler.ts'
 
-const shape: OptionShape<MessageHandler<unknown>> = {
+/** Validation rules for a handler. */
+export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   contract: 'object',
   name: 'text?',
   group: 'text?',
@@ -13,16 +14,23 @@ const shape: OptionShape<MessageHandler<unknown>> = {
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),
+  batch: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
+    const { handle, maxMessages } = (value ?? {}) as Partial<HandlerBatching>
+    checks.that(
+      typeof handle === 'function' && Number.isInteger(maxMessages),
+      `expected ${name} to be set by defineBatchHandler, found another value`,
+    )
+  }),
   handle: 'function',
 }
 
 /** Copies a handler, also one whose `handle` is a method of its class. */
 export function copyHandler<T extends object>(handler: T): T {
-  return optionsOf<object>(handler, shape) as T
+  return optionsOf<object>(handler, handlerShape) as T
 }
 
 /** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
 export function handlerFaults(given: unknown): readonly string[] {
-  const faults = optionFaults('handler.', given as MessageHandler<unknown>, { shape })
-  return faults.length > 0 ? faults : rangeFaults('handler.', given as MessageHandler<unknown>, shape)
+  const faults = optionFaults('handler.', given as MessageHandler<unknown>, { shape: handlerShape })
+  return faults.length > 0 ? faults : rangeFaults('handler.', given as MessageHandler<unknown>, handlerShape)
 }

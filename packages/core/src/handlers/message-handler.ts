@@ -30,8 +30,22 @@ export interface MessageHandler<T, TTransaction = unknown> {
   readonly timeoutMs?: number
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
+  /** Set by `defineBatchHandler`. `handle` then gets only the messages that run alone. */
+  readonly batch?: HandlerBatching<TTransaction>
   /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
   readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn
+}
+
+/** How a transactional handler takes several messages at once. */
+export interface HandlerBatching<TTransaction = unknown> {
+  /** Maximum number of messages per call. */
+  readonly maxMessages: number
+  /** Whether the handler runs without middleware. */
+  readonly skipMiddleware: boolean
+  /** Handles messages of the handler's contract, whose contexts share one transaction. */
+  readonly handle: (
+    items: readonly { readonly message: unknown; readonly context: HandlerContext<TTransaction> }[],
+  ) => HandlerReturn
 }
 
 /** A handler of any contract: the element type of handler lists. */

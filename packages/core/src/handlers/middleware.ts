@@ -1,3 +1,4 @@
+import { OptionsError } from '../errors/errors.ts'
 import type { HandlerContext } from './handler-context.ts'
 import { copyHandler } from './handler-faults.ts'
 import type { HandlerResult } from './handler-result.ts'
@@ -13,12 +14,21 @@ export type HandlerMiddleware<TTransaction = unknown> = (
   message: unknown,
 ) => HandlerReturn
 
-/** Wraps a handler in middleware, the first outermost. */
+/**
+ * Wraps a handler in middleware, the first outermost.
+ *
+ * @throws OptionsError for a batch handler without `skipMiddleware`.
+ */
 export function withMiddleware<TTransaction>(
   handler: AnyMessageHandler<TTransaction>,
   middleware: readonly HandlerMiddleware<TTransaction>[],
 ): AnyMessageHandler<TTransaction> {
-  if (middleware.length === 0) return handler
+  if (middleware.length === 0 || handler.batch?.skipMiddleware === true) return handler
+  if (handler.batch !== undefined) {
+    throw new OptionsError('handlers', [
+      `expected no middleware around the batch handler of ${handler.contract.name}, found some: middleware wraps one message, and a batch can mix tenants. Do its work in the handler and set skipMiddleware: true`,
+    ])
+  }
   const run = async (
     index: number,
     message: never,

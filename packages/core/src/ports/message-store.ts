@@ -120,6 +120,15 @@ export interface MessageLeaser<TTransaction> {
     options?: SettleOptions,
   ): Promise<SettleResult>
   /**
+   * Like `completeInTransaction`, for one or more distinct leases of one owner and group. If any is lost, all roll back.
+   * @defaultValue absent: batch handlers are refused
+   */
+  completeBatchInTransaction?(
+    leases: readonly Lease[],
+    work: (transaction: TTransaction) => Promise<void>,
+    options?: SettleOptions,
+  ): Promise<SettleResult>
+  /**
    * Records the success of a lease in the caller's own open transaction, which commits or rolls back both. Returns
    * undefined and writes nothing if the lease is lost.
    * @defaultValue absent: only transactions of the store complete messages

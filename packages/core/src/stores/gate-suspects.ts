@@ -66,6 +66,7 @@ export function gateSuspects<TTransaction>(
     return { ...leased, askAgain }
   }
 
+  const completeBatch = store.completeBatchInTransaction?.bind(store)
   return {
     async lease(request) {
       assertLeaseRequest(request)
@@ -103,6 +104,14 @@ export function gateSuspects<TTransaction>(
       ended([lease])
       return result
     },
+    ...(completeBatch && {
+      async completeBatchInTransaction(leases, work, options) {
+        const result = await completeBatch(leases, work, options)
+        // After a rollback, the leases that were not lost are still held.
+        if (result === 'applied') ended(leases)
+        return result
+      },
+    }),
     ...(store.completeIn === undefined
       ? {}
       : {

@@ -109,10 +109,16 @@ export function storageFor<TTransaction extends object>(
   }
   // Nothing is awaited before the store is called, which sends its first statement at once.
   const storeOf = (store: MessageStore<PostgresTransaction>): MessageStore<TTransaction> => {
-    const own: Omit<MessageStore, 'append' | 'appendWhenReady' | 'completeIn' | 'completeInTransaction'> =
-      store
+    const own: Omit<
+      MessageStore,
+      'append' | 'appendWhenReady' | 'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction'
+    > = store
+    const completeBatch = store.completeBatchInTransaction?.bind(store)
     return {
       ...own,
+      ...(completeBatch && {
+        completeBatchInTransaction: (leases, work, options) => completeBatch(leases, lent(work), options),
+      }),
       ownsTransaction: (transaction) => store.ownsTransaction?.(lentClients.get(transaction) ?? {}) === true,
       append: async (messages, options) => store.append(messages, optionsOf(options)),
       appendWhenReady: async (messages, options) => {

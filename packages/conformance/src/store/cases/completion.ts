@@ -7,6 +7,11 @@ const needs = {
   met: (capabilities: { readonly callersTransactions: boolean }): boolean => capabilities.callersTransactions,
 }
 
+const needsBatches: NonNullable<StoreCase['needs']> = {
+  capability: 'batchCompletion',
+  met: ({ batchCompletion }) => batchCompletion === true,
+}
+
 /** Handler and completion commit together or not at all. */
 export const completionCases: readonly StoreCase[] = [
   {
@@ -90,6 +95,46 @@ export const completionCases: readonly StoreCase[] = [
       deepStrictEqual(await inbox.settle([{ kind: 'succeeded', lease }]), ['applied'])
       deepStrictEqual(await leaseAll(outbox), [])
       deepStrictEqual((await outbox.append([sent]))[0]?.status, 'inserted')
+    },
+  },
+  {
+    concern,
+    needs: needsBatches,
+    title: 'completes a batch together with its work, and frees its ordering key',
+    async run({ inbox, outbox }) {
+      await inbox.append([aMessage(), aMessage({ orderingKey: 'k' }), aMessage({ orderingKey: 'k' })])
+      const { envelopes } = await inbox.lease(aRequest({ owner: String.raw`o'né \' $1 $$; --` }))
+      const leases = envelopes.map(({ lease }) => lease)
+      const [sent, later] = [aMessage(), aMessage({ orderingKey: 'k' })]
+      await inbox.append([later])
+      const result = await inbox.completeBatchInTransaction?.(leases, async (transaction) => {
+        await outbox.append([sent], { transaction })
+      })
+      deepStrictEqual([result, leases.length], ['applied', 3])
+      for (const { id } of leases) deepStrictEqual((await inbox.get(id))?.state, 'succeeded')
+      deepStrictEqual(only(await leaseAll(outbox)).message.id, sent.id)
+      deepStrictEqual(only(await leaseAll(inbox)).message.id, later.id)
+    },
+  },
+  {
+    concern,
+    needs: needsBatches,
+    title: 'rolls back a whole batch if one lease is lost, and keeps the other leases',
+    async run({ inbox, outbox }) {
+      await inbox.append([aMessage(), aMessage(), aMessage()])
+      const leases = (await leaseAll(inbox)).map(({ lease }) => lease)
+      const result = await inbox.completeBatchInTransaction?.(leases, async (transaction) => {
+        await outbox.append([aMessage()], { transaction })
+        await inbox.release(leases.slice(1, 2))
+        only(await leaseAll(inbox))
+      })
+      deepStrictEqual(result, 'leaseLost')
+      deepStrictEqual(await leaseAll(outbox), [])
+      deepStrictEqual(await inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease }))), [
+        'applied',
+        'leaseLost',
+        'applied',
+      ])
     },
   },
 ]

@@ -1,0 +1,182 @@
+import type { Failure, FailureClassifier } from '@litebus/core'
+import {
+  classifyHandlerFailure,
+  executionBudgetExceeded,
+  failureCode,
+  isFailure,
+} from '@litebus/core/adapter'
+import type { Dispatcher, DispatchHooks, DispatchOutcome, HookFailurePolicy } from './dispatcher.ts'
+import type { ErrorLog } from './error-log.ts'
+import type { HeldWork } from './held-work.ts'
+
+/** Options of {@link createDispatch}. */
+export interface DispatchOptions {
+  /** Processes the messages. */
+  readonly dispatcher: Dispatcher
+  /** Hooks around the dispatch. */
+  readonly hooks: DispatchHooks
+  /** What a failing `afterDispatch` does. */
+  readonly onHookFailure: HookFailurePolicy
+  /** Classifies failures. */
+  readonly classifier: FailureClassifier | undefined
+  /** Where a failing hook is logged. */
+  readonly errorLog: ErrorLog
+}
+
+/**
+ * Creates the function that runs hooks and dispatcher for one row. It calls `dispatched` once, always asynchronously;
+ * thrown errors become outcomes. Without hooks it awaits only one promise, since a relay runs thousands of dispatches a
+ * second.
+ */
+export function createDispatch(
+  options: DispatchOptions,
+  dispatched: (work: HeldWork, outcome: DispatchOutcome) => void,
+): (work: HeldWork) => void {
+  const { hooks, classifier } = options
+  const end = (work: HeldWork, outcome: DispatchOutcome): void => {
+    if (isComplete(outcome) && hooks.afterDispatch === undefined) {
+      dispatched(work, outcome)
+      return
+    }
+    void ended(work, outcome, options).then((final) => {
+      dispatched(work, final)
+    })
+  }
+  const failed = (error: unknown): DispatchOutcome => ({
+    kind: 'failed',
+    failure: classifyHandlerFailure(error, classifier),
+    error,
+  })
+  /** Reading a result from untyped code can throw. */
+  const outcomeOf = (answer: DispatchOutcome): DispatchOutcome => {
+    try {
+      return soundOutcome(answer)
+    } catch (error) {
+      return failed(error)
+    }
+  }
+  return (work) => {
+    answerOf(work, options).then(
+      (answer) => {
+        end(work, outcomeOf(answer))
+      },
+      (error: unknown) => {
+        end(work, failed(error))
+      },
+    )
+  }
+}
+
+function answerOf(work: HeldWork, options: DispatchOptions): Promise<DispatchOutcome> {
+  const { dispatcher, hooks } = options
+  if (hooks.beforeDispatch !== undefined) return answerAfterHook(work, options)
+  try {
+    return Promise.resolve(dispatcher.dispatch(work.envelope, work.context))
+  } catch (error) {
+    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown is classified as it is
+    return Promise.reject(error)
+  }
+}
+
+async function answerAfterHook(
+  work: HeldWork,
+  { dispatcher, hooks }: DispatchOptions,
+): Promise<DispatchOutcome> {
+  await hooks.beforeDispatch?.(work.envelope)
+  return dispatcher.dispatch(work.envelope, work.context)
+}
+
+function isComplete({ kind }: DispatchOutcome): boolean {
+  return kind === 'succeeded' || kind === 'settled'
+}
+
+async function ended(
+  work: HeldWork,
+  answered: DispatchOutcome,
+  options: DispatchOptions,
+): Promise<DispatchOutcome> {
+  let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
+  // Already abandoned: the result is ignored, so skip the `abandon` hook here.
+  if (work.stage !== 'running') return outcome
+  if (work.overdue && outcome.kind === 'failed') {
+    outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
+  } else if (wasInterrupted(work, outcome)) outcome = { kind: 'unavailable', delayMs: 0 }
+  if (!isComplete(outcome)) await abandon(work, options)
+  return outcome
+}
+
+/** The outcome of a dispatch that was not done within its execution budget. */
+export const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> = {
+  kind: 'failed',
+  failure: executionBudgetExceeded,
+  error: new DOMException(
+    'expected the dispatch to end within executionBudgetMs, found it running',
+    'TimeoutError',
+  ),
+}
+
+/** Runs the `afterDispatch` hook and applies `onHookFailure` if it throws. */
+export async function afterSuccess(
+  work: HeldWork,
+  { hooks, onHookFailure, errorLog }: Pick<DispatchOptions, 'hooks' | 'onHookFailure' | 'errorLog'>,
+): Promise<DispatchOutcome> {
+  try {
+    await hooks.afterDispatch?.(work.envelope)
+    return { kind: 'succeeded' }
+  } catch (error) {
+    errorLog.report('afterDispatch hook', error)
+    if (onHookFailure === 'completeDespiteHookFailure') return { kind: 'succeeded' }
+    return { kind: 'rejected', failure: { category: 'UNKNOWN', code: 'HOOK_FAILED' }, error }
+  }
+}
+
+/** A dispatch that was cancelled by a stop or by its lease guard is not a failure and uses no attempt. */
+function wasInterrupted(work: HeldWork, outcome: DispatchOutcome): boolean {
+  if (outcome.kind !== 'failed') return false
+  if (work.guard?.revoked.aborted === true) return true
+  if (!work.context.stopping.aborted) return false
+  return work.cancelled || outcome.failure.category === 'CANCELLED'
+}
+
+/** Runs the `abandon` hook. Never rejects. */
+export async function abandon(
+  work: HeldWork,
+  { hooks, errorLog }: Pick<DispatchOptions, 'hooks' | 'errorLog'>,
+): Promise<void> {
+  try {
+    await hooks.abandon?.(work.envelope)
+  } catch (error) {
+    errorLog.report('abandon hook', error)
+  }
+}
+
+const kinds: ReadonlySet<unknown> = new Set<DispatchOutcome['kind']>([
+  'succeeded',
+  'failed',
+  'rejected',
+  'unavailable',
+  'settled',
+  'leaseLost',
+  'persistFailed',
+])
+
+/**
+ * Sanitizes a dispatcher's result: untyped code can return anything, and one outcome that the store refuses would fail
+ * the whole settle statement. An invalid result is rejected as a dispatcher bug.
+ */
+function soundOutcome(answer: DispatchOutcome): DispatchOutcome {
+  const given: unknown = answer
+  if (typeof given !== 'object' || given === null || !kinds.has(answer.kind)) return invalid
+  if (answer.kind !== 'failed' && answer.kind !== 'rejected') return answer
+  return { ...answer, failure: soundFailure(answer.failure) }
+}
+
+function soundFailure(failure: Failure): Failure {
+  if (isFailure(failure)) return { category: failure.category, code: failureCode(failure.code) }
+  return { category: 'UNKNOWN', code: 'UNKNOWN_CATEGORY' }
+}
+
+const invalid: DispatchOutcome = {
+  kind: 'rejected',
+  failure: { category: 'CONFIGURATION', code: 'DISPATCH_RESULT_INVALID' },
+}

@@ -1,0 +1,87 @@
+import type { BatchDispatcher, DispatchOutcome } from './dispatcher.ts'
+import type { HeldWork } from './held-work.ts'
+import type { KeyRun, RunQueue } from './run-queue.ts'
+
+/** Two or more rows that share one dispatch. */
+export interface RunningBatch {
+  /** The row that carries the signals and the timeout. */
+  readonly first: HeldWork
+  /** All rows. */
+  readonly works: readonly HeldWork[]
+  /** The same rows by ordering key. */
+  readonly runs: readonly KeyRun[]
+  /** Never rejects. A thrown error yields undefined: it is reported when the failing message runs alone. */
+  dispatch(): Promise<DispatchOutcome | undefined>
+}
+
+/** A message that has failed before, or may crash the process, runs alone. */
+function mayShare({ envelope, expiredHere, lostInStore }: HeldWork): boolean {
+  return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
+}
+
+/** Adds queued rows to a row that is starting. Returns undefined if it runs alone. */
+export function formBatch(
+  first: HeldWork,
+  queue: RunQueue,
+  batches: BatchDispatcher,
+): RunningBatch | undefined {
+  const kind = batches.of(first.envelope.message)
+  if (kind === undefined || !mayShare(first)) return undefined
+  const { batchLimit, startedAt } = first
+  const runs = queue.takeBatch(
+    first,
+    Math.min(kind.maxMessages, batchLimit),
+    (work) =>
+      work.batchLimit === batchLimit &&
+      mayShare(work) &&
+      batches.of(work.envelope.message) === kind &&
+      work.mayBegin(startedAt),
+  )
+  const works = runs.flat()
+  const others = works.slice(1)
+  if (others.length === 0) return undefined
+  for (const work of others) {
+    work.join(first)
+    work.stage = 'running'
+    work.startedAt = startedAt
+    work.endsAt = Number.POSITIVE_INFINITY
+  }
+  const { signal, givenUp, stopping } = first.context
+  const begin = (): boolean => others.every((work) => work.mayBegin()) && first.begin()
+  return {
+    first,
+    works,
+    runs,
+    async dispatch() {
+      try {
+        return await batches.dispatch([first.envelope, ...others.map(({ envelope }) => envelope)], {
+          signal,
+          givenUp,
+          stopping,
+          begin,
+        })
+      } catch {
+        return undefined
+      }
+    },
+  }
+}
+
+/**
+ * Prepares the rows of a batch that did not complete for smaller batches: halves, or single rows after a timeout, which
+ * each halving would wait for again. Returns the first row of each key; the others are queued behind it.
+ */
+export function splitBatch({ first, works, runs }: RunningBatch, queue: RunQueue): HeldWork[] {
+  const limit = first.overdue ? 1 : Math.ceil(works.length / 2)
+  for (const work of works) {
+    work.reset()
+    work.batchLimit = limit
+  }
+  for (const run of runs) queue.putBehind(run)
+  return runs.map(([head]) => head)
+}
+
+/** Whether the store caused this outcome, so that smaller batches would not help. */
+export function isStoreOutcome(outcome: DispatchOutcome): boolean {
+  return outcome.kind === 'persistFailed' || (outcome.kind === 'unavailable' && outcome.isPostponed !== true)
+}
