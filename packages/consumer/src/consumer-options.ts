@@ -53,7 +53,10 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly deadLetterHeaders?: DeadLetterHeaders
   /** Maximum number of deliveries handled concurrently. @defaultValue 1 */
   readonly concurrency?: number
-  /** Maximum number of unsettled deliveries that the broker may send. @defaultValue concurrency */
+  /**
+   * Maximum number of unsettled deliveries that the broker may send.
+   * @defaultValue concurrency; on an SQS FIFO queue about ten times that, up to 100
+   */
   readonly prefetch?: number
   /** Largest body in bytes; 0 means no limit. @defaultValue 1 MiB */
   readonly maxMessageBytes?: number
@@ -126,10 +129,7 @@ const shape: OptionShape<ConsumerOptions> = {
   retry: optional.kind('object?', {}),
   deadLetterHeaders: deadLetterHeadersRule,
   concurrency: optional.nullable(optional.integer(1, { min: 1, max: 10_000 })),
-  prefetch: optional.derived(
-    optional.integer(undefined, { min: 1, max: 65_535 }),
-    ({ concurrency }: ConsumerOptions) => concurrency,
-  ),
+  prefetch: optional.derived(optional.integer(undefined, { min: 1, max: 65_535 }), defaultPrefetch),
   maxMessageBytes: optional.integer(1024 * 1024),
   executionBudgetMs: optional.nullable(optional.duration(30_000, { min: 1 })),
   abortWaitMs: optional.duration(10_000),
@@ -215,6 +215,13 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     telemetry: isolateTelemetry(resolved.telemetry),
     ...(classifier === undefined ? {} : { classifier }),
   })
+}
+
+/** Messages that wait behind the first of their key use up the prefetch, so it has to cover a run of them per handler. */
+function defaultPrefetch({ transport, source, concurrency = 1 }: ConsumerOptions): number {
+  const { keyRunLength = 1 } = transport.capabilitiesOf(source)
+  if (keyRunLength === 1) return concurrency
+  return Math.max(concurrency, Math.min(100, (concurrency - 1) * keyRunLength + 1))
 }
 
 /**

@@ -1,6 +1,6 @@
 import { isLiteBusError, type WriteItem } from '@litebus/core'
 import { inFreshContext } from '@litebus/core/internal'
-import type { Accepting, Acceptor } from './acceptor.ts'
+import type { Accepting, Acceptor } from './accepting.ts'
 import type { Successor } from './write-ahead.ts'
 
 /** Limits of one write. It always takes at least one message. */

@@ -19,7 +19,7 @@ import {
   type Delivery,
 } from '@litebus/core/adapter'
 import { withTimeout } from '@litebus/core/internal'
-import type { Accepting, Acceptor } from './acceptor.ts'
+import type { Accepting, Acceptor } from './accepting.ts'
 import { acknowledge, type Acknowledging } from './acknowledge.ts'
 import type { Discarder } from './discard.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'

@@ -36,5 +36,7 @@ export function sqsCapabilities(
     binaryBody: false,
     deduplication: ordered,
     sessions: ordered,
+    // A receive returns as many messages of one group as it can.
+    ...(ordered ? { keyRunLength: 10 } : {}),
   }
 }

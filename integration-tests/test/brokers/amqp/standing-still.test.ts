@@ -34,12 +34,14 @@ await describeWithServices(
         /** Accepts into the common inbox, as soon as `usable` says that it can. */
         const startIngress = async (usable: () => Promise<void>): Promise<Ingress> => {
           const transport = resources.use(amqpTransport({ url: vhost.url, topology: { queues: [queue] } }))
+          let probes = 0
           const ingress = resources.use(
             createIngress({
               transport,
               source,
               contracts: [orderPlaced],
-              probe: usable,
+              // The store fails only after the start.
+              probe: () => (probes++ === 0 ? Promise.resolve() : usable()),
               inbox: createInbox({
                 contracts: [orderPlaced],
                 store: {

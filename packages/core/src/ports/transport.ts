@@ -55,6 +55,8 @@ export interface TransportCapabilities {
    * `Infinity` if holding never causes a redelivery. Absent if unknown.
    */
   readonly maxHoldMs?: number
+  /** Most messages of one ordering key that the broker hands out before those of other keys. @defaultValue 1 */
+  readonly keyRunLength?: number
   /** Several messages travel in one request. */
   readonly batchPublish: boolean
   /** Maximum number of messages per request. */
