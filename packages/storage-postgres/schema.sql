@@ -193,6 +193,7 @@ CREATE UNLOGGED TABLE litebus.sleeper (
 CREATE TABLE litebus.subscription (
   contract_name text COLLATE "C" NOT NULL,
   group_name text COLLATE "C" NOT NULL,
+  moved_from text,
   added_at timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (contract_name, group_name)
 );

@@ -56,13 +56,15 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  'store' | 'handlers' | 'group' | 'groupsOf'
+  'store' | 'handlers' | 'group' | 'forwardTo'
 >
 
 /** Options of one handler group. They override those of `worker`. */
 export interface GroupOptions<TTransaction> extends WorkerOptions<TTransaction> {
   /** For a renamed group: its first name, under which its messages are stored. @defaultValue its name */
   readonly storedAs?: string
+  /** The group, such as `default`, from which handlers have moved to this one. Their stored messages follow them. */
+  readonly movedFrom?: string
   /** For a group whose handlers were removed: it gets no more messages. @defaultValue false */
   readonly removed?: boolean
 }
@@ -80,7 +82,8 @@ export interface OutgoingMessage<TTransaction = unknown> {
 }
 
 /** Runs around each send and publish. Options passed to `next` override those of the call; headers are merged. */
-export type SendMiddleware<TTransaction = unknown> = (
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- middleware that ignores the transaction fits every storage
+export type SendMiddleware<TTransaction = any> = (
   outgoing: OutgoingMessage<TTransaction>,
   next: (options?: TransactionalWriteOptions<TTransaction>) => Promise<SendReceipt>,
 ) => Promise<SendReceipt>
@@ -111,9 +114,9 @@ export interface BusOptions<TTransaction> {
   /** Options by handler group. Handlers without a group are in `default`. @defaultValue those of `worker` */
   readonly groups?: Readonly<Record<string, GroupOptions<TTransaction>>>
   /** Runs around each handler, the first outermost. @defaultValue none */
-  readonly middleware?: readonly HandlerMiddleware<TTransaction>[]
+  readonly middleware?: readonly HandlerMiddleware<NoInfer<TTransaction>>[]
   /** Runs around each send and publish, the first outermost. @defaultValue none */
-  readonly sendMiddleware?: readonly SendMiddleware<TTransaction>[]
+  readonly sendMiddleware?: readonly SendMiddleware<NoInfer<TTransaction>>[]
   /** Sends and publishes, but leaves receiving and the handlers to another process. @defaultValue false */
   readonly sendOnly?: boolean
   /**

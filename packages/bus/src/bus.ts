@@ -1,5 +1,4 @@
 import {
-  InvalidOperationError,
   isLiteBusError,
   StoreUnavailableError,
   type ContractWithInput,
@@ -21,9 +20,13 @@ import { planBus, type BusPlan } from './plan.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
 import { createWrite, sendersOf, type Write } from './sending.ts'
-import { createServicePart } from './service-part.ts'
+import { createServicePart, type ServicePart } from './service-part.ts'
 import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions.ts'
+
+/** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
+const recentMs = 5000
+const flushMs = 1000
 
 /** The result of stopping a bus. */
 export interface BusStopReport extends ShutdownReport {
@@ -51,7 +54,7 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
-  /** Runs `work` in a transaction, and commits unless it throws. Pass the transaction to `send` and `publish`. */
+  /** Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. */
   transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /**
    * Starts the bus if necessary, handles and publishes all stored messages that are due, and returns what is left. It
@@ -81,16 +84,18 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const { clock, transport, shutdownBudgetMs } = options
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
-  const state: { writes: number; isClosed: boolean; left?: Backlog | undefined } = {
+  const state: { writes: number; wroteAt: number; isClosed: boolean; left?: Backlog | undefined } = {
     writes: 0,
+    wroteAt: Number.NEGATIVE_INFINITY,
     isClosed: false,
   }
 
   const store = createWrite(plan, subscriptions)
   const write: Write<TTransaction> = async (outgoing) => {
     try {
-      const receipt = await store(outgoing)
+      const receipt = await store(plan.transactions.join(outgoing))
       state.writes += 1
+      state.wroteAt = clock.monotonic()
       return receipt
     } catch (cause) {
       if (!state.isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
@@ -109,8 +114,8 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     ingresses,
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
-  const { schema, topology } = startSteps(plan, subscriptions, logger)
   const service = storage.instances && createServicePart(storage.instances, plan, { subscriptions, logger })
+  const { schema, topology } = startSteps(plan, { subscriptions, service, logger })
 
   const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
     if (state.writes > 0)
@@ -127,6 +132,16 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     state.isClosed = true
     await storage[Symbol.asyncDispose]?.()
   }
+  /** Lets the relays publish what the last requests and handlers have sent, before they stop. */
+  const withLastFlush = (part: HostedPart): HostedPart => ({
+    ...part,
+    async stop(budget) {
+      if (clock.monotonic() - state.wroteAt > recentMs) return part.stop?.(budget)
+      const limitMs = Math.min(flushMs, budget.graceMs / 2)
+      await Promise.allSettled(relays.map(({ engine }) => engine.drain(limitMs)))
+      return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
+    },
+  })
   const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger }
   const onBroker = { ...onStorage, after: topology ?? onStorage.after }
   const handling = [
@@ -144,7 +159,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     service?.part,
     transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
     topology?.part,
-    ...enginePart('relay', relays, onBroker),
+    ...enginePart('relay', relays, onBroker).map(withLastFlush),
     scheduler &&
       deferredPart(onStorage.after, logger, {
         name: 'scheduler',
@@ -166,10 +181,14 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     ...timersOf(),
     storage,
     topology: () => plan.topology?.resources ?? [],
-    transaction: (work) => transactionOn(storage, work),
+    transaction: plan.transactions.run,
     async drain(timeoutMs = 30_000) {
       const deadline = clock.monotonic() + timeoutMs
       await host.start()
+      // After an outage at start, the processors start only when these steps are done.
+      const ready = (topology ?? schema)?.done
+      if (ready !== undefined)
+        await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
       while (clock.monotonic() < deadline && (await scheduler?.pass()) === 0);
       const processors = [...workers, ...relays].map(({ engine }) => engine)
       // One at a time: the end of a drain would interrupt another.
@@ -196,8 +215,15 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
 /** Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive. */
 function startSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  subscriptions: Subscriptions,
-  logger: Logger,
+  {
+    subscriptions,
+    service,
+    logger,
+  }: {
+    readonly subscriptions: Subscriptions
+    readonly service: ServicePart | undefined
+    readonly logger: Logger
+  },
 ): Partial<Record<'schema' | 'topology', StartStep>> {
   const { storage, topology, sharesSubscriptions } = plan
   const { clock, transport, migrate, topology: mode } = plan.options
@@ -210,7 +236,7 @@ function startSteps<TTransaction>(
       if (migrate) await storage.schema?.migrate()
       await storage.claim?.record()
       if (!sharesSubscriptions) return
-      await subscriptions.record(signal)
+      await subscriptions.record(signal, async () => service?.findPeers() ?? true)
       void subscriptions.follow(signal)
     },
     logger,
@@ -230,15 +256,4 @@ async function probeStorage<TTransaction>({
 }: BusStorage<TTransaction>): Promise<'degraded' | undefined> {
   await inbox.probe()
   return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
-}
-
-/** Runs work in a transaction of a storage that can open one. */
-export async function transactionOn<TTransaction, T>(
-  storage: BusStorage<TTransaction>,
-  work: (transaction: TTransaction) => Promise<T>,
-): Promise<T> {
-  if (storage.transaction !== undefined) return storage.transaction(work)
-  throw new InvalidOperationError(
-    'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
-  )
 }

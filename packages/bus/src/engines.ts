@@ -128,8 +128,8 @@ export function createWorkers<TTransaction>(
   }
   return groups.flatMap(({ name, handlers, options: more, ignores }) => {
     const isDefault = name === defaultGroup
-    if (!isDefault && handlers.length === 0) return []
-    const builtIn = isDefault && (ingresses.size > 0 || handlers.length === 0) ? [unreadable] : []
+    if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
+    const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
     const engine = createInboxProcessor({
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
@@ -140,7 +140,7 @@ export function createWorkers<TTransaction>(
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
       ignore: (contract) => contract !== unreadable.contract.name && ignores(contract),
-      groupsOf: subscriptions.groupsOf,
+      forwardTo: (contract) => subscriptions.forwardsOf(name, contract),
       store: storage.inbox,
       handlers: [...handlers.map(wrap), ...builtIn],
     })

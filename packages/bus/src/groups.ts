@@ -8,6 +8,8 @@ export interface HandlerGroup<TTransaction> {
   /** The name under which its messages are stored. */
   readonly name: string
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
+  /** The stored name of the group from which handlers have moved here. */
+  readonly movedFrom: string | undefined
   /** Options of its processor. */
   readonly options: WorkerOptions<TTransaction>
   /** Whether the options say that the group no longer gets a contract. */
@@ -33,14 +35,16 @@ export function readGroups<TTransaction>(
   // The registry reports malformed handlers with their position.
   if (bus.handlers.some((handler) => handlerFaults(handler).length > 0)) createHandlerRegistry(bus.handlers)
   const configured = new Map(Object.entries(bus.groups))
+  const origins = [...configured.values()].flatMap(({ movedFrom }) => movedFrom ?? [])
   const labels = new Set([
     defaultGroup,
     ...bus.handlers.map(({ group = defaultGroup }) => group),
     ...configured.keys(),
+    ...origins,
   ])
   const faults: string[] = []
   const groups = [...labels].map((label) => {
-    const { storedAs: name = label, removed = false, ...own } = configured.get(label) ?? {}
+    const { storedAs: name = label, removed = false, movedFrom: origin, ...own } = configured.get(label) ?? {}
     const handlers = bus.handlers
       .filter(({ group = defaultGroup }) => group === label)
       .map((handler) => ({ ...copyHandler(handler), group: name }))
@@ -54,11 +58,12 @@ export function readGroups<TTransaction>(
     )
     if (removed && handlers.length > 0)
       faults.push(`expected no handlers in the removed group ${label}, found ${String(handlers.length)}`)
-    if (!removed && handlers.length === 0 && label !== defaultGroup)
+    if (!removed && handlers.length === 0 && label !== defaultGroup && !origins.includes(label))
       faults.push(
         `expected a handler with group: '${label}', found none; correct the name in groups, or set removed: true`,
       )
-    return { name, handlers, options: { ...bus.worker, ...own }, removed, ignoreLists }
+    const movedFrom = origin === undefined ? undefined : (configured.get(origin)?.storedAs ?? origin)
+    return { name, handlers, movedFrom, options: { ...bus.worker, ...own }, removed, ignoreLists }
   })
   for (const { name } of groups.filter(
     (group, index) => groups.findIndex((other) => other.name === group.name) < index,

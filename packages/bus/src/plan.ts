@@ -2,6 +2,7 @@ import { OptionsError, type AnyMessageHandler, type MessageContract } from '@lit
 import { createContractRegistry, type ServiceClaim, type ServiceTopology } from '@litebus/core/adapter'
 import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
+import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
 
@@ -10,6 +11,7 @@ export interface BusPlan<TTransaction> {
   readonly options: ResolvedBusOptions<TTransaction>
   /** The service's own storage. */
   readonly storage: BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  readonly transactions: BusTransactions<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]
   /** The sources that the options name. */
@@ -60,7 +62,12 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
 
   const routed = remote.filter((contract) => !commands.includes(contract))
   const plan = { options, groups, sources, handled, jobs, commands, routed, sharesSubscriptions }
-  if (service === undefined) return { ...plan, storage: options.storage, topology: undefined }
+  const on = (storage: BusPlan<TTransaction>['storage']) => ({
+    ...plan,
+    storage,
+    transactions: createTransactions(storage),
+  })
+  if (service === undefined) return { ...on(options.storage), topology: undefined }
   const topology = transport?.topologyOf?.({
     service,
     publishes: valuesOf(publishes, 'stream'),
@@ -77,10 +84,11 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
   const profile = {
     service,
     sources,
+    hasHandlers: handlers.length > 0,
     handles: valuesOf([...handled, ...jobs], 'name'),
     sends: valuesOf([...remote, ...publishes], 'name'),
   }
-  return { ...plan, storage: options.storage.forService?.(profile) ?? options.storage, topology }
+  return { ...on(options.storage.forService?.(profile) ?? options.storage), topology }
 }
 
 function shapeFaults<TTransaction>(

@@ -12,11 +12,13 @@ import {
 import {
   createMessageWriter,
   encodeMessage,
+  isolateLogger,
   toCaller,
   type MessageWriter,
   type ServiceRoute,
   type ServiceTopology,
 } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
@@ -101,10 +103,19 @@ function createRoutedWrite<TTransaction>(
       contracts: distinct(contracts),
     })
 
+  const throttle = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
   const local: Write<TTransaction> = async (outgoing) => {
-    if (plan.sharesSubscriptions && !subscriptions.isLoaded) await subscriptions.refresh()
+    // A job is forwarded to its group later, so its transaction need not wait for a second connection.
+    if (outgoing.kind === 'publish' && plan.sharesSubscriptions && !subscriptions.isLoaded)
+      await subscriptions.refresh()
     if (outgoing.kind === 'send' || groupsOf(outgoing.contract.name).length > 0) return store(inbox, outgoing)
     await encodeMessage(outgoing.contract, outgoing.message)
+    const { name: contractName } = outgoing.contract
+    if (options.handlers.length === 0 && throttle(contractName) > 0)
+      isolateLogger(options.logger).warn(
+        'an event has no subscriber in this service, and reaches no other service without a transport',
+        { contractName },
+      )
     return { id: outgoing.options.messageId ?? uuidV7(), outcome: 'sent' }
   }
   const writes = {
@@ -138,14 +149,22 @@ function createRoutedWrite<TTransaction>(
     if (typeof name !== 'string') return store(inbox, outgoing)
     const write = writes[kind === 'publish' ? kind : 'send'].get(name)
     if (write !== undefined) return write(outgoing)
-    const isEvent = kind === 'publish' || outgoing.contract.stream !== undefined
-    const remedy = isEvent
-      ? 'list the event in publishes, and call publish'
-      : 'list it in sends, or add its handler'
-    throw new MessageContractNotRegisteredError(
-      `expected a registered contract, found ${name}, which this bus does not ${kind}; ${remedy}`,
-    )
+    throw notSendable(outgoing, publishes)
   }
+}
+
+/** The error for a contract that a bus cannot send or publish. */
+export function notSendable(
+  { kind, contract: { name, stream } }: Pick<OutgoingMessage, 'kind' | 'contract'>,
+  publishes: readonly MessageContract<unknown>[],
+): Error {
+  let remedy = 'list it in sends, or add its handler'
+  if (kind === 'publish') remedy = 'list it in publishes'
+  else if (publishes.some((event) => event.name === name)) remedy = 'call publish'
+  else if (stream !== undefined) remedy = 'list the event in publishes, and call publish'
+  return new MessageContractNotRegisteredError(
+    `expected a registered contract, found ${name}, which this bus does not ${kind}; ${remedy}`,
+  )
 }
 
 async function store<TTransaction>(

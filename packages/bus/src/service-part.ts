@@ -17,6 +17,8 @@ export interface ServicePart {
   readonly part: HostedPart
   /** Whether another instance was running at the last check. */
   hasPeers(): boolean
+  /** Registers this instance now, and returns whether another one is running. */
+  findPeers(): Promise<boolean>
 }
 
 /**
@@ -59,6 +61,8 @@ export function createServicePart<TTransaction>(
       if (other === undefined && isShared) logger.info('no other service uses the schema any more')
       isShared = other !== undefined
       if (own.handles.length > 0) warnOfIdleGroups()
+      // Also without `service`: another process may publish to these handlers.
+      await subscriptions.add()
       return renewMs
     } catch (error) {
       // The worker and the relay report an unavailable store.
@@ -85,7 +89,11 @@ export function createServicePart<TTransaction>(
         await withTimeoutOr(running, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
     },
   }
-  return { part, hasPeers: () => others.length > 0 }
+  return {
+    part,
+    hasPeers: () => others.length > 0,
+    findPeers: async () => (await registry.announce(own, ttlMs)).length > 0,
+  }
 }
 
 function instanceOf<TTransaction>(plan: BusPlan<TTransaction>): ServiceInstance {

@@ -1,4 +1,4 @@
-import { sleep, type GroupsOf, type GroupSubscription } from '@litebus/core/adapter'
+import { isolateLogger, sleep, type GroupsOf, type GroupSubscription } from '@litebus/core/adapter'
 import { defaultGroup, ignoredNames } from '@litebus/core/internal'
 import type { BusPlan } from './plan.ts'
 
@@ -12,6 +12,8 @@ const maxAgeMs = 2000
 export interface Subscriptions {
   /** The groups that get a contract, the default one first. */
   readonly groupsOf: GroupsOf
+  /** The groups to which a stored message goes if its own group has no handler for it. */
+  forwardsOf(group: string, contractName: string): readonly string[]
   /** Whether the options name a contract in `ignore`. */
   readonly isIgnored: (contractName: string) => boolean
   /** Whether the recorded subscriptions have been read at least once. */
@@ -21,7 +23,9 @@ export interface Subscriptions {
   /** Reads the recorded subscriptions if they are too old. Returns a promise only then. */
   readonly refresh: () => Promise<void> | undefined
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
-  record(signal: AbortSignal): Promise<void>
+  record(signal: AbortSignal, hasPeers: () => Promise<boolean>): Promise<void>
+  /** Only adds them, once. */
+  add(): Promise<void>
   /** Keeps them fresh until the signal aborts: a send in a transaction must not wait for a second connection. */
   follow(signal: AbortSignal): Promise<void>
 }
@@ -35,12 +39,47 @@ export function createSubscriptions<TTransaction>({
 }: BusPlan<TTransaction>): Subscriptions {
   const { subscriptions: store } = storage
   const { clock } = options
-  const own = groups.flatMap(({ name: group, handlers }) =>
-    handlers.map(({ contract }) => ({ contract: contract.name, group })),
+  const handles = (group: string | undefined, contractName: string): boolean =>
+    groups.some(
+      ({ name, handlers }) =>
+        name === group && handlers.some(({ contract }) => contract.name === contractName),
+    )
+  const own: GroupSubscription[] = groups.flatMap(({ name: group, handlers, movedFrom }) =>
+    handlers.map(({ contract: { name } }) => ({
+      contract: name,
+      group,
+      movedFrom: handles(movedFrom, name) ? undefined : movedFrom,
+    })),
   )
   const isIgnored = ignoredNames(options.ingress?.ignore ?? options.ignore ?? [], handled)
   const isDropped = ({ contract, group }: GroupSubscription): boolean =>
-    groups.find(({ name }) => name === group)?.ignores(contract) ?? isIgnored(contract)
+    movesOf(own, group, contract).length > 0 ||
+    (groups.find(({ name }) => name === group)?.ignores(contract) ?? isIgnored(contract))
+  /** While a handler moves, each release writes only for the group in which it has the handler, so a message runs once. */
+  const isOtherSideOfMove = (
+    { contract, group, movedFrom }: GroupSubscription,
+    recorded: readonly GroupSubscription[],
+  ): boolean => handles(movedFrom, contract) || movesOf(recorded, group, contract).length > 0
+  const warnOfOrphans = (recorded: readonly GroupSubscription[]): void => {
+    for (const { contract, group } of recorded) {
+      const here = own.find((row) => row.contract === contract)
+      if (
+        here === undefined ||
+        handles(group, contract) ||
+        byContract.get(contract)?.includes(group) !== true
+      )
+        continue
+      isolateLogger(options.logger).warn(
+        `another group also gets this contract, but has no handler here: if the handler has moved, set groups: { '${here.group}': { movedFrom: '${group}' } }`,
+        { contractName: contract, group },
+      )
+    }
+  }
+  let isAdded = own.length === 0
+  const add = async (): Promise<void> => {
+    if (!isAdded) await store?.add(own)
+    isAdded = true
+  }
   let byContract = indexOf(own)
   let readAt = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
@@ -48,13 +87,22 @@ export function createSubscriptions<TTransaction>({
   const read = async (): Promise<void> => {
     const startedAt = clock.monotonic()
     const recorded = (await store?.list()) ?? []
-    byContract = indexOf([...own, ...recorded.filter((subscription) => !isDropped(subscription))])
+    byContract = indexOf([
+      ...own,
+      ...recorded.filter((row) => !isDropped(row) && !isOtherSideOfMove(row, recorded)),
+    ])
     readAt = startedAt
   }
   const readOnce = (): Promise<void> => (reading ??= read().finally(() => (reading = undefined)))
   return {
     groupsOf: (contractName) => byContract.get(contractName) ?? [],
+    forwardsOf(group, contract) {
+      const moves = movesOf(own, group, contract)
+      const current = byContract.get(contract) ?? []
+      return moves.length > 0 || group !== defaultGroup || current.includes(group) ? moves : current
+    },
     isIgnored,
+    add,
     get isLoaded() {
       return Number.isFinite(readAt)
     },
@@ -69,17 +117,17 @@ export function createSubscriptions<TTransaction>({
       // A read in progress may itself have begun too early.
       return readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
     },
-    async record(signal) {
+    async record(signal, hasPeers) {
       if (store === undefined) return
-      await store.add(own)
+      await add()
       const recorded = await store.list()
       await store.remove(recorded.filter(isDropped))
-      // A replica may have added them a moment ago. If all have one age, there is no earlier release to wait for.
-      const ages = recorded.map(({ ageMs }) => ageMs)
-      const youngestMs = Math.min(...ages)
-      if (youngestMs < Math.min(maxAgeMs, Math.max(...ages)))
+      // A replica may have added them a moment ago.
+      const youngestMs = Math.min(...recorded.map(({ ageMs }) => ageMs))
+      if (own.length > 0 && youngestMs < maxAgeMs && (await hasPeers()))
         await sleep(clock, maxAgeMs - youngestMs, signal)
       await readOnce()
+      warnOfOrphans(recorded)
     },
     async follow(signal) {
       for (;;) {
@@ -90,6 +138,14 @@ export function createSubscriptions<TTransaction>({
       }
     },
   }
+}
+
+function movesOf(rows: readonly GroupSubscription[], from: string, contract: string): string[] {
+  return [
+    ...new Set(
+      rows.filter((row) => row.contract === contract && row.movedFrom === from).map(({ group }) => group),
+    ),
+  ]
 }
 
 function indexOf(subscriptions: readonly GroupSubscription[]): ReadonlyMap<string, readonly string[]> {

@@ -182,6 +182,34 @@ describe('a handler group', () => {
     expect(f.handled).toEqual([expect.stringMatching(/mail placed 1/), 'email placed 2'])
   })
 
+  it.each([
+    ['default', 'mail'],
+    ['mail', 'crm'],
+    ['mail', 'default'],
+  ])('that takes over a handler from %s gets its stored jobs, and doubles none (%s)', async (from, to) => {
+    await using f = fixture()
+    const old = await start(f, { ...local, service: 'billing', handlers: [on(f, job, from)] })
+    await old.send(job, { n: 1 }, { visibility: { afterMs: 60_000 }, idempotency: { key: '1' } })
+    const next = await start(f, {
+      ...local,
+      service: 'billing',
+      handlers: [on(f, job, to)],
+      groups: { [to]: { movedFrom: from } },
+    })
+    await during(f, Promise.all([old.send(job, { n: 2 }), next.send(job, { n: 3 })]))
+    await f.stop(old)
+    await f.clock.advance(60_000)
+    expect(f.handled.map((line) => line.at(-1)).sort()).toEqual(['1', '2', '3'])
+    expect(f.logged).toEqual([])
+  })
+
+  it('that takes over a handler without movedFrom names that option', async () => {
+    await using f = fixture()
+    await f.stop(await billing(f, ['default']))
+    await billing(f, ['mail'])
+    expect(f.logged).toEqual([expect.stringContaining("'mail': { movedFrom: 'default' }")])
+  })
+
   it('that is removed gets no more messages, and neither does an ignored event', async () => {
     await using f = fixture()
     const bus = await orders(f)
@@ -218,6 +246,41 @@ describe('a bus can', () => {
     expect(f.handled).toEqual([])
     await start(f, { ...local, handlers })
     expect([f.handled, f.logged]).toEqual([['reports job 1'], []])
+  })
+
+  it.each([{}, { service: 'shop' }])(
+    'publish to the handlers of another process without a broker (%p)',
+    async (named) => {
+      await using f = fixture()
+      const web = await start(f, { ...local, ...named, publishes: [placed] })
+      const worker = f.start([], { ...local, ...named, handlers: [on(f, placed)] })
+      if (!('service' in named)) await during(f, worker)
+      await during(
+        f,
+        worker.then(() => web.publish(placed, { n: 1 })),
+      )
+      expect(f.handled).toEqual(['default placed 1'])
+    },
+  )
+
+  it('roll back a send that does not name the transaction around it', async () => {
+    await using f = fixture()
+    const bus = await start(f, { ...local, handlers: [on(f, job)] })
+    const failing = bus.transaction(async () => {
+      await bus.send(job, { n: 1 })
+      await bus.schedule(job, { n: 2 }, { key: 'a', afterMs: 0 })
+      throw new Error('undone')
+    })
+    await expect(failing).rejects.toThrow('undone')
+    await f.clock.advance(5000)
+    expect(f.handled).toEqual([])
+  })
+
+  it('publish its last message during the stop', async () => {
+    await using f = fixture()
+    const bus = await orders(f)
+    await bus.publish(placed, { n: 1 })
+    expect(await f.stop(bus)).toMatchObject({ outcome: 'graceful', left: { unpublished: 0 } })
   })
 
   it('drain the follow-ups of its handlers, and report what it leaves', async () => {

@@ -46,7 +46,12 @@ export {
   type TimerReceipt,
   type Timers,
 } from './handlers/timers.ts'
-export { type BusContext, type SendMessage, type SendReceipt } from './handlers/message-sender.ts'
+export {
+  type BusContext,
+  type SendMessage,
+  type SendReceipt,
+  type TransactionalBusContext,
+} from './handlers/message-sender.ts'
 export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
 export { type HandlerContext } from './handlers/handler-context.ts'
 export { postpone, retry, reject, type HandlerResult } from './handlers/handler-result.ts'

@@ -31,11 +31,8 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly store: MessageStore<TTransaction>
   /** Handlers, one per contract and version. */
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
-  /**
-   * The `groupsOf` of the inbox writer. A message that was stored for the default group before its contract had other
-   * groups is forwarded to them.
-   */
-  readonly groupsOf?: GroupsOf
+  /** Names the groups to which a stored message is moved if its contract has no handler here. @defaultValue none */
+  readonly forwardTo?: GroupsOf
   /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
   /**
@@ -56,7 +53,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...processorTuningShape,
   ...ownRules,
   handlers: 'list',
-  groupsOf: 'function?',
+  forwardTo: 'function?',
 }
 
 /**
@@ -67,7 +64,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
 export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<TTransaction>): Processor {
   const {
     handlers,
-    groupsOf,
+    forwardTo,
     ignore = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
@@ -95,7 +92,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const { classifier, store } = options
   const onUnknownContract = createUnknownContractPolicy({
     store,
-    groupsOf,
+    forwardTo,
     isIgnored: ignoredNames(
       ignore,
       handlers.map(({ contract }) => contract),

@@ -7,7 +7,7 @@ import {
   type MessageAppender,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { copyForGroup, defaultGroup } from '@litebus/core/internal'
+import { copyForGroup } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 
 /** Decides on a stored message whose contract or version has no handler in this process. */
@@ -18,7 +18,7 @@ export type UnknownContractPolicy = (
 
 interface UnknownContractOptions {
   readonly store: MessageAppender<never>
-  readonly groupsOf: GroupsOf | undefined
+  readonly forwardTo: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
@@ -44,7 +44,7 @@ const remedy =
  * them, and dead-letters them in the end.
  */
 export function createUnknownContractPolicy(options: UnknownContractOptions): UnknownContractPolicy {
-  const { store, groupsOf, isIgnored, waitMs, clock, givenUp, telemetry } = options
+  const { store, forwardTo, isIgnored, waitMs, clock, givenUp, telemetry } = options
   const firstMetAt = new Map<string, number>()
 
   const isRolloutOver = (contract: string): boolean => {
@@ -54,8 +54,8 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
   }
   return (message, error) => {
     const { id: messageId, contractName, contractVersion, createdAt } = message
-    const groups = message.group === undefined ? (groupsOf?.(contractName) ?? []) : []
-    if (groups.length > 0 && !groups.includes(defaultGroup))
+    const groups = forwardTo?.(contractName) ?? []
+    if (groups.length > 0)
       return store
         .append(groups.map((group) => copyForGroup(asNew(message), group)))
         .then(() => ({ kind: 'succeeded' }))
@@ -72,7 +72,8 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
   }
 }
 
-function asNew(message: StoredMessage): NewMessage {
-  const { idempotencyKey: key, body } = message
-  return { ...message, body, ...(key === undefined ? {} : { idempotency: { key } }) }
+/** The message from which the copies are derived. The id of a group's row is taken, so that gets a new one. */
+function asNew({ group, idempotencyKey: key, ...message }: StoredMessage): NewMessage {
+  if (group !== undefined) return { ...message, id: copyForGroup(message, group).id }
+  return key === undefined ? message : { ...message, idempotency: { key } }
 }

@@ -14,7 +14,8 @@ export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
     },
     add(subscriptions) {
       const addedAt = clock.monotonic()
-      for (const row of subscriptions) if (!rows.has(keyOf(row))) rows.set(keyOf(row), { ...row, addedAt })
+      for (const row of subscriptions)
+        rows.set(keyOf(row), { ...row, addedAt: rows.get(keyOf(row))?.addedAt ?? addedAt })
       return Promise.resolve()
     },
     remove(subscriptions) {

@@ -293,7 +293,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     const closeBoth = (): Promise<void> => own.close().finally(close)
     const claim: ServiceClaim = {
       async locate() {
-        if (!isPlaced && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile, logger)))
+        if (!isPlaced && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile)))
           current = storage
       },
       async record() {

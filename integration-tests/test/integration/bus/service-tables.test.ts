@@ -1,6 +1,6 @@
-import { expect, it, jest } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
-import { defineContract, defineHandler, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -11,7 +11,6 @@ const once = { idempotency: { key: 'a' } }
 async function database(scope: AsyncDisposableStack) {
   const { url } = scope.use(await server.createDatabase())
   const seen: string[] = []
-  const warn = jest.fn()
   const start = async (options: Partial<BusOptions<PostgresTransaction>>, place = {}) => {
     const handlers = [
       defineHandler({
@@ -21,7 +20,7 @@ async function database(scope: AsyncDisposableStack) {
     ]
     const bus = scope.use(
       createBus({
-        storage: postgresStorage({ connection: url, logger: { ...silentLogger, warn }, ...place }),
+        storage: postgresStorage({ connection: url, ...place }),
         handlers,
         ...options,
       }),
@@ -29,7 +28,7 @@ async function database(scope: AsyncDisposableStack) {
     await bus.start()
     return bus
   }
-  return { seen, start, warn }
+  return { seen, start }
 }
 
 it('two services on one database share neither messages nor idempotency keys', async () => {
@@ -58,15 +57,31 @@ it('a service that gets a name keeps its rows, and no other service takes them',
 
 it('a received message proves ownership only by its source', async () => {
   await using scope = new AsyncDisposableStack()
-  const { seen, start, warn } = await database(scope)
+  const { seen, start } = await database(scope)
   await (
     await start({ sendOnly: true })
   ).send(job, 'received', { sourceId: '1', idempotency: { key: 'ingress:billing:1' } })
-  for (const service of ['mail', 'billing']) await (await start({ service })).drain()
+  await expect(start({ service: 'mail' })).rejects.toThrow("schema: 'litebus_mail' if not")
+  await (await start({ service: 'billing' })).drain()
   expect(seen).toEqual(['billing received'])
-  expect(warn.mock.calls).toEqual([
-    [expect.stringContaining("schema: 'litebus'"), { service: 'mail', schema: 'litebus_mail' }],
-  ])
+})
+
+it('a service that knows only some of the stored contracts is asked, and one with other contracts is not', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { start } = await database(scope)
+  const [other, third] = [
+    defineContract({ ...job, name: 'other' }),
+    defineContract({ ...job, name: 'third' }),
+  ]
+  const unnamed = await start({ sendOnly: true, sends: [other] })
+  await unnamed.schedule(job, '', { key: 'a', afterMs: 0 })
+  await unnamed.send(other, '')
+  await expect(start({ service: 'some' })).rejects.toThrow("schema: 'litebus' if they do")
+  await expect(start({ service: 'web', handlers: [], sends: [third] })).rejects.toThrow('found that they may')
+  await start({
+    service: 'unrelated',
+    handlers: [defineHandler({ contract: third, handle: () => undefined })],
+  })
 })
 
 it('a second service on an explicit schema is refused', async () => {

@@ -56,6 +56,22 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     ])
   })
 
+  it('timers that two attempts set under different keys both run', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const handler = defineHandler({
+      contract: placed,
+      async handle(_, { schedule, attempt }) {
+        await schedule(remind, 'same', { key: String(attempt), afterMs: hour })
+        return attempt === 1 ? retry({ code: 'AGAIN' }) : undefined
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler, recorder(seen)] })
+    await bus.deliver(placed, '')
+    await bus.advance(day)
+    expect(seen).toEqual(['same', 'same'])
+  })
+
   it('timers and publishes share the transaction and tenant of their handler', async () => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []

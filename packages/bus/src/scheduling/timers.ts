@@ -41,6 +41,7 @@ export function createTimers<TTransaction>({
   options,
   storage,
   jobs,
+  transactions,
 }: BusPlan<TTransaction>): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
   const contracts = createContractRegistry(jobs)
   const writer = createMessageWriter('inbox', {
@@ -93,12 +94,15 @@ export function createTimers<TTransaction>({
           outcome = result
           return { id: row.id, outcome: 'sent' }
         })
+      // The key is stored as the topic, which is part of the id that a handler derives.
       // Await nothing needlessly: the store has to see the transaction before the caller can end it.
-      const prepared = writer.prepare({ contract, message, options: outgoing.options })
+      const prepared = writer.prepare({ contract, message, options: { ...outgoing.options, topic: key } })
       return prepared instanceof Promise ? prepared.then(set) : set(prepared)
     })
     const visibility = at === undefined ? { afterMs: afterMs ?? Number.NaN } : { at }
-    const { id } = await write({ kind: 'schedule', contract, message, options: { ...rest, visibility } })
+    const { id } = await write(
+      transactions.join({ kind: 'schedule', contract, message, options: { ...rest, visibility } }),
+    )
     return { id, outcome }
   }
   const cancel: Timers<TTransaction>['cancel'] = async (contract, given) => {
@@ -115,7 +119,7 @@ export function createTimers<TTransaction>({
         return { id: key, outcome: 'sent' }
       },
     )
-    await write({ kind: 'cancel', contract, message: undefined, options: rest })
+    await write(transactions.join({ kind: 'cancel', contract, message: undefined, options: rest }))
     return outcome
   }
   return (from) => ({

@@ -23,16 +23,16 @@ import { defaultGroup } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { countBacklog } from '../backlog.ts'
-import { transactionOn, type LiteBus } from '../bus.ts'
+import type { LiteBus } from '../bus.ts'
 import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
 import { createWorkers } from '../engines.ts'
 import { distinct, planBus } from '../plan.ts'
 import { createScheduler } from '../scheduling/scheduler.ts'
 import { createTimers } from '../scheduling/timers.ts'
-import { createWrite, sendersOf, withSendMiddleware } from '../sending.ts'
+import { createWrite, notSendable, sendersOf, withSendMiddleware } from '../sending.ts'
 import { createSubscriptions } from '../subscriptions.ts'
 
-/** The options of your bus. `transport` and `source` are ignored. */
+/** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
   /** A PostgreSQL storage on an empty schema, for handlers that run SQL. @defaultValue a storage in memory */
   readonly storage?: BusStorage<TTransaction>
@@ -121,6 +121,12 @@ export async function createTestBus<TTransaction>(
     contracts: distinct([...plan.jobs, ...options.publishes]),
   })
   const record: SendMiddleware<TTransaction> = async ({ kind, contract, message, options: write }, next) => {
+    // With a broker, an event has to be listed and published.
+    const listed = (kind === 'publish' ? options.publishes : options.sends).some(
+      ({ name }) => name === contract.name,
+    )
+    if (given.transport !== undefined && !listed && (kind === 'publish' || contract.stream !== undefined))
+      throw notSendable({ kind, contract }, options.publishes)
     const isLocal =
       kind === 'publish' ||
       plan.handled.some(({ name }) => name === contract.name) ||
@@ -141,7 +147,7 @@ export async function createTestBus<TTransaction>(
     options: { ...options, sendMiddleware: [...sendMiddleware, toDelay] },
   })
   const extend = (context?: HandlerContext<TTransaction>): BusContext<TTransaction> => ({
-    ...sendersOf(write, context),
+    ...sendersOf((outgoing) => write(plan.transactions.join(outgoing)), context),
     ...timersOf(context),
   })
 
@@ -191,13 +197,15 @@ export async function createTestBus<TTransaction>(
     stopHandlers,
     runUntilIdle,
     topology: () => [],
-    transaction: (work) => transactionOn(storage, work),
+    transaction: plan.transactions.run,
     now: () => new Date(clock.now()),
     async drain() {
       await runUntilIdle()
       return { ...(await countBacklog(storage)), unpublished: 0 }
     },
     async deliver(contract, message, more) {
+      if (!plan.handled.some(({ name }) => name === contract.name))
+        throw new ArgumentError(`expected a handler of ${contract.name} to deliver to, found none`)
       const receipt = await receive<unknown>(contract, message, more)
       await runUntilIdle()
       return receipt

@@ -1,5 +1,6 @@
 import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
 import type { TransactionalWriteOptions } from '../ports/writers.ts'
+import type { TransactionalContext } from './message-handler.ts'
 import type { Timers } from './timers.ts'
 
 /** Confirms that a message is stored, not that it was handled. */
@@ -27,3 +28,7 @@ export interface BusContext<TTransaction = unknown> extends Timers<TTransaction>
   /** Publishes an event to all of its subscribers. */
   readonly publish: SendMessage<TTransaction>
 }
+
+/** The context of a transactional handler in a bus. */
+export interface TransactionalBusContext<TTransaction>
+  extends TransactionalContext<TTransaction>, BusContext<TTransaction> {}

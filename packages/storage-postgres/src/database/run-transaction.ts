@@ -10,6 +10,8 @@ export async function runTransaction<T>(
   let result: T | undefined
   await completeWith(database, {
     doing: 'run a transaction',
+    // A share of the pool that no handler group can name, so that requests do not wait behind handlers.
+    group: '(application)',
     async work(transaction) {
       result = await work(transaction)
     },

@@ -28,7 +28,8 @@ export function versionFault(
   { schemaName }: Names,
 ): string | undefined {
   const subject = `expected schema "${schemaName}" of version ${String(expected)}`
-  if (version === 0) return `${subject}, found none: migrate first, with \`schema.migrate()\` of the storage`
+  if (version === 0)
+    return `${subject}, found none: migrate first, with \`schema.migrate()\` of the storage, or start the bus`
   if (oldest > expected) return `${subject}, found the newer ${String(oldest)}: update this package`
   return version < expected ? `${subject}, found ${String(version)}: migrate first` : undefined
 }

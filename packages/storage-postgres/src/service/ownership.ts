@@ -1,4 +1,4 @@
-import { OptionsError, type Logger } from '@litebus/core'
+import { OptionsError } from '@litebus/core'
 import type { ServiceProfile } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database } from '../database/database.ts'
@@ -27,49 +27,45 @@ export async function recordOwner(database: Database, names: Names, service: str
   ])
 }
 
-/** Whether a service uses the unnamed installation: it owns it, or stored rows there before it had a name. */
+/**
+ * Whether a service uses the unnamed installation: it owns it, or stored its rows before it had a name.
+ *
+ * @throws OptionsError if that is uncertain, since a wrong guess would strand rows or take those of another service.
+ */
 export async function usesUnnamed(
   database: Database,
   { unnamed, own }: { readonly unnamed: Names; readonly own: Names },
-  profile: ServiceProfile,
-  logger: Logger,
+  { service, sources, handles, sends, hasHandlers }: ServiceProfile,
 ): Promise<boolean> {
-  const { service, sources, handles, sends } = profile
   if ((await ownerOf(database, own)) !== undefined) return false
   if (!(await isReadable(database, unnamed, 'inbox_message'))) return false
   const owner = await ownerOf(database, unnamed)
-  if (owner === service) return true
-  // A received contract is no proof, since a new subscriber handles the same events. Its source is.
-  const [row] = await database.read(
+  if (owner !== undefined) return owner === service
+  const timers = (await isReadable(database, unnamed, 'timer'))
+    ? `union (select 'job', contract_name from ${unnamed.timer} limit 1000)`
+    : ''
+  const rows = await database.read(
     doing,
-    `with received as (${sampleOf(unnamed.inbox, '$1')}), sent as (${sampleOf(unnamed.outbox, '$2')})
-    select (exists (select from sent) or exists (select from received r
-        where (r.is_whole and strpos(coalesce(r.metadata, ''), '"sourceId"') = 0)
-          or r.idempotency_key ^@ any ($3::text[])))::text,
-      (exists (select from sent) or exists (select from received))::text`,
-    [
-      textArray(handles),
-      textArray(sends),
-      textArray([service, ...sources].map((source) => `ingress:${source}:`)),
-    ],
+    `select case when idempotency_key ^@ any ($1::text[]) then 'own source'
+        when strpos(idempotency_key, 'ingress:') > 0 then 'received'
+        when strpos(metadata, '"sourceId"') > 0 then 'received' else 'job' end, contract_name
+    from ${sampleOf(unnamed.inbox)} union select 'sent', contract_name from ${sampleOf(unnamed.outbox)} ${timers}`,
+    [textArray([service, ...sources].map((source) => `ingress:${source}:`))],
   )
-  if (owner === undefined && row?.[0] === 'true') return true
-  if (row?.[owner === undefined ? 1 : 0] === 'true') {
-    logger.warn(
-      `the service starts on a new schema, although the default one has messages of its contracts: if they are its own, set schema: '${unnamed.schemaName}'`,
-      { service, schema: own.schemaName },
-    )
-  }
-  return false
+  if (rows.some(([kind]) => kind === 'own source')) return true
+  const known = rows.filter(([kind, name]) => (kind === 'sent' ? sends : handles).includes(String(name)))
+  if (rows.length === 0 || (known.length === 0 && hasHandlers)) return false
+  // A received contract is no proof, since a new subscriber handles the same events.
+  if (known.length === rows.length && known.some(([kind]) => kind !== 'received')) return true
+  throw new OptionsError('bus', [
+    `expected to know whether the messages in schema "${unnamed.schemaName}" belong to service ${service}, found that they may; in postgresStorage, set schema: '${unnamed.schemaName}' if they do, or schema: '${own.schemaName}' if not`,
+  ])
 }
 
-/** The messages of the given contracts among the newest, the waiting and the dead ones. */
-function sampleOf({ message, queue, dead }: AxisNames, contracts: string): string {
+/** The newest, the waiting and the dead messages, a thousand of each. */
+function sampleOf({ message, queue, dead }: AxisNames): string {
   const sequences = [`${message} order by seq desc`, `${queue} order by seq`, `${dead} order by seq`]
-    .map((rows) => `(select seq from ${rows} limit 1000)`)
-    .join(' union ')
-  return `select m.metadata, m.idempotency_key, m.body is not null as is_whole from ${message} m
-    where m.seq in (${sequences}) and m.contract_name = any (${contracts}::text[])`
+  return `${message} where seq in (${sequences.map((rows) => `(select seq from ${rows} limit 1000)`).join(' union ')})`
 }
 
 async function ownerOf(database: Database, names: Names): Promise<string | undefined> {

@@ -10,6 +10,7 @@ export function serviceTables({ service, subscription }: Names): readonly string
     `create table ${subscription} (
   contract_name text collate "C",
   group_name text collate "C",
+  moved_from text,
   added_at timestamptz not null default now(),
   primary key (contract_name, group_name)
 )`,
