@@ -1,5 +1,5 @@
+import { AsyncResource } from 'node:async_hooks'
 import { isLiteBusError, type WriteItem } from '@litebus/core'
-import { inFreshContext } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import type { Successor } from './write-ahead.ts'
 
@@ -22,6 +22,8 @@ export function createGroupCommit<Entry extends Accepting>({
   accepted,
 }: GroupCommitParts<Entry>): Acceptor<Entry> {
   const waiting: Entry[] = []
+  /** A write runs in the async context of its first delivery, so that its statement belongs to that span. */
+  const contexts = new WeakMap<Entry, AsyncResource>()
   let isWriting = false
 
   /** The next batch: waiting entries, and then the deliveries behind them in their ordering keys. */
@@ -64,7 +66,7 @@ export function createGroupCommit<Entry extends Accepting>({
     try {
       // Deliveries that came in one network packet are all handed out before this continues.
       await Promise.resolve()
-      while (waiting.length > 0) await write()
+      while (waiting[0] !== undefined) await (contexts.get(waiting[0])?.runInAsyncScope(write) ?? write())
     } finally {
       isWriting = false
     }
@@ -72,10 +74,10 @@ export function createGroupCommit<Entry extends Accepting>({
   return {
     accept(entry) {
       waiting.push(entry)
+      contexts.set(entry, new AsyncResource('LiteBusAccept'))
       if (isWriting) return
       isWriting = true
-      // The writes belong to no single delivery or its span.
-      void inFreshContext(run)
+      void run()
     },
     flush: () => undefined,
   }

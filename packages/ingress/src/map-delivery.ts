@@ -92,7 +92,7 @@ export function createDeliveryMapping(
         nowMs: clock.now(),
       })
       if (!trustApplicationHeaders) delete metadata.idempotencyKey
-      // The write runs outside the delivery's span, so the trace of that span is taken here.
+      // A write may run in the span of another delivery, so the trace of this one is taken here.
       const trace = metadata.trace ?? options.telemetry.currentTrace?.()
       if (trace !== undefined) metadata.trace = trace
       checkTenant(metadata)

@@ -59,10 +59,12 @@ await describeWithServices(
             store: {
               axis: 'inbox',
               async append(messages, options) {
-                const [id = ''] = messages.map(({ sourceId = '' }) => sourceId)
-                if (id === 'a' && tries++ === 0) await first.promise
+                const ids = messages.map(({ sourceId = '' }) => sourceId)
+                // A failed batch is repeated one by one; only the failure of a single write requeues.
+                if (ids.length > 1 && tries === 0) throw new Error('transient')
+                if (ids[0] === 'a' && tries++ === 0) await first.promise
                 const results = await inbox.append(messages, options)
-                written.push(id)
+                written.push(...ids)
                 return results
               },
             },

@@ -15,11 +15,14 @@ async function ingestTen(
   let failures = 0
   const { ingress, target, transport } = await openIngress(path, {
     ...options,
-    before: ([id = '']) => {
-      if (id === ids[0] && failures++ === 0) throw new Error('this passes')
+    before: (batch) => {
+      // A failed batch is repeated one by one; only the failure of a single write requeues.
+      if (!batch.includes(ids[0] ?? '') || failures > 0) return
+      if (batch.length === 1) failures += 1
+      throw new Error('this passes')
     },
-    after: ([id = '']) => {
-      written.push(id)
+    after: (batch) => {
+      written.push(...batch)
     },
   })
   const orderingKey = 'customer'
