@@ -546,6 +546,31 @@ begin
   return (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || '@';
 end $function$;
 
+CREATE OR REPLACE FUNCTION litebus.inbox_complete(p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean)
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  if p_is_open is not true then
+    raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
+  end if;
+  if cardinality(p_seqs) = 1 then
+    -- "is true" leaves the primary key as the only usable index.
+    delete from "litebus"."inbox_queue" q
+    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
+    if found then
+      insert into "litebus"."inbox_done" (seq, ended_at) values (p_seqs[1], clock_timestamp());
+      return;
+    end if;
+  elsif "litebus"."inbox_settle_succeeded"(p_seqs, p_generations, p_owner) = '*' then
+    return;
+  end if;
+  raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
+end $function$;
+
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false, p_until text DEFAULT ':'::text, p_by_contract boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql

@@ -159,6 +159,37 @@ describe.each(['memory', 'PostgreSQL'])('a batch handler in %s', (kind) => {
   })
 })
 
+it('completes the rest of a batch after one lease is lost', async () => {
+  await using scope = new AsyncDisposableStack()
+  const memory = memoryStorage()
+  const inbox: typeof memory.inbox = {
+    ...memory.inbox,
+    async completeBatchInTransaction(leases, work) {
+      await memory.inbox.release(leases.slice(3), { delayMs: 3_600_000 })
+      return (await memory.inbox.completeBatchInTransaction?.(leases, work)) ?? 'leaseLost'
+    },
+  }
+  const calls: number[] = []
+  const handlers = [defineBatchHandler({ contract: job, handle: ({ length }) => void calls.push(length) })]
+  const bus = scope.use(createBus({ storage: { ...memory, inbox }, handlers, logger: silentLogger }))
+  await bus.start()
+  await bus.transaction(async (transaction) => {
+    for (const n of range(4)) await bus.send(job, n, { transaction })
+  })
+  await eventually(
+    async () => {
+      expect(await inbox.statusCounts()).toMatchObject({
+        awaiting: 1,
+        leased: 0,
+        retryScheduled: 0,
+        parked: 0,
+      })
+    },
+    { expectation: 'three messages to complete' },
+  )
+  expect(calls).toEqual([4, 2, 2, 1, 1])
+})
+
 it('refuses a batch handler with middleware, hooks or an invalid size', () => {
   const options = { contract: job, handle: () => undefined }
   const create = (more: Partial<BusOptions<unknown>>) => () =>

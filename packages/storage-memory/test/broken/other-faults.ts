@@ -15,6 +15,17 @@ export const otherFaults: readonly BrokenStore[] = [
     ],
   },
   {
+    name: 'completes only the first lease of a batch',
+    damage: (store) => ({
+      completeBatchInTransaction: async ([first], work) =>
+        first === undefined ? 'leaseLost' : store.completeInTransaction(first, work),
+    }),
+    foundBy: [
+      'completion in a transaction: completes a batch together with its work, and frees its ordering key',
+      'completion in a transaction: rolls back a whole batch if one lease is lost, and keeps the other leases',
+    ],
+  },
+  {
     name: 'says that every settle applied',
     damage: (store) => ({
       async settle(outcomes, options) {

@@ -143,8 +143,14 @@ async function inTransaction<T>(
 ): Promise<T> {
   await connection.run(beginning)
   try {
-    const result = await work(async (text, values) => (await connection.run(text, values)).rows)
-    await commit(connection)
+    const last = { command: '' }
+    const result = await work(async (text, values) => {
+      const { rows, command } = await connection.run(text, values)
+      last.command = command
+      return rows
+    })
+    // The work may have sent COMMIT with its last statement.
+    if (last.command !== 'COMMIT') await commit(connection)
     return result
   } catch (error) {
     // A failure here marks the connection, which is closed then.

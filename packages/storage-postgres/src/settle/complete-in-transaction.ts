@@ -1,8 +1,8 @@
 import type { Lease, SettleResult } from '@litebus/core/adapter'
 import { completeWith, type CompletedWork } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
+import { sqlStateOf } from '../database/translate-error.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { leaseArrays } from './lease-arrays.ts'
 
 /** Runs work and the completion of its messages in one transaction. */
 export function completeInTransaction(
@@ -10,21 +10,32 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
-  const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> =>
-    completeLease(run, { database, axis }, leases)
+  const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> => completeAndCommit(run, axis, leases)
   return completeWith(database, { ...work, doing: 'complete a message', complete })
 }
 
-async function completeLease(
+/**
+ * Takes one round trip. A query of two statements cannot have parameters, so the values are written as decimal and
+ * hexadecimal digits, which need no escaping under any session setting.
+ */
+async function completeAndCommit(
   run: Run,
-  { database, axis }: { readonly database: Database; readonly axis: AxisNames },
+  axis: AxisNames,
   leases: readonly Lease[],
 ): Promise<'applied' | 'lost' | 'ended'> {
-  const { sequences, generations, owner } = leaseArrays(leases)
-  const [row] = await run(
-    `select case when ${isMarked} then ${axis.fn('settle_succeeded')}($1, $2, $3) else '!' end, ${database.endsWhenIdle}`,
-    [sequences, generations, owner],
-  )
-  if (row?.[0] === '!') return 'ended'
-  return row?.[0] === '*' ? 'applied' : 'lost'
+  const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
+  const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
+  const owner = `convert_from(decode('${Buffer.from(leases[0]?.owner ?? '').toString('hex')}', 'hex'), 'UTF8')`
+  try {
+    await run(
+      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); commit`,
+      [],
+    )
+    return 'applied'
+  } catch (error) {
+    const state = sqlStateOf(error)
+    if (state === 'LB005') return 'ended'
+    if (state === 'LB006') return 'lost'
+    throw error
+  }
 }

@@ -77,7 +77,7 @@ it('frees the message and the key of handlers whose machine vanished before thei
     const client = scope.adopt(new pg.Client({ connectionString: databaseUrl() }), (one) => one.end())
     client.on('error', () => undefined)
     await client.connect()
-    const pool = vanishingPool(client, /^commit/u)
+    const pool = vanishingPool(client, /commit$/u)
     return postgresStorage({ pool, schema, listen: false, statementTimeoutMs: 300 })
   }
   const [worker, consumer] = [await vanishing(), await vanishing()]
@@ -110,6 +110,26 @@ it('refuses the id of a message for another topic, for as long as it knows the t
   await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
   expect(await outbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
   expect(await outbox.append([first])).toMatchObject([{ status: 'existing' }])
+})
+
+it('takes three round trips for a handler with one statement, whatever the owner is called', async () => {
+  await using scope = new AsyncDisposableStack()
+  const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (own) => own.end())
+  const counted = scope.use(postgresStorage({ pool, schema, listen: false }))
+  await inbox.append([message()])
+  const [leased] = (await inbox.lease({ ...request, owner: String.raw`o'né \'); --` })).envelopes
+  if (leased === undefined) throw new Error('expected a message')
+  let roundTrips = 0
+  pool.on('connect', (client) =>
+    (client as unknown as pg.Client).connection.on('readyForQuery', () => (roundTrips += 1)),
+  )
+  await counted.inbox.probe()
+  roundTrips = 0
+  await counted.inbox.completeInTransaction(leased.lease, async (transaction) => {
+    await transaction.query('select $1::int', [1])
+  })
+  expect(roundTrips).toBe(3)
+  expect((await inbox.get(leased.lease.id))?.state).toBe('succeeded')
 })
 
 it('sets no idle timeout between the statements of a handler', async () => {

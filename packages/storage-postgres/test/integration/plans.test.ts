@@ -63,6 +63,8 @@ const calls = [
     held,
     `settle_failed(${leases}, array_fill(1::float8, '{10}'), array_fill('UNKNOWN'::text, '{10}'), array_fill('A'::text, '{10}'))`,
   ],
+  ['completing one message', held, `complete(array[${from} + 1], '{1}', 'worker', true)`],
+  ['completing a batch', held, `complete(${leases}, true)`],
   ['giving back', held, `release(${leases}, 0)`],
   ['renewing', held, `renew(${leases}, 60000)`],
 ] as const
@@ -87,6 +89,16 @@ async function rowsReadBy(given: string, call: string): Promise<number> {
   return after - before
 }
 
+/** Makes the session plan a call before its rows exist, which a completion reports as a lost lease. */
+async function plan(given: string, call: string): Promise<void> {
+  try {
+    await rowsReadBy(given, call)
+  } catch (error) {
+    if ((error as pg.DatabaseError).code !== 'LB006') throw error
+    await client.query('rollback')
+  }
+}
+
 beforeAll(async () => {
   await client.connect()
   await storage.schema.migrate()
@@ -95,10 +107,10 @@ beforeAll(async () => {
   await client.query(`analyze ${queue}`)
   await client.query(`delete from ${queue}`)
   await client.query(`vacuum ${queue}`)
-  for (const [, given, call] of calls) await rowsReadBy(given, call)
+  for (const [, given, call] of calls) await plan(given, call)
   // The statements that read keyed rows are planned on their first call.
   await storage.inbox.append(messagesOf('a', 300))
-  for (const [, given, call] of calls) await rowsReadBy(given, call)
+  for (const [, given, call] of calls) await plan(given, call)
   await client.query(`delete from ${queue}`)
   for (const key of ['a', 'b', 'c']) await storage.inbox.append(messagesOf(key, 1000))
   // Each key has had a run, so it has a lane row with its position.

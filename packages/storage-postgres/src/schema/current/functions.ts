@@ -8,7 +8,13 @@ import { leaseLanesFunction } from './lease-lanes.ts'
 import { leaseReadyFunction } from './lease-ready.ts'
 import { leaseSharesFunction } from './lease-shares.ts'
 import { leaseSuspectFunction } from './lease-suspect.ts'
-import { releaseFunction, renewFunction, settleFailedFunction, settleSucceededFunction } from './settle.ts'
+import {
+  completeFunction,
+  releaseFunction,
+  renewFunction,
+  settleFailedFunction,
+  settleSucceededFunction,
+} from './settle.ts'
 import { sweepFunction } from './sweep.ts'
 
 /** Creates or replaces every function of one axis. A replaced function keeps its privileges. */
@@ -27,6 +33,7 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     ...groupLimitFunctions(names, axis),
     sweepFunction(names, axis),
     settleSucceededFunction(axis),
+    completeFunction(axis),
     settleFailedFunction(axis),
     releaseFunction(axis),
     renewFunction(axis),

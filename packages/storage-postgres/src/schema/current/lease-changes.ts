@@ -39,6 +39,7 @@ export const addedFunctions: readonly string[] = [
   'admit',
   'charge',
   'may_be_due',
+  'complete',
 ]
 
 /** Grants the added functions to the roles that may renew leases. */

@@ -35,6 +35,36 @@ end $litebus$`
 }
 
 /**
+ * Completes messages in a handler's transaction. It raises an error if the handler has ended that transaction (LB005) or a
+ * lease is lost (LB006), so that the server skips the COMMIT that follows in the same query.
+ */
+export function completeFunction(names: AxisNames): string {
+  return `create or replace function ${names.fn('complete')}(
+  p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean
+) returns void
+language plpgsql volatile
+set enable_seqscan = off set jit = off ${onePlan}
+as $litebus$
+begin
+  if p_is_open is not true then
+    raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
+  end if;
+  if cardinality(p_seqs) = 1 then
+    -- "is true" leaves the primary key as the only usable index.
+    delete from ${names.queue} q
+    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
+    if found then
+      insert into ${names.done} (seq, ended_at) values (p_seqs[1], clock_timestamp());
+      return;
+    end if;
+  elsif ${names.fn('settle_succeeded')}(p_seqs, p_generations, p_owner) = '*' then
+    return;
+  end if;
+  raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
+end $litebus$`
+}
+
+/**
  * Records failures with their error texts, as a scheduled retry or as a dead letter with its history. Returns the
  * sequences that were applied.
  */
