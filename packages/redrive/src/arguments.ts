@@ -62,6 +62,10 @@ const requestShape: OptionShape<RedriveRequest> = {
   contracts: 'filter?',
   tenants: 'filter?',
   messageIds: 'filter?',
+  handlerGroups: 'filter?',
+  orderingKeys: 'filter?',
+  sourceIds: 'filter?',
+  errors: 'filter?',
   offsets: optional.checked(
     optional.kind('filter?', undefined),
     (checks, name, ranges: readonly OffsetRange[]) =>

@@ -158,6 +158,12 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
     ...(perMessageAck && transport.browser === undefined
       ? { trace: 'reading counts as a delivery: dead letters are requeued and marked as redelivered' }
       : {}),
+    ...(showsOnlyHeads(transport, source)
+      ? {
+          trace:
+            'reading counts as a delivery, and a FIFO queue shows only the first message of each group at any limit: repeat a redrive or purge until it finds none',
+        }
+      : {}),
     ...(deliveryLimit !== undefined && isCounted(transport, source)
       ? {
           cost: `a redrive counts as a delivery of each remaining message; after ${String(deliveryLimit)} deliveries the broker moves it to its own dead-letter queue`,
@@ -191,6 +197,11 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
 function isCounted(transport: Transport, source: string): boolean {
   const { nativeDeadLetter, parksBeyondLimit = nativeDeadLetter } = transport.capabilitiesOf(source)
   return parksBeyondLimit && transport.browser !== undefined
+}
+
+/** Whether a message stays hidden until the previous one of its group is removed, as in an SQS FIFO queue. */
+function showsOnlyHeads(transport: Transport, source: string): boolean {
+  return transport.capabilitiesOf(source).sessions && transport.browser === undefined
 }
 
 /** Browses without receiving: no message is held, and other consumers are not affected. */
@@ -317,7 +328,9 @@ async function openBroker(
       ? tooMuch(source, { maxBytes: maxHeldBytes + maxSpilledBytes, letters: fitted + 1 })
       : noRoomOnDisk(source, refusal)
   }
-  const hasMore = held.size > limit || !reading.isComplete
+  const mayHideMore =
+    showsOnlyHeads(transport, source) && held.all().some(({ letter }) => letter.orderingKey !== undefined)
+  const hasMore = held.size > limit || !reading.isComplete || mayHideMore
   const letters = held
     .all()
     .slice(0, limit)

@@ -24,6 +24,18 @@ export interface DeadLetter {
   readonly deadSince?: Date
   /** Tenant of the message. */
   readonly tenantId?: string
+  /** Handler group of an inbox row; absent for the default group. */
+  readonly handlerGroup?: string
+  /** Ordering key of the message. */
+  readonly orderingKey?: string
+  /** Correlation id of the message. */
+  readonly correlationId?: string
+  /** The sender's message id, if a store keeps the message under another one. */
+  readonly sourceId?: string
+  /** Idempotency key of a stored message. */
+  readonly idempotencyKey?: string
+  /** Contract version of a stored message. */
+  readonly contractVersion?: number
   /** Id of the redrive that last republished the message. */
   readonly redriveId?: string
   /** Whether its place is a log, which retains it for a while after it was redriven. */
@@ -56,6 +68,14 @@ export interface DeadLetterFilter {
   readonly tenants?: readonly string[]
   /** Messages by id. */
   readonly messageIds?: readonly string[]
+  /** Handler groups. `default` matches dead letters without one. */
+  readonly handlerGroups?: readonly string[]
+  /** Ordering keys. */
+  readonly orderingKeys?: readonly string[]
+  /** Messages by their sender's id, in all handler groups. */
+  readonly sourceIds?: readonly string[]
+  /** Texts of which the error, or its normalized form, contains at least one. */
+  readonly errors?: readonly string[]
   /** Inclusive offset ranges of a log. Dead letters in queues and stores never match. */
   readonly offsets?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
   /** Dead-lettered at or after this time. */

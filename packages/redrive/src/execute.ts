@@ -4,6 +4,7 @@ import type { RedrivePace } from './arguments.ts'
 import { moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
+import { KeyOrder } from './key-order.ts'
 
 /** The result of redriving one group. */
 export interface GroupReport {
@@ -25,13 +26,16 @@ export interface GroupReport {
   readonly stoppedBecause?: string
 }
 
-/** Dependencies and inputs for redriving one group. */
-export interface StageParts extends BatchParts {
+/** The approved dead letters of one group. */
+interface ApprovedGroup {
   readonly groupId: string
+  readonly letters: readonly DeadLetter[]
   /** Number of planned dead letters of the group that no longer exist. */
   readonly missing: number
-  /** Dead letters of the later groups in this place. */
-  readonly later: readonly DeadLetter[]
+}
+
+/** Dependencies for redriving the groups of one place. */
+export interface StageParts extends BatchParts {
   readonly pace: Required<RedrivePace>
   /** Shared by all groups: the limit is that of the whole redrive. */
   readonly limiter: RateLimiter
@@ -61,21 +65,52 @@ export function createRateLimiter(ratePerSecond: number, clock: Clock): RateLimi
 
 const pollMs = 500
 
-/** Redrives one group in stages; stops if more than `maxFailures` messages fail again. */
-export async function redriveGroup(letters: readonly DeadLetter[], parts: StageParts): Promise<GroupReport> {
+/** Codes of dead letters that were not removed, but do not hold up their key: they are gone, or were published. */
+const releasesKey = /^(?:GONE_MEANWHILE$|LETTER_GONE$|SETTLEMENT_)/u
+
+/**
+ * Redrives the groups of one place in turn. A group pauses while its dead letters wait for earlier ones of their keys
+ * in other groups. The earliest dead letter never waits, so each round makes progress.
+ */
+export async function redriveGroups(
+  groups: readonly ApprovedGroup[],
+  parts: StageParts,
+): Promise<readonly GroupReport[]> {
+  const all = groups.flatMap(({ letters }) => letters)
+  const approved = new Set(all)
+  const order = new KeyOrder(parts.open.letters.filter((letter) => approved.has(letter)))
+  const runs = new Map(groups.map((group) => [group, redriveGroup(group, { ...parts, order, all })]))
+  const reports: GroupReport[] = []
+  while (runs.size > 0) {
+    for (const [group, run] of runs) {
+      const step = await run.next()
+      if (step.done !== true) continue
+      runs.delete(group)
+      reports.push(step.value)
+      for (const letter of group.letters) if (order.isWaiting(letter)) order.block(letter)
+    }
+  }
+  return reports
+}
+
+/** Redrives one group in stages; stops if more than `maxFailures` messages fail again. Yields to let other groups run. */
+async function* redriveGroup(
+  { groupId, letters, missing }: ApprovedGroup,
+  { order, all, ...parts }: StageParts & { readonly order: KeyOrder; readonly all: readonly DeadLetter[] },
+): AsyncGenerator<void, GroupReport, undefined> {
   const { pace, open, clock, redriveId, target, limiter, guard, onProgress } = parts
   const move = { redriveId, ...(target === undefined ? {} : { target }) }
   const since = new Date(clock.now())
   const moved: MovedLetter[] = []
-  const kept: Record<string, number> = parts.missing === 0 ? {} : { GONE_MEANWHILE: parts.missing }
+  const kept: Record<string, number> = missing === 0 ? {} : { GONE_MEANWHILE: missing }
   const watched = { completed: 0, failedAgain: 0 }
   /** Moved messages without an outcome yet; only these are polled again. */
   let pending: readonly DeadLetter[] = []
   /** How many of `pending` are known to be waiting for a handler. */
   let waiting = 0
   const report = (stoppedBecause?: string): GroupReport => ({
-    groupId: parts.groupId,
-    chosen: letters.length + parts.missing,
+    groupId,
+    chosen: letters.length + missing,
     moved: moved.length,
     absorbed: moved.filter(({ result }) => result.kind === 'absorbed').length,
     completed: watched.completed,
@@ -94,6 +129,7 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
         if (state === 'pending') waiting += 1
         if (state === 'pending' || state === 'untold') left.push(letter)
         else watched[state] += 1
+        if (state === 'failedAgain' && watched.failedAgain > pace.maxFailures) order.block(letter)
       })
     }
     pending = left
@@ -106,26 +142,44 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
   if (letters.length === 0)
     return report('another process has removed these dead letters, or is holding them')
   const chunkSize = Math.max(1, Math.min(maxBatch, Math.floor(pace.ratePerSecond)))
-  let next = 0
-  for (const size of [...pace.stages, letters.length]) {
-    const end = Math.min(letters.length, next + size)
-    while (next < end) {
-      // Load before the rate limiter and the guard, since loading may take long.
-      const loaded = (await open.load?.([...letters.slice(next), ...parts.later])) ?? chunkSize
-      const batch = letters.slice(next, Math.min(end, next + Math.min(chunkSize, loaded)))
-      await limiter.take(batch.length)
-      guard(batch)
-      const fresh: DeadLetter[] = []
-      for (const one of await moveBatch(batch, parts)) {
-        if (one.result.kind === 'kept')
-          kept[one.result.failure.code] = (kept[one.result.failure.code] ?? 0) + 1
-        else {
-          moved.push(one)
-          fresh.push(one.letter)
-        }
+  const hasWaiting = (): boolean => letters.some((letter) => order.isWaiting(letter))
+  /** Moves up to `most` dead letters; returns how many were tried. */
+  const moveNext = async (most: number): Promise<number> => {
+    const { ready, blocked } = order.next(letters)
+    if (blocked > 0) kept['KEY_BLOCKED'] = (kept['KEY_BLOCKED'] ?? 0) + blocked
+    if (ready.size === 0) return 0
+    // Load before the rate limiter and the guard, since loading may take long.
+    const loaded = await open.load?.([
+      ...ready,
+      ...all.filter((letter) => order.isWaiting(letter) && !ready.has(letter)),
+    ])
+    const batch = [...ready].slice(0, Math.min(most, loaded ?? most))
+    await limiter.take(batch.length)
+    guard(batch)
+    const fresh: DeadLetter[] = []
+    for (const one of await moveBatch(batch, parts)) {
+      order.release(one.letter)
+      if (one.result.kind === 'kept') {
+        const { code } = one.result.failure
+        kept[code] = (kept[code] ?? 0) + 1
+        if (!releasesKey.test(code)) order.block(one.letter)
+      } else {
+        moved.push(one)
+        fresh.push(one.letter)
       }
-      pending = [...pending, ...fresh]
-      next += batch.length
+    }
+    pending = [...pending, ...fresh]
+    return batch.length
+  }
+  for (const size of [...pace.stages, letters.length]) {
+    let room = size
+    while (room > 0 && hasWaiting()) {
+      const tried = await moveNext(Math.min(room, chunkSize))
+      if (tried === 0) {
+        yield
+        continue
+      }
+      room -= tried
       await watch()
       onProgress(report())
       const reason = failed()
@@ -148,7 +202,7 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
     }
     const reason = failed()
     if (reason !== undefined) return report(reason)
-    if (next >= letters.length) break
+    if (!hasWaiting()) break
     if (pending.length > waiting && !open.seesReturns) {
       return report(
         'there are more dead letters than the limit, so messages that fail again cannot be detected: raise the limit to their number or, once the first message was handled, resume with `stages: []`',
@@ -160,7 +214,11 @@ export async function redriveGroup(letters: readonly DeadLetter[], parts: StageP
       )
     }
   }
-  return report()
+  return report(
+    'KEY_BLOCKED' in kept
+      ? 'earlier dead letters of the same ordering keys remain: redrive or purge those first'
+      : undefined,
+  )
 }
 
 /** Messages per outcome query. */

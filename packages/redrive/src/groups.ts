@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto'
+import { defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
+import { countErrors, normalizeError } from './error-texts.ts'
 
 /** Dead letters with one cause. */
 export interface DeadLetterGroup {
@@ -11,6 +13,8 @@ export interface DeadLetterGroup {
   readonly origin: string
   /** Contract. */
   readonly contract: string
+  /** Their handler group; absent for the default group. */
+  readonly handlerGroup?: string
   /** Category and code of the failure. */
   readonly failure: DeadLetter['failure']
   /** How many there are. */
@@ -23,13 +27,17 @@ export interface DeadLetterGroup {
   readonly attempts: number
   /** Number of redrives that included dead letters of this group. */
   readonly redrives: number
-  /** Text of the error of one of them, where a store keeps it. */
+  /** An example of their most frequent error text, where a store keeps it. */
   readonly errorText?: string
+  /** The five most frequent normalized error texts; absent unless there are several. */
+  readonly errors?: readonly { readonly text: string; readonly count: number }[]
 }
 
-/** The group id of a dead letter: a hash of its place, origin, contract and failure. */
-export function groupIdOf({ place, origin, contract, failure }: DeadLetter): string {
-  const cause = JSON.stringify([place, origin, contract, failure.category, failure.code])
+/** The group id of a dead letter: a hash of its place, origin, contract, failure and handler group. */
+export function groupIdOf({ place, origin, contract, failure, handlerGroup }: DeadLetter): string {
+  // The default group adds nothing, so that ids in existing audits stay valid.
+  const scope = handlerGroup === undefined ? [] : [handlerGroup]
+  const cause = JSON.stringify([place, origin, contract, failure.category, failure.code, ...scope])
   return createHash('sha256').update(cause).digest('hex').slice(0, 8)
 }
 
@@ -39,32 +47,43 @@ export function groupLetters(
   redrivesOf: (groupId: string) => number,
 ): readonly DeadLetterGroup[] {
   const groups = new Map<string, DeadLetterGroup>()
+  const texts = new Map<string, string[]>()
   for (const letter of letters) {
     const groupId = groupIdOf(letter)
-    const { place, origin, contract, failure } = letter
+    const { place, origin, contract, failure, handlerGroup, errorText } = letter
     const known = groups.get(groupId) ?? {
       groupId,
       place,
       origin,
       contract,
       failure,
+      ...(handlerGroup === undefined ? {} : { handlerGroup }),
       count: 0,
       attempts: 0,
       redrives: redrivesOf(groupId),
     }
     const oldest = earlier(known.oldest, letter.deadSince)
     const newest = later(known.newest, letter.deadSince)
-    const errorText = known.errorText ?? letter.errorText
+    if (!texts.has(groupId)) texts.set(groupId, [])
+    if (errorText !== undefined) texts.get(groupId)?.push(errorText)
     groups.set(groupId, {
       ...known,
       count: known.count + 1,
       attempts: Math.max(known.attempts, letter.attempts),
       ...(oldest === undefined ? {} : { oldest }),
       ...(newest === undefined ? {} : { newest }),
-      ...(errorText === undefined ? {} : { errorText }),
     })
   }
-  return [...groups.values()].sort((one, other) => other.count - one.count)
+  return [...groups.values()]
+    .map((group) => ({ ...group, ...errorsOf(texts.get(group.groupId) ?? []) }))
+    .sort((one, other) => other.count - one.count)
+}
+
+function errorsOf(texts: readonly string[]): Pick<DeadLetterGroup, 'errorText' | 'errors'> {
+  const counted = countErrors(texts)
+  if (counted[0] === undefined) return {}
+  const errors = counted.slice(0, 5).map(({ text, count }) => ({ text, count }))
+  return { errorText: counted[0].sample, ...(errors.length > 1 ? { errors } : {}) }
 }
 
 function earlier(one: Date | undefined, other: Date | undefined): Date | undefined {
@@ -73,6 +92,21 @@ function earlier(one: Date | undefined, other: Date | undefined): Date | undefin
 
 function later(one: Date | undefined, other: Date | undefined): Date | undefined {
   return one === undefined || (other !== undefined && other > one) ? other : one
+}
+
+function matchesDetails(
+  { handlerGroup = defaultGroup, orderingKey, messageId, sourceId = messageId, errorText = '' }: DeadLetter,
+  { handlerGroups, orderingKeys, sourceIds, errors }: DeadLetterFilter,
+): boolean {
+  // An empty text, as from an unset shell variable, must not select everything.
+  const isInError = (text: string): boolean =>
+    text !== '' && (errorText.includes(text) || normalizeError(errorText).includes(text))
+  return (
+    (handlerGroups?.includes(handlerGroup) ?? true) &&
+    (orderingKeys?.some((key) => key === orderingKey) ?? true) &&
+    (sourceIds?.includes(sourceId) ?? true) &&
+    (errors?.some(isInError) ?? true)
+  )
 }
 
 /** Whether a dead letter matches a filter. */
@@ -85,6 +119,7 @@ export function isMeant(letter: DeadLetter, filter: DeadLetterFilter): boolean {
     (contracts?.includes(letter.contract) ?? true) &&
     (tenants?.includes(letter.tenantId ?? '') ?? true) &&
     (messageIds?.includes(letter.messageId) ?? true) &&
+    matchesDetails(letter, filter) &&
     (offsets?.some((range) => range.partition === partition && offset >= range.from && offset <= range.to) ??
       true) &&
     (from === undefined || (deadSince !== undefined && deadSince >= from)) &&

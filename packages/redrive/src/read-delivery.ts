@@ -9,7 +9,7 @@ import {
   readLenientText,
   type Delivery,
 } from '@litebus/core/adapter'
-import { messageIdOf, redriveCopy } from '@litebus/delivery'
+import { messageIdOf, orderingKeyOf, redriveCopy } from '@litebus/delivery'
 import type { DeadLetter } from './dead-letter.ts'
 import { fingerprintOf } from './fingerprint.ts'
 
@@ -68,6 +68,8 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const messageId = isNamed ? ownId : `unnamed-${fingerprint.slice(0, 16)}`
   const firstFailureAt = readDate(headers, hopHeaders.firstFailureAt)
   const tenantId = readLenientText(headers, wireHeaders.tenantId)
+  const orderingKey = orderingKeyOf(delivery)
+  const correlationId = readLenientText(headers, wireHeaders.correlationId)
   const redriveId = readLenientText(headers, hopHeaders.redriveId)
   const reference = message.body.byteLength === 0 ? readLenientText(headers, referenceHeader) : undefined
   // Our own header has the name that the transport accepts; on SQS that may be a queue URL of another account.
@@ -94,6 +96,8 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
     ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
     ...timeOf(message),
     ...(tenantId === undefined ? {} : { tenantId }),
+    ...(orderingKey === undefined ? {} : { orderingKey }),
+    ...(correlationId === undefined ? {} : { correlationId }),
     ...(redriveId === undefined ? {} : { redriveId }),
     ...(reference === undefined ? {} : { reference }),
   }

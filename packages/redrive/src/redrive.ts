@@ -17,10 +17,11 @@ import {
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { createRateLimiter, redriveGroup, type GroupReport } from './execute.ts'
+import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval, type Credentials } from './guard.ts'
 import { countBegun, readHistory, type History } from './history.ts'
+import { countOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
 import {
   plannedGroups,
@@ -98,7 +99,7 @@ export interface Redrive {
   /** Plans what a redrive would do; needs no approval. */
   plan(request?: RedriveRequest): Promise<RedrivePlan>
   /**
-   * Redrives the dead letters of a plan, each group in its own stages.
+   * Redrives the dead letters of a plan, each group in its own stages. Dead letters of one ordering key keep their order.
    *
    * @throws InvalidOperationError when the guard refuses a batch; earlier batches are complete, and a plan with the
    * same id resumes the redrive.
@@ -254,6 +255,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const typed = selection.chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
+          const present = open.letters.filter((letter) => !history.isGone(letter))
+          const ahead = request.forPurge === true ? 0 : countOvertaking(present, new Set(selection.chosen))
+          if (ahead > 0) notes.push(`${place.name}: ${String(ahead)} ${wouldOvertake}`)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
           const old = selection.chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
           if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
@@ -288,19 +292,15 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const turns = inOrder(groups.filter((group) => group.place === place.name)).map((group) => ({
-            ...group,
-            letters: approvedOf(chosen, group),
-          }))
-          for (const [turn, { groupId, count, letters }] of turns.entries()) {
-            const later = turns.slice(turn + 1).flatMap((group) => group.letters)
-            const missing = count - letters.length
-            const guard = (batch: readonly DeadLetter[]): void => {
-              assertBatch(place, open, { letters: batch, approval, target })
-            }
-            const parts = { open, audit, history, approval, redriveId, target, clock, missing, later }
-            reports.push(await redriveGroup(letters, { ...parts, groupId, pace, limiter, guard, onProgress }))
+          const approved = inOrder(groups.filter((group) => group.place === place.name)).map((group) => {
+            const letters = approvedOf(chosen, group)
+            return { groupId: group.groupId, letters, missing: group.count - letters.length }
+          })
+          const guard = (batch: readonly DeadLetter[]): void => {
+            assertBatch(place, open, { letters: batch, approval, target })
           }
+          const parts = { open, audit, history, approval, redriveId, target, clock }
+          reports.push(...(await redriveGroups(approved, { ...parts, pace, limiter, guard, onProgress })))
         })
       }
       return { redriveId, groups: reports }
@@ -332,6 +332,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
 
 const nearRetention =
   'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'
+
+const wouldOvertake =
+  'dead letters would overtake earlier ones of their ordering key that this plan leaves out: include those to keep the order'
 
 const becomeText =
   'letters have headers that are numbers, tables or bytes, which their copies carry as text: check that their receiver accepts that'

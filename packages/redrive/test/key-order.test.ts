@@ -1,0 +1,60 @@
+import { expect, it } from '@jest/globals'
+import { wireHeaders, type Transport } from '@litebus/core'
+import { hopHeaders } from '@litebus/core/adapter'
+import { brokerPlace, type Redrive } from '../src/index.ts'
+import { approval, bench, source } from './arrange.ts'
+
+const pace = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
+
+/** Parks one dead letter per word, such as `a:X` for key `a` and code `X`. `sent` has the indexes of those published. */
+async function arrange(
+  words: readonly string[],
+  refused = -1,
+): Promise<{ tool: Redrive; sent: number[]; ids: string[] }> {
+  const { park, redrive, transport } = bench()
+  const ids: string[] = []
+  for (const word of words) {
+    const [key = '', code = ''] = word.split(':')
+    ids.push(...(await park(1, { [wireHeaders.orderingKey]: key, [hopHeaders.failureCode]: code })))
+  }
+  const sent: number[] = []
+  const publish: Transport['publisher']['publish'] = (messages) => {
+    const indexes = messages.map(({ messageId }) => ids.indexOf(messageId))
+    if (indexes.includes(refused)) return Promise.resolve([])
+    sent.push(...indexes)
+    return transport.publisher.publish(messages)
+  }
+  const watched = { ...transport, publisher: { ...transport.publisher, publish } }
+  const places = [brokerPlace({ transport: watched, source, principal: 'operator', quietMs: 20 })]
+  return { tool: redrive({ places }), sent, ids }
+}
+
+it.each([
+  'a:X a:Y a:Y',
+  'a:X b:Y a:Y b:X a:X b:Y',
+  'a:KEY_PARKED a:X a:X',
+  'a:X b:Z c:Y a:Y a:Y c:X b:Y a:Z b:X '.repeat(6).trim(),
+])('keeps the order of each key across causes (%#)', async (text) => {
+  const words = text.split(' ')
+  const { tool, sent } = await arrange(words)
+  await tool.execute(await tool.plan(), pace)
+  for (const key of 'abc') {
+    const ofKey = (index: number): boolean => words[index]?.[0] === key
+    expect(sent.filter(ofKey)).toEqual([...words.keys()].filter(ofKey))
+  }
+})
+
+it('leaves the rest of a key behind a dead letter that stays, and moves other keys', async () => {
+  const { tool, sent } = await arrange(['a:X', 'b:X', 'a:Y', 'a:Y', 'b:Y', 'c:Y'], 0)
+  const { groups } = await tool.execute(await tool.plan(), pace)
+  expect(sent).toEqual([5])
+  expect(groups.find(({ chosen }) => chosen === 4)).toMatchObject({ moved: 1, kept: { KEY_BLOCKED: 3 } })
+})
+
+it('warns if a filter leaves out an earlier dead letter of a key', async () => {
+  const { tool, ids } = await arrange(['a:X', 'a:Y', 'b:Y'])
+  expect((await tool.plan({ messageIds: ids.slice(1) })).notes.join()).toContain(
+    '1 dead letters would overtake',
+  )
+  expect((await tool.plan({ messageIds: ids.slice(0, 1) })).notes.join()).not.toContain('overtake')
+})
