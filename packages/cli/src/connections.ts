@@ -1,7 +1,7 @@
 import { silentLogger, type Transport } from '@litebus/core'
 import { brokerPlace, createRedrive, storePlace, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
-import { Client } from 'pg'
+import { isDatabaseUrl, sessionOf } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
 import { loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
@@ -12,11 +12,10 @@ import { UsageError } from './usage-error.ts'
 export function openStorage({ database, schema, tablePrefix }: Settings): PostgresStorage {
   if (database === undefined) {
     throw new UsageError(
-      'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL',
+      'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL; --database postgres:// uses PGHOST, PGUSER and the other PG variables',
     )
   }
-  // Any other string would be parsed as a host name.
-  if (!/^(?:postgres(?:ql)?:\/\/|socket:|\/)/i.test(database)) {
+  if (!isDatabaseUrl(database)) {
     throw new UsageError('expected --database to be postgres://user@host/name, found something else')
   }
   return postgresStorage({
@@ -28,29 +27,13 @@ export function openStorage({ database, schema, tablePrefix }: Settings): Postgr
   })
 }
 
-/**
- * Queries the database for the current user, which can differ from the one that the URL seems to name. Undefined if the
- * query fails.
- */
-async function userOfDatabase(url: string): Promise<string | undefined> {
-  const client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000 })
-  client.on('error', () => undefined)
-  try {
-    await client.connect()
-    const { rows } = await client.query<{ name: string }>('select current_user::text as name')
-    return rows[0]?.name
-  } catch {
-    return undefined
-  } finally {
-    await client.end().catch(() => undefined)
-  }
-}
-
 /** The redrive tool, opened on all configured places. */
 export interface OpenTool extends AsyncDisposable {
   /** Whether a redrive has started and can therefore be resumed. */
   readonly hasBegun: (redriveId: string) => Promise<boolean>
   readonly redrive: Redrive
+  /** Host, port and name of the database; undefined if it could not be reached. */
+  readonly address: string | undefined
   /** All configured places. */
   readonly places: readonly DeadLetterPlace[]
   /**
@@ -68,7 +51,7 @@ export async function openTool(settings: Settings, terminal: Terminal): Promise<
     await Promise.all([storage, ...transports].map((opened) => opened.close()))
   }
   try {
-    const user = await userOfDatabase(settings.database ?? '')
+    const { user, address } = (await sessionOf(settings.database ?? '')) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const { inbox, outbox } = storage
     const places: DeadLetterPlace[] = [
@@ -76,7 +59,7 @@ export async function openTool(settings: Settings, terminal: Terminal): Promise<
       storePlace({ store: outbox, name: 'outbox', ...principal }),
     ]
     const withoutUser: string[] = []
-    for (const broker of await openBrokers(settings)) {
+    for (const broker of await openBrokers(settings, terminal)) {
       const { transport } = broker
       transports.push(transport)
       const byUser = broker.user === undefined ? principal : { principal: broker.user }
@@ -111,11 +94,19 @@ export async function openTool(settings: Settings, terminal: Terminal): Promise<
       for await (const _ of storage.redriveAudit.read({ redriveId })) return true
       return false
     }
-    return { redrive, hasBegun, places, withoutUser, [Symbol.asyncDispose]: close }
+    return { redrive, address, hasBegun, places, withoutUser, [Symbol.asyncDispose]: close }
   } catch (error) {
     await close()
     throw error
   }
+}
+
+/** The region in the host name of a public, FIPS or VPC endpoint, or else that of the environment. */
+export function sqsRegionOf(hostname: string, env: Terminal['env']): string {
+  const named =
+    /(?:^|\.)sqs(?:-fips)?\.([a-z]+(?:-[a-z]+)+-\d+)\./u.exec(hostname) ??
+    /^sqs\.([a-z0-9-]+)\./u.exec(hostname)
+  return [named?.[1], env['AWS_REGION'], env['AWS_DEFAULT_REGION']].find(Boolean) ?? 'us-east-1'
 }
 
 interface OpenBroker {
@@ -124,14 +115,10 @@ interface OpenBroker {
   readonly user?: string | undefined
 }
 
-async function openBrokers({
-  amqp,
-  kafka,
-  sqs,
-  servicebus,
-  queue = [],
-  maxMessageBytes,
-}: Settings): Promise<readonly OpenBroker[]> {
+async function openBrokers(
+  { amqp, kafka, sqs, servicebus, queue = [], maxMessageBytes }: Settings,
+  { env }: Terminal,
+): Promise<readonly OpenBroker[]> {
   const named = [amqp, kafka, sqs, servicebus].filter((one) => one !== undefined)
   if (named.length > 0 && queue.length === 0) {
     throw new UsageError('expected the queue of dead letters with a broker, found none: pass --queue NAME')
@@ -166,7 +153,7 @@ async function openBrokers({
       throw new UsageError('expected --sqs to be https://sqs.REGION.amazonaws.com, found something else')
     }
     const { origin, hostname, username, password } = new URL(sqs)
-    const region = /^sqs\.([a-z0-9-]+)\./u.exec(hostname)?.[1] ?? 'us-east-1'
+    const region = sqsRegionOf(hostname, env)
     const credentials = {
       accessKeyId: decodeURIComponent(username),
       secretAccessKey: decodeURIComponent(password),

@@ -49,4 +49,6 @@ async function main(): Promise<number> {
 
 void main().then((code) => {
   process.exitCode = code
+  // After a failed login, `pg` can leave its socket open until the server's timeout. Exit once the output is flushed.
+  if (code === 1) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })

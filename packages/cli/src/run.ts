@@ -2,12 +2,14 @@ import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
+import { locateService, otherSchemas } from './catalog.ts'
 import * as deadLetters from './commands/dead-letters.ts'
 import { migrate } from './commands/migrate.ts'
 import { status } from './commands/status.ts'
 import { readSettings, secretsOf, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
+import { durationOf } from './times.ts'
 import { UsageError } from './usage-error.ts'
 
 /** The exit codes of the CLI. */
@@ -31,6 +33,7 @@ type Globals = Settings & { readonly config?: string; readonly json?: boolean }
 export async function run(args: readonly string[], given: Terminal): Promise<number> {
   let code: number = exitCodes.done
   let secrets: readonly string[] = []
+  let located: Settings = {}
   const terminal: Terminal = {
     ...given,
     err: (text) => {
@@ -41,7 +44,8 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const { json = false, ...options } = given
     const settings = await readSettings(options, terminal)
     secrets = secretsOf(settings)
-    if ((await work(settings, json)) === false) code = exitCodes.incomplete
+    located = await locateService(settings)
+    if ((await work(located, json)) === false) code = exitCodes.incomplete
   })
   try {
     await program.parseAsync(args, { from: 'user' })
@@ -51,6 +55,8 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const text = plain(error instanceof Error ? error.message : String(error))
     terminal.err(masked(text))
     const isUsage = error instanceof UsageError || (isLiteBusError(error) && usageCodes.has(error.code))
+    const hint = isUsage ? undefined : await otherSchemas(located)
+    if (hint !== undefined) terminal.err(plain(hint))
     return isUsage ? exitCodes.usage : exitCodes.failed
   }
 }
@@ -74,6 +80,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
     .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
+    .option('--service <name>', 'use the schema of this service (LITEBUS_SERVICE)')
     .option(
       '--schema <name>',
       `database schema, "${postgresStorageDefaults.schema}" by default (LITEBUS_SCHEMA)`,
@@ -128,7 +135,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   )
   letters
     .command('show <message-id>')
-    .description('show all details of a dead letter except its payload')
+    .description('show a dead letter without its payload, by its id or that of its sender')
     .action((messageId: string) =>
       act(withLetters(), (settings, json) => deadLetters.show(settings, terminal, { json, messageId })),
     )
@@ -164,8 +171,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       ),
     )
     .addOption(
-      atLeast(
-        0,
+      seconds(
         '--watch <seconds>',
         `how long a stage waits for its messages, ${String(paceDefaults.watchMs / 1000)} by default`,
       ),
@@ -187,7 +193,12 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
 
 function meaning(command: Command): Command {
   return command
-    .addOption(several('--group <id>', 'only these groups'))
+    .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
+    .addOption(
+      several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),
+    )
+    .addOption(several('--error <text>', 'only errors that contain this text'))
+    .addOption(several('--key <key>', 'only these ordering keys'))
     .addOption(several('--place <name>', 'only these places'))
     .addOption(several('--contract <name>', 'only these contracts'))
     .addOption(several('--tenant <id>', 'only these tenants'))
@@ -195,8 +206,8 @@ function meaning(command: Command): Command {
     .addOption(
       several('--offsets <range>', 'only these offset ranges of a Kafka topic, as partition:first-last'),
     )
-    .option('--from <time>', 'dead-lettered since this time')
-    .option('--before <time>', 'dead-lettered before this time')
+    .option('--from <time>', 'dead-lettered since this time, or age such as 1h')
+    .option('--before <time>', 'dead-lettered before this time, or age such as 7d')
     .addOption(atLeast(1, '--limit <n>', 'maximum dead letters to read from each place'))
 }
 
@@ -213,6 +224,14 @@ function several(flags: string, description: string): Option {
     ...(before ?? []),
     value,
   ])
+}
+
+function seconds(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((value: string) => {
+    const ms = /^\d{1,9}$/.test(value) ? Number(value) * 1000 : durationOf(value)
+    if (ms !== undefined) return ms / 1000
+    throw new InvalidArgumentError('expected a whole number, or a duration such as 30s or 2m.')
+  })
 }
 
 function atLeast(least: 0 | 1, flags: string, description: string): Option {

@@ -20,13 +20,13 @@ export function inOptions(text: string): string {
  */
 export function masked(text: string): string {
   return text
-    .replaceAll(/\/\/(?!user:password@)[^/:\s']*:[^/\s']*@/gu, '//***@')
+    .replaceAll(/\/\/(?!user:password@)[^/:\s']*:\S*@/gu, '//***@')
     .replaceAll(/(SharedAccessKey|password)=[^;&\s']+/giu, '$1=***')
 }
 
 /** Masks secrets as whole words only: masking a short password inside other words would reveal it. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
-  const isInWord = (character = ' '): boolean => /[\p{L}\p{N}]/u.test(character)
+  const isInWord = (character = ' '): boolean => /[\p{L}\p{N}_]/u.test(character)
   return secrets.reduce(
     (safe, secret) =>
       safe.replaceAll(secret, (found, at: number, whole: string) =>

@@ -7,6 +7,8 @@ import type { Terminal } from './terminal.ts'
 export interface Settings {
   /** URL of the PostgreSQL database with the inbox and outbox. */
   readonly database?: string
+  /** The service whose schema is used, unless `schema` is set. */
+  readonly service?: string
   /** The database schema. */
   readonly schema?: string
   /** The prefix of the table names. */
@@ -32,6 +34,7 @@ export interface Settings {
 /** The environment variable for each setting that has one. */
 const variables = {
   database: 'LITEBUS_DATABASE_URL',
+  service: 'LITEBUS_SERVICE',
   schema: 'LITEBUS_SCHEMA',
   tablePrefix: 'LITEBUS_TABLE_PREFIX',
   amqp: 'LITEBUS_AMQP_URL',
@@ -51,6 +54,7 @@ const textsRule = optional.that(
 /** The settings allowed in a config file. */
 const fileShape: OptionShape<Settings> = {
   database: 'text?',
+  service: 'text?',
   schema: 'text?',
   tablePrefix: 'text?',
   amqp: 'text?',
@@ -67,7 +71,7 @@ const fileShape: OptionShape<Settings> = {
 /** Merges the settings. Command-line options override the environment, which overrides the config file. */
 export async function readSettings(
   { config, ...options }: Settings & { readonly config?: string },
-  { env }: Pick<Terminal, 'env'>,
+  { env, err }: Pick<Terminal, 'env' | 'err'>,
 ): Promise<Settings> {
   const fromEnvironment = Object.fromEntries(
     Object.entries(variables).flatMap(([name, variable]) => {
@@ -81,18 +85,39 @@ export async function readSettings(
       ]
     }),
   )
-  return { ...(config === undefined ? {} : await readFileSettings(config)), ...fromEnvironment, ...options }
+  const fromFile = config === undefined ? {} : await readFileSettings(config)
+  for (const name of Object.keys(variables) as (keyof typeof variables)[]) {
+    if (name in options || !(name in fromFile && name in fromEnvironment)) continue
+    if (String(fromFile[name]) !== String(fromEnvironment[name]))
+      err(`Warning: ${variables[name]} overrides "${name}" of the config file: unset it to use the file`)
+  }
+  return override(override(fromFile, fromEnvironment), options)
+}
+
+/** A service also overrides the schema of the weaker source, since both select the tables. */
+function override({ schema, ...weaker }: Settings, stronger: Settings): Settings {
+  return {
+    ...weaker,
+    ...(schema === undefined || stronger.service !== undefined ? {} : { schema }),
+    ...stronger,
+  }
 }
 
 async function readFileSettings(path: string): Promise<Settings> {
-  const text = await readFile(path, 'utf8').catch(() => {
+  const bytes = await readFile(path).catch(() => {
     throw new UsageError(`expected a file at ${path}, found none that can be read`)
   })
+  // The decoder removes a byte order mark. Windows PowerShell writes UTF-16.
+  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
   let parsed: unknown
   try {
     parsed = JSON.parse(text)
-  } catch {
-    throw new UsageError(`expected ${path} to be JSON, found something else`)
+  } catch (error) {
+    // Only the position is used: the parser's message may quote a password.
+    const position = /at position (\d+)/u.exec(String(error))?.[1]
+    const where =
+      position === undefined ? '' : ` in line ${String(text.slice(0, Number(position)).split('\n').length)}`
+    throw new UsageError(`expected ${path} to be JSON, found a syntax error${where}`)
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) {
     throw new UsageError(`expected ${path} to be an object, found another value`)
@@ -125,7 +150,7 @@ export function secretsOf(settings: Settings): readonly string[] {
     const key = /SharedAccessKey=([^;]+)/i.exec(text)?.[1]
     if (key !== undefined) return [key]
     // A regular expression also handles strings that are not valid URLs, such as those with several hosts.
-    const [, user, password] = /\/\/([^:/]*):([^/]+)@/.exec(text) ?? []
+    const [, user, password] = /\/\/([^:/]*):(.+)@/.exec(text) ?? []
     // A password equal to its user name is not masked, since that would also mask the user name everywhere.
     return password === undefined || password === user ? [] : [password, decoded(password)]
   })

@@ -26,6 +26,9 @@ export interface Column<Row> {
 
 const widest = 60
 
+/** Characters that control a terminal, break a line or reverse the text direction. */
+const controls = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
+
 /** Formats rows as a table with column titles. Numbers are right-aligned. */
 export function table<Row>(
   rows: readonly Row[],
@@ -61,14 +64,14 @@ export function table<Row>(
 /** JSON that is safe to print on a terminal: `JSON.stringify` escapes only the first 32 control characters. */
 export function json(value: unknown): string {
   return JSON.stringify(value).replaceAll(
-    /[\u007f-\u009f]/g,
-    (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
+    controls,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
 }
 
 /** Removes control sequences, so that message content cannot control the terminal. Truncates to `most` characters. */
 export function plain(text: string, most?: number): string {
-  const safe = stripVTControlCharacters(text).replaceAll(/\p{Cc}/gu, ' ')
+  const safe = stripVTControlCharacters(text).replaceAll(controls, ' ')
   return most === undefined || safe.length <= most ? safe : `${safe.slice(0, most - 1)}…`
 }
 

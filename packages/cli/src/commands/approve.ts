@@ -52,12 +52,17 @@ export async function approve(
  */
 function refuseApplication(
   { application = [], schema = postgresStorageDefaults.schema }: Settings,
-  { places }: Pick<OpenTool, 'places'>,
+  { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
   const isMeant = places.filter(({ name }) => scope.includes(name))
   const used = isMeant.find(({ principal }) => principal !== undefined && application.includes(principal))
   if (application.length > 0 && used === undefined) return
+  if (used !== undefined && !['inbox', 'outbox', ...withoutUser].includes(used.name)) {
+    throw new UsageError(
+      `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
+    )
+  }
   const quoted = `"${schema.replaceAll('"', '""')}"`
   terminal.err(`-- A separate role for operators who redrive:
 create role litebus_admin login password '…';

@@ -1,3 +1,5 @@
+import { isUuid } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import {
   listingDefaults,
   type DeadLetterFilter,
@@ -6,15 +8,20 @@ import {
   type PlannedGroup,
   type RedrivePlan,
 } from '@litebus/redrive'
-import { openTool } from '../connections.ts'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { openTool, type OpenTool } from '../connections.ts'
 import type { Settings } from '../settings.ts'
-import { ageOf, plain, json as toJson, table, type Terminal } from '../terminal.ts'
+import { ageOf, plain, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
+import { dateOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 
 /** The command-line options that select dead letters. */
 export interface LetterOptions {
   readonly group?: readonly string[]
+  readonly handlerGroup?: readonly string[]
+  readonly error?: readonly string[]
+  readonly key?: readonly string[]
   readonly place?: readonly string[]
   readonly contract?: readonly string[]
   readonly tenant?: readonly string[]
@@ -47,7 +54,7 @@ export async function groups(
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const overview = await tool.redrive.groups(filterOf(options))
+  const overview = await tool.redrive.groups(filterOf(options, terminal))
   if (json) {
     terminal.out(toJson(overview))
     assertRead(overview)
@@ -56,6 +63,7 @@ export async function groups(
   for (const note of overview.notes) terminal.err(plain(note))
   if (overview.groups.length > 0) terminal.out(groupTable(overview.groups, terminal))
   else if (overview.unread.length === 0) terminal.out(noneOf(options))
+  tellErrors(overview.groups, terminal)
   for (const place of overview.cutOff)
     terminal.err(`${plain(place)} has more dead letters than were read: raise --limit`)
   assertRead(overview)
@@ -80,7 +88,7 @@ export async function list(
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const letters = await tool.redrive.list(filterOf(options))
+  const letters = await tool.redrive.list(filterOf(options, terminal))
   if (json) {
     terminal.out(toJson(letters))
     return
@@ -95,9 +103,12 @@ export async function list(
       { title: 'message', value: ({ messageId }) => messageId },
       { title: 'place', value: ({ place }) => place },
       { title: 'contract', value: ({ contract }) => contract },
+      ...handlerGroupColumn(letters),
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'attempts', value: ({ attempts }) => attempts },
       { title: 'dead for', value: ({ deadSince }) => sinceOf(deadSince) },
+      { title: 'key', value: ({ orderingKey = '-' }) => orderingKey },
+      { title: 'error', value: ({ errorText = '' }) => errorText },
     ],
     terminal,
   )
@@ -107,14 +118,16 @@ export async function list(
   }
 }
 
-/** Prints all details of one dead letter except its payload. */
+/** Prints the dead letters with an id, or else with that sender's id, without their payloads. */
 export async function show(
   settings: Settings,
   terminal: Terminal,
   { json, messageId }: { readonly json: boolean; readonly messageId: string },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const letters = await tool.redrive.list({ messageIds: [messageId] })
+  const ids = spellingsOf(messageId)
+  const byId = await tool.redrive.list({ messageIds: ids })
+  const letters = byId.length > 0 ? byId : await tool.redrive.list({ sourceIds: ids, places: ['inbox'] })
   if (letters.length === 0) {
     throw new UsageError(
       `expected the id of a dead letter, found none with ${plain(messageId)}: see litebus dead-letters list`,
@@ -123,6 +136,7 @@ export async function show(
   if (json) terminal.out(toJson(letters))
   else {
     for (const letter of letters) {
+      if (letter !== letters[0]) terminal.out('')
       const { failure, ...fields } = letter
       const lines = Object.entries({ ...fields, category: failure.category, code: failure.code })
       terminal.out(
@@ -151,11 +165,12 @@ export async function redrive(
     )
   }
   const plan = await tool.redrive.plan({
-    ...filterOf(options),
+    ...filterOf(options, terminal),
     ...(target === undefined ? {} : { target }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
   })
+  if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
     return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive' })
@@ -187,9 +202,16 @@ export async function redrive(
   for (const { groupId, stoppedBecause } of report.groups) {
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
+  const unknown = report.groups.reduce((sum, one) => sum + one.moved - one.completed - one.failedAgain, 0)
+  if (unknown > 0)
+    terminal.err(
+      `The outcome of ${String(unknown)} moved messages is unknown: check that their service handles them`,
+    )
   if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
     // A resumed redrive skips the messages that were dead-lettered again during it.
-    terminal.err('Once the cause is fixed, start a new redrive')
+    terminal.err(
+      'Once the cause is fixed, start a new redrive; --error selects one error text, and --max-failures tolerates failures',
+    )
     return false
   }
   const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
@@ -204,7 +226,8 @@ export async function purge(
   { json, ...options }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal)
-  const plan = await tool.redrive.plan({ ...filterOf(options), forPurge: true })
+  const plan = await tool.redrive.plan({ ...filterOf(options, terminal), forPurge: true })
+  if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
     return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
@@ -237,7 +260,9 @@ function isOnlyPlan(
     json,
     none,
     dryRun = false,
-  }: { readonly json: boolean; readonly none: string; readonly dryRun?: boolean },
+    confirm = 0,
+    resume,
+  }: ActOptions & { readonly json: boolean; readonly none: string },
 ): boolean {
   const isAll = dryRun || plan.count === 0
   for (const note of plan.notes) terminal.err(plain(note))
@@ -245,7 +270,14 @@ function isOnlyPlan(
     const withTargets = plan.request.forPurge !== true
     terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal, { withTargets }))
   } else if (isAll) terminal.out(toJson(plan))
+  tellErrors(plan.groups, terminal)
   tellRefused(plan, terminal)
+  const foundNothing = plan.count + plan.refusedCount + plan.cutOff.length === 0
+  if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {
+    throw new UsageError(
+      `expected ${String(confirm)} dead letters as confirmed, found none: check the filter, and repeat an option to give several values`,
+    )
+  }
   return isAll
 }
 
@@ -264,6 +296,32 @@ function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Terminal)
   if (untold > 0) terminal.err(`${String(untold)} more stay where they are`)
 }
 
+function tellDatabase(
+  { address }: OpenTool,
+  { schema = postgresStorageDefaults.schema }: Settings,
+  terminal: Terminal,
+): void {
+  if (address !== undefined) terminal.err(plain(`Database ${address}, schema ${schema}`))
+}
+
+/** Prints the most frequent errors of each group that has several. */
+function tellErrors(rows: DeadLetterOverview['groups'], terminal: Terminal): void {
+  for (const { groupId, count, errors } of rows) {
+    if (errors === undefined) continue
+    terminal.err(`${groupId} has several errors; select one with --error TEXT:`)
+    for (const error of errors)
+      terminal.err(`  ${String(error.count)} of ${String(count)}  ${plain(error.text)}`)
+  }
+}
+
+/** No column if all rows belong to the default group. */
+function handlerGroupColumn(
+  rows: readonly { readonly handlerGroup?: string }[],
+): readonly Column<{ readonly handlerGroup?: string }>[] {
+  if (rows.every(({ handlerGroup }) => handlerGroup === undefined)) return []
+  return [{ title: 'handler group', value: ({ handlerGroup = defaultGroup }) => handlerGroup }]
+}
+
 function groupTable(
   rows: readonly (Omit<PlannedGroup, 'targets'> & { readonly targets?: readonly string[] })[],
   terminal: Terminal,
@@ -278,6 +336,7 @@ function groupTable(
         ? [{ title: 'origin', value: ({ origin }: { origin: string }) => origin }]
         : []),
       { title: 'contract', value: ({ contract }) => contract },
+      ...handlerGroupColumn(rows),
       { title: 'category', value: ({ failure }) => failure.category },
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'count', value: ({ count }) => count },
@@ -325,26 +384,40 @@ function sinceOf(date: Date | undefined): string {
   return date === undefined ? '-' : ageOf(Math.max(0, Date.now() - date.getTime()))
 }
 
-function filterOf({
-  group,
-  place,
-  contract,
-  tenant,
-  message,
-  offsets,
-  from,
-  before,
-  limit,
-}: LetterOptions): DeadLetterFilter & { readonly limit?: number } {
+function filterOf(
+  {
+    handlerGroup,
+    error,
+    key,
+    group,
+    place,
+    contract,
+    tenant,
+    message,
+    offsets,
+    from,
+    before,
+    limit,
+  }: LetterOptions,
+  terminal: Terminal,
+): DeadLetterFilter & { readonly limit?: number } {
+  const timeOf = (option: string, text: string): Date => {
+    const date = dateOf(option, text)
+    if (!text.endsWith('Z')) terminal.err(`${option} ${plain(text)} means ${date.toISOString()}`)
+    return date
+  }
   return {
+    ...(handlerGroup === undefined ? {} : { handlerGroups: handlerGroup }),
+    ...(error === undefined ? {} : { errors: error }),
+    ...(key === undefined ? {} : { orderingKeys: key }),
     ...(group === undefined ? {} : { groups: group }),
     ...(place === undefined ? {} : { places: place }),
     ...(contract === undefined ? {} : { contracts: contract }),
     ...(tenant === undefined ? {} : { tenants: tenant }),
-    ...(message === undefined ? {} : { messageIds: message }),
+    ...(message === undefined ? {} : { messageIds: message.flatMap(spellingsOf) }),
     ...(offsets === undefined ? {} : { offsets: offsets.map(rangeOf) }),
-    ...(from === undefined ? {} : { from: dateOf('--from', from) }),
-    ...(before === undefined ? {} : { before: dateOf('--before', before) }),
+    ...(from === undefined ? {} : { from: timeOf('--from', from) }),
+    ...(before === undefined ? {} : { before: timeOf('--before', before) }),
     ...(limit === undefined ? {} : { limit }),
   }
 }
@@ -355,9 +428,7 @@ function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number]
   throw new UsageError(`expected --offsets as partition:first-last, such as 0:100-250, found ${plain(text)}`)
 }
 
-function dateOf(option: string, text: string): Date {
-  const date = new Date(text)
-  // `Date` would also parse `7` as July 2001, and `01/02/2026` as a day in January.
-  if (/^\d{4}-\d{2}-\d{2}/u.test(text) && !Number.isNaN(date.getTime())) return date
-  throw new UsageError(`expected ${option} to be a time such as 2026-01-31T08:00Z, found ${plain(text)}`)
+/** Stores write UUIDs in lower case; brokers keep an id as it was sent. */
+function spellingsOf(id: string): readonly string[] {
+  return isUuid(id.toLowerCase()) ? [...new Set([id, id.toLowerCase()])] : [id]
 }

@@ -10,8 +10,10 @@ interface AxisStatus extends StatusCounts {
 /** Prints the counts of waiting, running and dead-lettered messages. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
   await using storage = openStorage(settings)
-  await storage.inbox.probe()
   const { installed, expected } = await storage.schema.version()
+  // Not `probe()`, which requires write permission.
+  const faults = installed === expected ? [] : (await storage.schema.validate()).faults
+  if (faults.length > 0) throw new Error(faults.join('; '))
   const axes: readonly AxisStatus[] = await Promise.all(
     [storage.inbox, storage.outbox].map(async (store) => ({
       axis: store.axis,

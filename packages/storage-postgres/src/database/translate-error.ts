@@ -67,7 +67,7 @@ export function translateError(error: unknown, doing: string): unknown {
   const state = sqlStateOf(error)
   if (state === undefined) {
     return new StoreUnavailableError(
-      `expected to ${doing}, the connection to PostgreSQL failed${systemCode(error)}`,
+      `expected to ${doing}, the connection to PostgreSQL failed${systemCode(error)}${remedyFor(error)}`,
       { cause: error },
     )
   }
@@ -84,9 +84,12 @@ export function translateError(error: unknown, doing: string): unknown {
   if (state === '23505') return takenBy(error) ?? error
   const known = unavailable.find(([prefix]) => state.startsWith(prefix))
   if (known !== undefined) {
-    return new StoreUnavailableError(`expected to ${doing}, ${known[1]} (SQLSTATE ${state})`, {
-      cause: error,
-    })
+    return new StoreUnavailableError(
+      `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : ''}`,
+      {
+        cause: error,
+      },
+    )
   }
   if (state.startsWith('22') || state.startsWith('54')) {
     return new InboxStorageError(`expected to ${doing}, PostgreSQL refused a value (SQLSTATE ${state})`, {
@@ -94,6 +97,27 @@ export function translateError(error: unknown, doing: string): unknown {
     })
   }
   return error
+}
+
+/** Remedies for connection mistakes, by the error's code and message. The message itself may hold secrets. */
+const remedies: readonly (readonly [pattern: RegExp, remedy: string])[] = [
+  [/client password must be a/, 'the server requires a password; add it to the URL, or set PGPASSWORD'],
+  [
+    /^28000 .*(?:no encryption|SSL off)/,
+    'pg_hba.conf does not allow this connection without TLS; try sslmode=verify-full',
+  ],
+  [/does not support SSL/, 'the server does not offer TLS; enable it there, or remove sslmode'],
+  [
+    /SELF_SIGNED_CERT|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
+    'the certificate is not trusted; set sslrootcert to the file of its CA',
+  ],
+  [/^ENOENT .*, open /, 'the file of sslrootcert, sslcert or sslkey does not exist'],
+  [/^ERR_INVALID_URL /, 'the URL is malformed; percent-encode characters such as #, / and ? in the password'],
+]
+
+function remedyFor({ code, message }: { readonly code?: unknown; readonly message: unknown }): string {
+  const found = remedies.find(([pattern]) => pattern.test(`${String(code)} ${String(message)}`))
+  return found === undefined ? '' : `: ${found[1]}`
 }
 
 /** The system error code and address, such as `ECONNREFUSED` with the address that refused. */
