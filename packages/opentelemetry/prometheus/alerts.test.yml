@@ -194,3 +194,19 @@ tests:
               summary: 'Messages of orders became dead letters of billing at the broker'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters-at-a-broker'
       - { alertname: LiteBusBrokerDeadLetters, eval_time: 30m }
+  - name: the last worker vanishes, while another service only replaces an instance
+    interval: 1m
+    input_series:
+      - { series: 'litebus_inbox_processor_state{job="billing"}', values: '0x10 stale' }
+      - { series: 'litebus_outbox_processor_state{job="billing"}', values: '0x60' }
+      - { series: 'litebus_inbox_processor_state{job="mail",instance="a"}', values: '0x10 stale' }
+      - { series: 'litebus_inbox_processor_state{job="mail",instance="b"}', values: '_x13 0x50' }
+    alert_rule_test:
+      - { alertname: LiteBusProcessorsGone, eval_time: 12m }
+      - alertname: LiteBusProcessorsGone
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { severity: page, job: billing }
+            exp_annotations:
+              summary: 'All inbox or all outbox processors of billing have stopped reporting'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#processors-are-gone'

@@ -91,3 +91,13 @@ groups:
         annotations:
           summary: 'The database does not answer {{ $labels.job }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#the-store-does-not-answer'
+      - alert: LiteBusProcessorsGone
+        # Processors report the queue gauges, so the backlog alerts end with the last processor.
+        expr: |-
+          (count by (job) (count_over_time(litebus_inbox_processor_state[1d])) unless count by (job) (litebus_inbox_processor_state))
+            or (count by (job) (count_over_time(litebus_outbox_processor_state[1d])) unless count by (job) (litebus_outbox_processor_state))
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: 'All inbox or all outbox processors of {{ $labels.job }} have stopped reporting'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#processors-are-gone'
