@@ -284,10 +284,13 @@ export function createHandoff(given: HandoffOptions): Handoff {
   }
   const tellRefusal = ({ copy }: OpenHop): void => {
     const { destination, body } = copy
-    logger.error('a copy can never be published: its original is parked elsewhere', {
-      destination,
-      bytes: body.byteLength,
-    })
+    logger.error(
+      'a copy can never be published: its original is dead-lettered if possible, and otherwise discarded',
+      {
+        destination,
+        bytes: body.byteLength,
+      },
+    )
   }
   return {
     async deliver(copy, heldUntil, { whenRefused = 'hold', mayStrip = true, isLost } = {}) {

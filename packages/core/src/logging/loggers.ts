@@ -1,8 +1,18 @@
 import type { Logger } from '../ports/logger.ts'
 
+/** Escapes what `JSON.stringify` leaves: C1 controls, line separators and changes of text direction. */
+const escapeControls = (json: string): string =>
+  json.replaceAll(
+    /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+
 const write = (level: 'warn' | 'error'): Logger['warn'] => {
   return (message, fields) => {
-    console[level](`LiteBus: ${message}`, ...(fields === undefined ? [] : [JSON.stringify(fields)]))
+    console[level](
+      `LiteBus: ${message}`,
+      ...(fields === undefined ? [] : [escapeControls(JSON.stringify(fields))]),
+    )
   }
 }
 
