@@ -8,7 +8,12 @@ import { UsageError } from '../usage-error.ts'
 /** The inputs of an approval. */
 interface Asking {
   readonly settings: Settings
-  readonly options: { readonly approver?: string; readonly reason?: string; readonly confirm?: number }
+  readonly options: {
+    readonly approver?: string
+    readonly reason?: string
+    readonly confirm?: number
+    readonly resume?: string
+  }
   readonly tool: Pick<OpenTool, 'places' | 'withoutUser'>
   readonly what: 'redrive' | 'purge'
 }
@@ -39,7 +44,9 @@ export async function approve(
   const typed =
     options.confirm ??
     Number(await terminal.ask(`Type ${String(plan.count)} to ${what} that many dead letters: `))
-  if (typed !== plan.count) {
+  // A resumed command repeats its first count, of which only a part is left.
+  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) > plan.count
+  if (typed !== plan.count && !isRemainder) {
     throw new UsageError(
       `expected ${String(plan.count)} to be typed, or --confirm ${String(plan.count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,
     )

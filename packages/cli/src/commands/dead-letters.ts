@@ -274,8 +274,9 @@ function isOnlyPlan(
   tellRefused(plan, terminal)
   const foundNothing = plan.count + plan.refusedCount + plan.cutOff.length === 0
   if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {
-    throw new UsageError(
-      `expected ${String(confirm)} dead letters as confirmed, found none: check the filter, and repeat an option to give several values`,
+    // Not an error, since a script may repeat a command that has finished.
+    terminal.err(
+      `Warning: expected ${String(confirm)} dead letters as confirmed, found none: check the filter, and repeat an option to give several values`,
     )
   }
   return isAll

@@ -95,6 +95,25 @@ describe('litebus', () => {
     expect([code, (await own.storage.inbox.statusCounts()).parked]).toEqual([0, 0])
   })
 
+  it('resumes with the count that was confirmed first, but not with a smaller one than is left', async () => {
+    await using own = await openDatabase()
+    await own.park(3, 'MENDED')
+    const redrive = [
+      ...own.options,
+      'dead-letters',
+      '--application',
+      'billing',
+      'redrive',
+      ...act,
+      '--watch',
+      '0',
+    ]
+    const { err } = await litebus([...redrive, '--confirm', '3'])
+    const resume = [...redrive, '--no-stages', '--resume', /--resume (\S+)/.exec(err)?.[1] ?? '']
+    expect((await litebus([...resume, '--confirm', '1'])).code).toBe(2)
+    expect((await litebus([...resume, '--confirm', '3'])).code).toBe(0)
+  })
+
   it('deletes by group, for scripts with the count as an option', async () => {
     await using own = await openDatabase()
     await own.park(2, 'OLD')

@@ -121,7 +121,7 @@ it('labels a group with its most frequent error, and selects by error text', asy
     expect(JSON.parse((await billing('list', '--json', '--error', text)).out)).toHaveLength(count)
 })
 
-it('fails if a confirmed count meets no dead letter', async () => {
+it('warns if a confirmed count meets no dead letter', async () => {
   const { code, err } = await billing('redrive', ...act, '--group', 'a,b', '--confirm', '500')
-  expect([code, err]).toEqual([2, expect.stringContaining('expected 500 dead letters')])
+  expect([code, err]).toEqual([0, expect.stringContaining('expected 500 dead letters')])
 })
