@@ -2,6 +2,7 @@ import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 import type { InboundMessage } from '@litebus/core'
 import { shortLived, type DeliveryFacts, type Mutable } from '@litebus/core/adapter'
 import { readBody } from './body.ts'
+import { isDeadLetterPath, isReadOnlyPath } from './entity-path.ts'
 import { ownIdProperty, readCarriedProperties, readHeaders } from './headers.ts'
 import { isSpreadSession } from './session-ids.ts'
 
@@ -13,8 +14,12 @@ export function readDelivery(received: ServiceBusReceivedMessage, source: string
     headers: readHeaders(received),
   })
   const messageId = textOf(received.applicationProperties?.[ownIdProperty]) ?? textOf(received.messageId)
-  const { contentType, sessionId, enqueuedTimeUtc } = received
-  const brokerProperties = readCarriedProperties(received)
+  const { contentType, sessionId, enqueuedTimeUtc, deadLetterSource } = received
+  const isInSubQueue = isDeadLetterPath(source)
+  const brokerProperties = readCarriedProperties(received, isInSubQueue || deadLetterSource !== undefined)
+  // The origin of a forwarded dead letter, unless it is a subscription, to which nothing can be sent.
+  if (typeof deadLetterSource === 'string' && !isInSubQueue && !isReadOnlyPath(deadLetterSource))
+    message.headers = { ...message.headers, DeadLetterSource: deadLetterSource }
   if (messageId !== undefined) message.messageId = messageId
   if (contentType !== undefined) message.contentType = contentType
   if (sessionId !== undefined && !isSpreadSession(sessionId)) message.orderingKey = sessionId

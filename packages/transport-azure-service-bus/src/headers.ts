@@ -71,10 +71,16 @@ const carried = [
   'replyToSessionId',
 ] as const satisfies readonly (keyof ServiceBusMessage)[]
 
+/** A dead letter also keeps its session and partition, since a redrive does not know whether its target needs them. */
+const carriedByDeadLetter = [...carried, 'sessionId', 'partitionKey'] as const
+
 /** The properties that copies of a delivery must keep; undefined if there are none. */
-export function readCarriedProperties(message: ServiceBusReceivedMessage): BrokerProperties | undefined {
+export function readCarriedProperties(
+  message: ServiceBusReceivedMessage,
+  isDeadLetter: boolean,
+): BrokerProperties | undefined {
   let found: Record<string, string | number> | undefined
-  for (const name of carried) {
+  for (const name of isDeadLetter ? carriedByDeadLetter : carried) {
     const value = message[name]
     if (typeof value === 'string' || typeof value === 'number') (found ??= {})[name] = value
   }
@@ -84,6 +90,6 @@ export function readCarriedProperties(message: ServiceBusReceivedMessage): Broke
 /** Converts carried properties for the SDK, for publishing a copy. */
 export function writeCarriedProperties(given: BrokerProperties): Partial<ServiceBusMessage> {
   return Object.fromEntries(
-    carried.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),
+    carriedByDeadLetter.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),
   )
 }

@@ -31,6 +31,9 @@ export function writeMessage(
   if (delayMs > 0) written.scheduledEnqueueTimeUtc = new Date(clock.now() + delayMs)
   if (message.brokerProperties !== undefined)
     Object.assign(written, writeCarriedProperties(message.brokerProperties))
+  // The SDK rejects a partition key that differs from the session id.
+  if (written.sessionId !== undefined && written.partitionKey !== undefined)
+    written.partitionKey = written.sessionId
   // Subscription filters match on the subject.
   if (message.routingKey !== undefined) written.subject = message.routingKey
   if (written.messageId !== messageId) {

@@ -1,5 +1,9 @@
 import type { ServiceBusReceivedMessage, ServiceBusReceiverOptions } from '@azure/service-bus'
+import type { Clock } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 import type { ClientGeneration } from './connection.ts'
+import { isDeadLetterPath } from './entity-path.ts'
+import { codeOf } from './errors.ts'
 import type { HeldMessage, ReceivingLink } from './receiving-link.ts'
 
 /** Receives raw messages. The transport renews locks itself, since the SDK tracks them by message id and loses some. */
@@ -50,6 +54,8 @@ const pageSize = 250
 interface PeekOptions {
   /** Skips scheduled and deferred messages, which cannot be received now. @defaultValue false */
   readonly onlyActive?: boolean
+  /** Times the retries of a throttled request. @defaultValue no retries */
+  readonly retryClock?: Clock
   /** Stops once the bodies exceed this many bytes. @defaultValue no such bound */
   readonly maxBytes?: number
   /**
@@ -59,12 +65,26 @@ interface PeekOptions {
   readonly onMessage?: ((message: ServiceBusReceivedMessage) => void) | undefined
 }
 
+const busyDelaysMs = [250, 1000, 2000, 4000]
+
+async function retryIfBusy<T>(request: () => Promise<T>, clock: Clock | undefined): Promise<T> {
+  for (const delayMs of busyDelaysMs) {
+    try {
+      return await request()
+    } catch (error) {
+      if (clock === undefined || codeOf(error) !== 'ServiceBusy') throw error
+      await sleep(clock, delayMs)
+    }
+  }
+  return request()
+}
+
 /** Up to `limit` messages of a source, from its beginning, without a lock. */
 export async function peek(
   generation: ClientGeneration,
   path: string,
   limit: number,
-  { onlyActive = false, maxBytes = Number.POSITIVE_INFINITY, onMessage }: PeekOptions = {},
+  { onlyActive = false, maxBytes = Number.POSITIVE_INFINITY, onMessage, retryClock }: PeekOptions = {},
 ): Promise<readonly ServiceBusReceivedMessage[]> {
   const { client } = generation
   const receiver = client.createReceiver(path, receiverOptions)
@@ -72,15 +92,20 @@ export async function peek(
   let from = beginnings.get(client)
   let count = 0
   let bytes = 0
+  // A dead letter that was once delayed can still be marked as scheduled.
+  const isReceivable = ({ state }: ServiceBusReceivedMessage): boolean =>
+    state === 'active' || (state === 'scheduled' && isDeadLetterPath(path))
   try {
     while (count < limit && bytes <= maxBytes) {
       const options = from === undefined ? {} : { fromSequenceNumber: from }
-      const page = await generation.answerTo(
-        receiver.peekMessages(Math.min(limit - count, pageSize), options),
+      const size = Math.min(limit - count, pageSize)
+      const page = await retryIfBusy(
+        () => generation.answerTo(receiver.peekMessages(size, options)),
+        retryClock,
       )
       const last = page.at(-1)?.sequenceNumber
       if (last === undefined) break
-      const chosen = onlyActive ? page.filter(({ state }) => state === 'active') : page
+      const chosen = onlyActive ? page.filter(isReceivable) : page
       count += chosen.length
       if (onMessage === undefined) {
         found.push(...chosen)

@@ -84,7 +84,12 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
           ...untaken,
         })
         const onMessage = (message: ServiceBusReceivedMessage): void => onDelivery?.(shown(message))
-        const how = { ...options, onlyActive: true, ...(onDelivery === undefined ? {} : { onMessage }) }
+        const how = {
+          ...options,
+          onlyActive: true,
+          retryClock: resolved.clock,
+          ...(onDelivery === undefined ? {} : { onMessage }),
+        }
         const found = await peek(consuming.current(), source, limit, how).catch((error: unknown) => {
           throw unusable(source, error)
         })

@@ -105,6 +105,7 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
         MessageSystemAttributeNames: [
           'ApproximateReceiveCount',
           'AWSTraceHeader',
+          'DeadLetterQueueSourceArn',
           'MessageGroupId',
           'SentTimestamp',
         ],

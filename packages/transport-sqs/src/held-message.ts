@@ -58,6 +58,10 @@ export function holdMessage(
   // On a standard queue, the group identifies a tenant for fair queuing and implies no order.
   const ordered = isFifo(source) ? group : undefined
   if (ordered?.startsWith(singleGroupPrefix) === false) inbound.orderingKey = ordered
+  const origin = Attributes.DeadLetterQueueSourceArn?.split(':').at(-1)
+  // A source given by URL may be in another account, where this name means another queue.
+  if (origin !== undefined && !source.includes('://'))
+    inbound.headers = { ...inbound.headers, DeadLetterSource: origin }
   const sentAt = Number(SentTimestamp)
   if (sentAt > 0) inbound.timestamp = new Date(sentAt)
   const facts: Mutable<DeliveryFacts> = { message: inbound, redelivered: count > 1, deliveryCount: count }
