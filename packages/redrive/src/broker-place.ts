@@ -294,10 +294,11 @@ async function openBroker(
   const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
   let heldUntil = clock.monotonic() + maxHoldMs
   const how = { consumer: scanner ?? transport.consumer, source, maxInFlight, quietMs, clock }
+  const expected = (await transport.depthOf?.(source))?.ready
   // Reads one more than the limit, to detect whether there are more.
   let reading = await readPlace(
     held,
-    { ...how, probe: () => transport.probe(undefined, { onlyConsumes: true }) },
+    { ...how, expected, probe: () => transport.probe(undefined, { onlyConsumes: true }) },
     (patience) => held.size > limit || patience.isSpent() || file?.refusal !== undefined,
   ).catch((error: unknown) => {
     file?.close()
@@ -423,6 +424,10 @@ async function openBroker(
     },
     settle,
     purge: settle,
+    async lacksConsumer(target) {
+      const depth = await transport.depthOf?.(target)
+      return depth?.consumers === 0 && depth.ready > 0
+    },
     async aftermath(chosen, since, { redriveId, target }) {
       const cameBack = new Map<string, number>()
       for (const { letter } of held.all()) {

@@ -208,6 +208,10 @@ async function* redriveGroup(
         'there are more dead letters than the limit, so messages that fail again cannot be detected: raise the limit to their number or, once the first message was handled, resume with `stages: []`',
       )
     }
+    // All dead letters of a group have one target. A `watchMs` of 0 gives no consumer the time to take a message.
+    const destination = pending[0] === undefined ? undefined : open.targetOf(pending[0], target)
+    if (pace.watchMs > 0 && destination !== undefined && (await open.lacksConsumer?.(destination)) === true)
+      return report(`${destination} has no consumer: start its service, or resume with \`stages: []\``)
     if (waiting > 0) {
       return report(
         `${String(waiting)} of ${String(moved.length)} were not handled within ${String(pace.watchMs)} ms: check that their service is running`,

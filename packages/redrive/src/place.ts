@@ -55,6 +55,8 @@ export interface OpenPlace {
    * there is no store to query.
    */
   aftermath(letters: readonly DeadLetter[], since: Date, move: Move): Promise<readonly Aftermath[]>
+  /** Whether messages wait at a target that has no consumer; false if that is unknown. */
+  lacksConsumer?(target: string): Promise<boolean>
   /** Releases the held dead letters. */
   close(): Promise<void>
 }

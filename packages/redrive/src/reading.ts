@@ -10,6 +10,8 @@ interface ReadingOptions {
   readonly maxInFlight: number
   readonly quietMs: number
   readonly clock: Clock
+  /** How many messages the broker has reported. With fewer, an idle period is not the end of the queue. */
+  readonly expected?: number | undefined
   /** Checks that the broker responds, since an unresponsive broker looks like the end of the queue. */
   readonly probe?: () => Promise<void>
 }
@@ -31,7 +33,7 @@ export interface Reading {
  */
 export async function readPlace(
   held: HeldLetters,
-  { consumer, source, maxInFlight, quietMs, clock, probe }: ReadingOptions,
+  { consumer, source, maxInFlight, quietMs, clock, probe, expected = 0 }: ReadingOptions,
   isEnough: (patience: Patience) => boolean,
 ): Promise<Reading> {
   const patience = new Patience(quietMs, clock)
@@ -60,11 +62,12 @@ export async function readPlace(
     await probe?.().catch((error: unknown) => {
       if (isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) onFailure(error)
     })
+    if (held.size < expected) patience.excuse()
   }
   // Throw, or a failed subscription would look like the end of the queue.
   if (failures.length > 0) {
     await subscription.stop({ budgetMs: 0 })
     throw failures[0]
   }
-  return { subscription, maxInFlight, isComplete: patience.isOver(), wasRevoked }
+  return { subscription, maxInFlight, isComplete: patience.isOver() && held.size >= expected, wasRevoked }
 }

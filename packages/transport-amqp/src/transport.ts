@@ -85,6 +85,19 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     publisher,
     consumer,
     scanner: consumer.scanner,
+    async depthOf(queue) {
+      try {
+        const { driver } = await consuming.ready()
+        const asked = onScratchChannel(driver, (channel) => channel.checkQueue(queue))
+        const { messageCount, consumerCount } = await withTimeout(asked, {
+          clock,
+          limitMs: options.connectTimeoutMs,
+        })
+        return { ready: messageCount, consumers: consumerCount }
+      } catch {
+        return undefined
+      }
+    },
     async probe(destination, { delayMs, onlyConsumes = false } = {}) {
       const connection = onlyConsumes ? consuming : publishing
       const { driver } = await connection.ready()

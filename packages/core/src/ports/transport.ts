@@ -212,6 +212,11 @@ export interface Transport extends AsyncDisposable {
    */
   readonly scanner?: TransportConsumer
   /**
+   * For redrive: the numbers of undelivered messages and of consumers of a queue. Resolves to undefined if the broker
+   * does not report them, for example for a name that is not a queue. Never rejects.
+   */
+  depthOf?(queue: string): Promise<{ readonly ready: number; readonly consumers: number } | undefined>
+  /**
    * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs`, it
    * also checks where messages published with that delay wait. With `onlyConsumes`, blocked publishing need not fail
    * the probe.
