@@ -8,7 +8,12 @@ import { UsageError } from '../usage-error.ts'
 /** The inputs of an approval. */
 interface Asking {
   readonly settings: Settings
-  readonly options: { readonly approver?: string; readonly reason?: string; readonly confirm?: number }
+  readonly options: {
+    readonly approver?: string
+    readonly reason?: string
+    readonly confirm?: number
+    readonly resume?: string
+  }
   readonly tool: Pick<OpenTool, 'places' | 'withoutUser'>
   readonly what: 'redrive' | 'purge'
 }
@@ -39,7 +44,9 @@ export async function approve(
   const typed =
     options.confirm ??
     Number(await terminal.ask(`Type ${String(plan.count)} to ${what} that many dead letters: `))
-  if (typed !== plan.count) {
+  // A resumed command repeats its first count, of which only a part is left.
+  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) > plan.count
+  if (typed !== plan.count && !isRemainder) {
     throw new UsageError(
       `expected ${String(plan.count)} to be typed, or --confirm ${String(plan.count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,
     )
@@ -52,12 +59,17 @@ export async function approve(
  */
 function refuseApplication(
   { application = [], schema = postgresStorageDefaults.schema }: Settings,
-  { places }: Pick<OpenTool, 'places'>,
+  { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
   const isMeant = places.filter(({ name }) => scope.includes(name))
   const used = isMeant.find(({ principal }) => principal !== undefined && application.includes(principal))
   if (application.length > 0 && used === undefined) return
+  if (used !== undefined && !['inbox', 'outbox', ...withoutUser].includes(used.name)) {
+    throw new UsageError(
+      `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
+    )
+  }
   const quoted = `"${schema.replaceAll('"', '""')}"`
   terminal.err(`-- A separate role for operators who redrive:
 create role litebus_admin login password '…';
