@@ -122,6 +122,7 @@ await describeTransports('a secret in errors, headers and bodies', ({ withPath }
       const subject = await openIngress(path, {
         onDiscard: { deadLetter: dead.destination },
         telemetry: kept.telemetry,
+        batch: { enabled: false },
         before: async ([id = '']) => {
           if (outages-- > 0) throw new StoreUnavailableError(text)
           if (id === 'requeued' && outages > -20) throw new Error(text)

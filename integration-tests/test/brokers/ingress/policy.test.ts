@@ -63,6 +63,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
     it('discards on every kind of terminal error, bare or as the only error in a wrapper, writes no row, and continues', () =>
       withPath(async (path) => {
         const subject = await openIngress(path, {
+          batch: { enabled: false },
           before: ([id = '']) => {
             const [family = '', wrapper = ''] = id.split('/')
             const error = terminal[family]?.()
@@ -86,6 +87,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
       withPath(async (path) => {
         const failures = new Map<string, number>()
         const subject = await openIngress(path, {
+          batch: { enabled: false },
           before: ([id = '']) => {
             const soFar = failures.get(id) ?? 0
             failures.set(id, soFar + 1)
@@ -105,6 +107,7 @@ await describeTransports('the policy of ingress', ({ withPath }) => {
     withPath(async (path) => {
       const subject = await openIngress(path, {
         requeueOnFailure: false,
+        batch: { enabled: false },
         before: ([id = '']) => {
           if (id in transient) throw transient[id]?.()
         },
