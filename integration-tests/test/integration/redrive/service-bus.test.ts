@@ -27,14 +27,12 @@ it('redrives a dead letter into its session, although the queue is not declared'
 
 it('lists a dead letter that is still marked as scheduled, after a throttled peek', async () => {
   await using arranged = await arrange()
-  await arranged.client
-    .createSender('q')
-    .sendMessages({
-      body: 1,
-      bodyType: 'data',
-      properties: { messageId: 'a' },
-      messageAnnotations: { 'x-opt-message-state': 2 },
-    })
+  await arranged.client.createSender('q').sendMessages({
+    body: 1,
+    bodyType: 'data',
+    properties: { messageId: 'a' },
+    messageAnnotations: { 'x-opt-message-state': 2 },
+  })
   const receiver = arranged.client.createReceiver('q')
   for (const message of await receiver.receiveMessages(1)) await receiver.deadLetterMessage(message, failure)
   arranged.server.faults.refusePeeks.push('com.microsoft:server-busy')
@@ -43,13 +41,11 @@ it('lists a dead letter that is still marked as scheduled, after a throttled pee
 
 it('knows the origin of a forwarded dead letter', async () => {
   await using arranged = await arrange()
-  await arranged.client
-    .createSender('q')
-    .sendMessages({
-      body: 1,
-      bodyType: 'data',
-      properties: { messageId: 'a' },
-      messageAnnotations: { 'x-opt-deadletter-source': 'orders' },
-    })
+  await arranged.client.createSender('q').sendMessages({
+    body: 1,
+    bodyType: 'data',
+    properties: { messageId: 'a' },
+    messageAnnotations: { 'x-opt-deadletter-source': 'orders' },
+  })
   expect(await redriveOf(arranged.transport, 'q').list()).toMatchObject([{ origin: 'orders' }])
 })
