@@ -122,18 +122,21 @@ export function createWorkers<TTransaction>(
   const wrap = (handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction> => {
     const wrapped = withMiddleware(handler, options.middleware)
     const { batch } = wrapped
+    const handle: typeof wrapped.handle = (message, context) =>
+      wrapped.handle(message, Object.assign(context, extend(context)))
     return {
       ...wrapped,
       ...(batch && {
         batch: {
           ...batch,
+          insteadOf: handle,
           handle(items) {
             for (const { context } of items) Object.assign(context, extend(context))
             return batch.handle(items)
           },
         },
       }),
-      handle: (message, context) => wrapped.handle(message, Object.assign(context, extend(context))),
+      handle,
     }
   }
   return groups.flatMap(({ name, handlers, options: more, ignores }) => {

@@ -37,3 +37,4 @@ export { allowedCount, burstOf, hasGroupLimit, limitedBatch, type Allowance } fr
 export { timerLimits } from './stores/timer-limits.ts'
 export { refuseMisspelt } from './writers/option-names.ts'
 export { groupWaitingInstruments } from './telemetry/instruments.ts'
+export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'

@@ -9,7 +9,7 @@ import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
-import { formBatch, isStoreOutcome, splitBatch, type RunningBatch } from './running-batch.ts'
+import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
 import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 
@@ -77,6 +77,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
   /** Slots in use. */
+  const isolated = new Set<string>()
   let running = 0
   /** Rows that run in the slot of another row. */
   let joined = 0
@@ -253,9 +254,19 @@ export function createRunner(options: RunnerOptions): Runner {
       timeouts?.succeeded()
       for (const [head] of runs) queue.goOn(head)
       for (const work of works) done(work, 'succeeded')
-    } else if (outcome !== undefined && isStoreOutcome(outcome)) {
+    } else if (outcome !== undefined && mayHaveCommitted(outcome)) {
+      for (const work of works) conclude(work, outcome)
+    } else if (outcome?.kind === 'persistFailed') {
+      // One message may be the cause. The release changes nothing if the batch did commit.
+      isolate(batch, isolated)
+      for (const head of splitBatch(batch, queue)) conclude(head, { kind: 'unavailable', delayMs: 0 })
+    } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
     } else {
+      if (first.overdue) isolate(batch, isolated)
+      // An error that needs several messages would otherwise never show.
+      if (outcome?.kind === 'failed' && outcome.error instanceof Error)
+        options.errorLog.report('a batch, now retried in smaller ones,', outcome.error)
       queue.putFirst(splitBatch(batch, queue))
       if (first.stopping.aborted) releaseQueued()
     }
@@ -275,7 +286,7 @@ export function createRunner(options: RunnerOptions): Runner {
       running += 1
       work.stage = 'running'
       work.startedAt = now
-      const batch = batches && formBatch(work, queue, batches)
+      const batch = batches && formBatch(work, queue, batches, isolated)
       inFreshContext(() => {
         if (batch === undefined) run(work)
         else runBatch(batch)

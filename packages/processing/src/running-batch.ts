@@ -1,3 +1,5 @@
+import { classifyHandlerFailure } from '@litebus/core/adapter'
+import { isTransactionEndedByHandler } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchOutcome } from './dispatcher.ts'
 import type { HeldWork } from './held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'
@@ -10,12 +12,13 @@ export interface RunningBatch {
   readonly works: readonly HeldWork[]
   /** The same rows by ordering key. */
   readonly runs: readonly KeyRun[]
-  /** Never rejects. A thrown error yields undefined: it is reported when the failing message runs alone. */
-  dispatch(): Promise<DispatchOutcome | undefined>
+  /** Never rejects. */
+  dispatch(): Promise<DispatchOutcome>
 }
 
 /** A message that has failed before, or may crash the process, runs alone. */
-function mayShare({ envelope, expiredHere, lostInStore }: HeldWork): boolean {
+function mayShare({ envelope, expiredHere, lostInStore }: HeldWork, isolated: ReadonlySet<string>): boolean {
+  if (isolated.has(envelope.message.id)) return false
   return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
 }
 
@@ -24,16 +27,17 @@ export function formBatch(
   first: HeldWork,
   queue: RunQueue,
   batches: BatchDispatcher,
+  isolated: ReadonlySet<string>,
 ): RunningBatch | undefined {
   const kind = batches.of(first.envelope.message)
-  if (kind === undefined || !mayShare(first)) return undefined
+  if (kind === undefined || !mayShare(first, isolated)) return undefined
   const { batchLimit, startedAt } = first
   const runs = queue.takeBatch(
     first,
     Math.min(kind.maxMessages, batchLimit),
     (work) =>
       work.batchLimit === batchLimit &&
-      mayShare(work) &&
+      mayShare(work, isolated) &&
       batches.of(work.envelope.message) === kind &&
       work.mayBegin(startedAt),
   )
@@ -60,8 +64,8 @@ export function formBatch(
           stopping,
           begin,
         })
-      } catch {
-        return undefined
+      } catch (error) {
+        return { kind: 'failed', failure: classifyHandlerFailure(error), error }
       }
     },
   }
@@ -81,7 +85,18 @@ export function splitBatch({ first, works, runs }: RunningBatch, queue: RunQueue
   return runs.map(([head]) => head)
 }
 
-/** Whether the store caused this outcome, so that smaller batches would not help. */
-export function isStoreOutcome(outcome: DispatchOutcome): boolean {
-  return outcome.kind === 'persistFailed' || (outcome.kind === 'unavailable' && outcome.isPostponed !== true)
+const maxIsolated = 10_000
+
+/** Remembers that the messages of a batch run alone, also after they are released and leased again. */
+export function isolate({ works }: RunningBatch, isolated: Set<string>): void {
+  for (const { envelope } of works) isolated.add(envelope.message.id)
+  for (const id of isolated) {
+    if (isolated.size <= maxIsolated) break
+    isolated.delete(id)
+  }
+}
+
+/** Whether the handler ended the transaction. Its writes may be committed, so no message of the batch may run again. */
+export function mayHaveCommitted(outcome: DispatchOutcome): boolean {
+  return 'error' in outcome && isTransactionEndedByHandler(outcome.error)
 }

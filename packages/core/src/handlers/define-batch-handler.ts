@@ -73,7 +73,10 @@ export function defineBatchHandler<T, TTransaction>(
     handle,
     ...common
   } = optionsOf<object>(options, shape) as typeof options
+  const handleOne: MessageHandler<T, TTransaction>['handle'] = (message, context) =>
+    batch.handle([{ message, context }])
   const batch: HandlerBatching<TTransaction> = {
+    insteadOf: handleOne,
     maxMessages,
     skipMiddleware,
     handle(untyped) {
@@ -86,6 +89,6 @@ export function defineBatchHandler<T, TTransaction>(
     ...common,
     transactional: true,
     batch,
-    handle: (message, context) => batch.handle([{ message, context }]),
+    handle: handleOne,
   })
 }

@@ -1,7 +1,7 @@
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
 import { backoffRule } from '../policies/backoff.ts'
-import type { HandlerBatching, MessageHandler } from './message-handler.ts'
+import type { MessageHandler } from './message-handler.ts'
 
 /** Validation rules for a handler. */
 export const handlerShape: OptionShape<MessageHandler<unknown>> = {
@@ -14,19 +14,15 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),
-  batch: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
-    const { handle, maxMessages } = (value ?? {}) as Partial<HandlerBatching>
-    checks.that(
-      typeof handle === 'function' && Number.isInteger(maxMessages),
-      `expected ${name} to be set by defineBatchHandler, found another value`,
-    )
-  }),
+  batch: 'any?',
   handle: 'function',
 }
 
 /** Copies a handler, also one whose `handle` is a method of its class. */
 export function copyHandler<T extends object>(handler: T): T {
-  return optionsOf<object>(handler, handlerShape) as T
+  const { batch, ...copy } = optionsOf<object>(handler, handlerShape) as MessageHandler<unknown>
+  // If `handle` was replaced, for example by a permission check, batches must not bypass it.
+  return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
 }
 
 /** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */

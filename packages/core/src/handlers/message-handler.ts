@@ -38,6 +38,8 @@ export interface MessageHandler<T, TTransaction = unknown> {
 
 /** How a transactional handler takes several messages at once. */
 export interface HandlerBatching<TTransaction = unknown> {
+  /** The `handle` of the handler for which batches stand in. With another one, messages run singly. */
+  readonly insteadOf: unknown
   /** Maximum number of messages per call. */
   readonly maxMessages: number
   /** Whether the handler runs without middleware. */
