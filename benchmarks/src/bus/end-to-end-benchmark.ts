@@ -17,7 +17,7 @@ const cases: readonly Case[] = [
   { name: 'no keys', keys: 0 },
   { name: '2 ms to the database', keys: Infinity, delayMs: 2 },
   { name: 'batch handler', keys: Infinity, handler: invoiceBatchHandler },
-  { name: 'tuned', keys: Infinity, tuning: { maxMessageBytes: 256 * 1024 } },
+  { name: 'tuned', keys: Infinity, handler: invoiceBatchHandler, tuning: { maxMessageBytes: 256 * 1024 } },
 ]
 
 const brokers: Readonly<Record<string, (scope: AsyncDisposableStack) => Promise<() => Transport>>> = {

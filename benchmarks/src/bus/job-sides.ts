@@ -25,7 +25,9 @@ interface Round {
 }
 
 /** Runs the one-insert job without a broker. Only graphile-worker completes a job outside the handler's transaction. */
-export async function compareOneInsertJobs(context: BenchmarkContext): Promise<Record<string, unknown>> {
+export async function compareOneInsertJobs(
+  context: BenchmarkContext,
+): Promise<Record<string, { readonly perSecond: number; readonly ofBare: number }>> {
   await using scope = new AsyncDisposableStack()
   const url = await context.createDatabase()
   const jobs = Array.from({ length: Number(context.options['messages'] ?? 6000) }, (_, n) => ({ n }))
@@ -82,7 +84,9 @@ function busSide(
       await bus?.start()
       return invoices.untilCommitted(jobs.length)
     },
-    end: async () => void (await bus?.stop()),
+    end: async () => {
+      await bus?.stop()
+    },
   }
 }
 
@@ -133,7 +137,9 @@ async function graphileSide(
         noHandleSignals: true,
         preset: { worker },
         taskList: {
-          invoice: async (job, helpers) => void (await helpers.query(insertOne, [(job as { n: number }).n])),
+          invoice: async (job, helpers) => {
+            await helpers.query(insertOne, [(job as { n: number }).n])
+          },
         },
       })
       return invoices.untilCommitted(jobs.length)

@@ -29,9 +29,12 @@ export async function createInvoices(databaseUrl: string): Promise<Invoices> {
   const pool = new pg.Pool({ connectionString: databaseUrl, max: 1 })
   await pool.query('create table invoices (n int primary key)')
   return {
-    clear: async () => void (await pool.query('truncate invoices')),
+    clear: async () => {
+      await pool.query('truncate invoices')
+    },
     async untilCommitted(count) {
-      for (const end = performance.now() + roundLimitMs; performance.now() < end; await delay(20)) {
+      for (const end = performance.now() + roundLimitMs; performance.now() < end;) {
+        await delay(20)
         const { rows } = await pool.query<{ n: number }>('select count(*)::int as n from invoices')
         if (rows[0]?.n === count) return count
       }
@@ -53,8 +56,10 @@ export function invoiceHandler(
   })
 }
 
-export const invoiceBatchHandler: typeof invoiceHandler = (onStart = () => undefined) =>
-  defineBatchHandler({
+export function invoiceBatchHandler(
+  onStart: (n: number) => void = () => undefined,
+): MessageHandler<{ n: number }, PostgresTransaction> {
+  return defineBatchHandler({
     contract: invoiceDue,
     async handle(items, { transaction }) {
       const numbers = items.map(({ message }) => message.n)
@@ -62,6 +67,7 @@ export const invoiceBatchHandler: typeof invoiceHandler = (onStart = () => undef
       await transaction.query(insertMany, [numbers])
     },
   })
+}
 
 /** The baseline: the handler's transactions without any messaging. */
 export function bareSide(databaseUrl: string, invoices: Invoices, messages: number): Side & AsyncDisposable {

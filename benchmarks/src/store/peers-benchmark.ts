@@ -11,6 +11,23 @@ export const peersBenchmark: Benchmark = {
   async run(context) {
     const oneInsert = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
     context.say(`one insert: ${JSON.stringify(oneInsert)}`)
+    if (context.options['case'] === 'one-insert') {
+      const fastest = (prefix: string): number =>
+        Math.max(
+          ...Object.entries(oneInsert).map(([name, { perSecond }]) =>
+            name.startsWith(prefix) ? perSecond : 0,
+          ),
+        )
+      const [product, floor] = [fastest('LiteBus'), fastest('pg-boss')]
+      return {
+        ratio: product / floor,
+        product,
+        floor,
+        unit: 'messages/s',
+        runs: context.rounds,
+        details: oneInsert,
+      }
+    }
     const small = await comparePeers(context, 'small', smallMessages)
     const real = await comparePeers(context, 'real', realMessages)
     return {
