@@ -97,7 +97,9 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       ) as never
       const send = (id: string) => outbox.enqueue(placed, { id }, { transaction })
       const committed = (id: string) =>
-        library.transaction(async (own) => void (await request.run(own, send, id)))
+        library.transaction(async (own) => {
+          await request.run(own, send, id)
+        })
       const ids = [nextId(), nextId(), nextId(), nextId()] as const
       const outside = AsyncLocalStorage.snapshot()
       await expectUndone(

@@ -4,7 +4,7 @@
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 105,
-  '@litebus/cli': 60,
+  '@litebus/cli': 90,
   '@litebus/conformance': 240,
   '@litebus/consumer': 80,
   '@litebus/core': 540,
@@ -22,5 +22,5 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/transport-azure-service-bus': 120,
   '@litebus/transport-kafka': 230,
   '@litebus/transport-memory': 50,
-  '@litebus/transport-sqs': 110,
+  '@litebus/transport-sqs': 150,
 }

@@ -286,8 +286,9 @@ describe('a bus can', () => {
   it('drain the follow-ups of its handlers, and report what it leaves', async () => {
     const chain = defineHandler({
       contract: job,
-      handle: async ({ n }, { send, publish }) =>
-        void (await (n < 3 ? send(job, { n: n + 1 }) : publish(placed, { n }))),
+      handle: async ({ n }, { send, publish }) => {
+        await (n < 3 ? send(job, { n: n + 1 }) : publish(placed, { n }))
+      },
     })
     const bus = createBus({
       service: 'script',

@@ -61,7 +61,9 @@ test('an instance of the second release works beside a new service under load ac
   await project.add({ name: 'old', code: oldInstance })
   const running = project.run('old', { DATABASE_URL: url })
   const finish = () => pool.query('insert into finish default values').then(() => running)
-  scope.defer(async () => void (await finish()))
+  scope.defer(async () => {
+    await finish()
+  })
   const countOf = async (release: string) =>
     (await pool.query('select from effects where release = $1', [release])).rows.length
   const untilMoreBy = async (release: string) => {
@@ -88,6 +90,8 @@ test('an instance of the second release works beside a new service under load ac
   })
   const handlers = [
     step,
+    // The service adopts the tables because it handles every contract in them.
+    defineHandler({ contract: defineContract({ name: 'sample', version: 1 }), handle: () => undefined }),
     defineHandler({ contract: mail, group: 'mail', handle: (n) => void mailed.push(n) }),
   ]
   const bus = scope.use(

@@ -23,7 +23,10 @@ const names = await builtPackages()
 const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 const adapterTypes = ['@types/node', '@types/pg']
 /* Libraries that a package uses inside, none of them an SDK. A new one is a decision, and is written down here. */
-const libraries: ReadonlyMap<string, readonly string[]> = new Map([['@litebus/cli', ['commander']]])
+const libraries: ReadonlyMap<string, readonly string[]> = new Map([
+  ['@litebus/bus', ['croner']],
+  ['@litebus/cli', ['commander']],
+])
 
 let work: string
 let packed: ReadonlyMap<string, PackedPackage>

@@ -106,7 +106,7 @@ describe('a sender', () => {
       outbox.enqueue(placed, { ...frozen, at: new Date() }),
       // @ts-expect-error a misspelt member of a union
       outbox.enqueue(placed, { ...frozen, method: 'crad' }),
-      // @ts-expect-error null
+      // @ts-expect-error null is no payload
       outbox.enqueue(typed, null),
       // @ts-expect-error a missing field
       outbox.enqueue(typed, partial),
