@@ -2,14 +2,14 @@ import { describe, expect, it } from '@jest/globals'
 import { LaneWalk } from '../src/lease/lane-walk.ts'
 
 /** A store that marks what it leases and is asked to mark. */
-function arrange() {
+function arrange(rowsPerLease = 32) {
   const walk = new LaneWalk()
   const marked = new Set<string>()
   let nowMs = 0
   const lease = (...lanes: readonly string[]): void => {
     const asked = walk.toMark
     for (const lane of lanes) if (asked.includes(lane)) marked.add(lane)
-    walk.learn(new Map(lanes.map((lane) => [lane, 4])), { asked, nowMs })
+    walk.learn(new Map(lanes.map((lane) => [lane, rowsPerLease])), { asked, nowMs })
   }
   const wait = (ms: number): void => {
     nowMs += ms
@@ -21,7 +21,7 @@ const lanes = (count: number, prefix = 'lane'): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}-${String(index)}`)
 
 describe('the lanes that a lease is asked to mark', () => {
-  it('are those that were leased once, with their next lease', () => {
+  it('are those that had many rows, with their next lease', () => {
     const { walk, marked, lease } = arrange()
     expect(walk.toMark).toEqual([])
     lease('a', 'b')
@@ -31,6 +31,14 @@ describe('the lanes that a lease is asked to mark', () => {
     expect(walk.toMark).toEqual(['b'])
     lease('a')
     expect(walk.toMark).toEqual(['b'])
+  })
+
+  it('exclude a lane with a few messages, which would slow down every walk', () => {
+    const { marked, lease } = arrange(1)
+    for (let turn = 0; turn < 10; turn++) lease('order', 'hot')
+    expect([...marked]).toEqual([])
+    for (let turn = 0; turn < 30; turn++) lease('hot')
+    expect([...marked]).toEqual(['hot'])
   })
 
   it('include all of a thousand lanes leased in turn, in any batch size', () => {

@@ -5,6 +5,8 @@ import { LaneRoute } from './lane-route.ts'
 const rememberedLanes = 10_000
 /** Maximum lanes passed to one lease call, to mark or to search for suspects. */
 const mostAsked = 200
+/** Rows leased from a lane before it gets a lane row. Fewer dead index entries cost a walk less than that row does. */
+const rowsWorthMarking = 32
 
 /** A scan of all lanes that spans several calls. */
 export interface LaneSearch {
@@ -32,10 +34,10 @@ export class LaneWalk {
   /** Lanes whose head was a suspect, until a lease of suspects has tried them. */
   readonly #suspects = new Set<string>()
   #rowsPerLane = 4
-  /** Lanes that were leased lately, with the time; those at the end were leased last. */
-  readonly #leased = new Map<string, number>()
+  /** Lanes that were leased lately, with the time and their total of rows; those at the end were leased last. */
+  readonly #leased = new Map<string, { readonly atMs: number; readonly total: number }>()
   /**
-   * Lanes that have no lane row yet, in order of first lease, which is the order in which the walk revisits them. The
+   * Busy lanes that have no lane row yet, in the order in which the walk revisits them. The
    * value is the walk in which marking was first requested.
    */
   readonly #toMark = new Map<string, number | undefined>()
@@ -72,8 +74,8 @@ export class LaneWalk {
   }
 
   /**
-   * Lanes that get a lane row, with a position past their dead index entries, if leased now for the second time. The
-   * walk has to step over such a row for minutes, so lanes seen only once get none.
+   * Lanes that get a lane row, with a position past their dead index entries, if they are leased now. The walk has to
+   * step over such a row for minutes, so lanes with a few messages get none.
    */
   get toMark(): readonly string[] {
     return [...this.#toMark.keys()].slice(0, mostAsked)
@@ -102,12 +104,14 @@ export class LaneWalk {
     let rows = 0
     for (const [lane, count] of rowsByLane) {
       rows += count
-      const leasedAt = this.#leased.get(lane)
-      if (leasedAt === undefined || nowMs - leasedAt >= idleLaneMs) this.#toMark.set(lane, undefined)
+      const last = this.#leased.get(lane)
+      const before = last === undefined || nowMs - last.atMs >= idleLaneMs ? 0 : last.total
+      const total = before + count
+      if (before < rowsWorthMarking && total >= rowsWorthMarking) this.#toMark.set(lane, undefined)
       else if (wasAsked.has(lane)) this.#toMark.delete(lane)
       // Delete first, so that the entry moves to the end of the map.
       this.#leased.delete(lane)
-      this.#leased.set(lane, nowMs)
+      this.#leased.set(lane, { atMs: nowMs, total })
     }
     this.#rowsPerLane = this.#rowsPerLane * 0.7 + (rows / rowsByLane.size) * 0.3
     for (const lane of asked) this.#wasAskedFor(lane)

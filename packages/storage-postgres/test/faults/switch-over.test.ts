@@ -20,13 +20,14 @@ describe('a process that runs through a switch-over, after retention has freed t
     await storage.schema.migrate()
     const { inbox } = storage
     for (let round = 0; round < 8; round += 1) {
-      await inbox.append(messagesOf('key', 2))
+      await inbox.append(messagesOf('key', 8))
       const { envelopes } = await inbox.lease(request)
       await inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
     }
     await inbox.runRetention({ retentionMs: 0, dedupRetentionMs: 0, limit: 10 })
     // The position of the key, as it is when no other transaction of the server holds it back.
-    await pool.query(`update "${schema}".inbox_lane set safe_from = run_from`)
+    const { rowCount } = await pool.query(`update "${schema}".inbox_lane set safe_from = run_from`)
+    if (rowCount !== 1) throw new Error('expected the key to have a lane row')
     await pool.query(`select setval('"${schema}".inbox_sequence', 1, false)`)
   })
 
