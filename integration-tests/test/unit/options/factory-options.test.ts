@@ -165,6 +165,7 @@ const others = [
   'createTimeoutBudget',
   'createTransport',
   'createTransportConsumer',
+  'defineBatchHandler',
   'defineContract',
   'defineHandler',
   'defineTransactionalHandler',
@@ -236,7 +237,12 @@ describe('factories that take something else', () => {
   })
 
   it.each([undefined, null, {}, 'text'])('definitions refuse %p', (given) => {
-    for (const define of [core.defineContract, core.defineHandler, core.defineTransactionalHandler]) {
+    for (const define of [
+      core.defineContract,
+      core.defineHandler,
+      core.defineTransactionalHandler,
+      core.defineBatchHandler,
+    ]) {
       expect(() => (define as Factory)(given)).toThrow(core.ArgumentError)
     }
   })
