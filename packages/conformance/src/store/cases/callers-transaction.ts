@@ -150,7 +150,7 @@ export const callersTransactionCases: readonly StoreCase[] = [
       const late = await fixture.begin()
       const unkeyed = aMessage()
       await outbox.append([unkeyed, aMessage({ orderingKey: 'k' })], late)
-      for (let round = 0; round < 5; round += 1) {
+      for (let round = 0; round < 12; round += 1) {
         await outbox.append([...messages(20), ...messages(5, () => ({ orderingKey: 'k' }))])
         await outbox.settle(succeeded(await leaseAll(outbox)))
       }
@@ -168,8 +168,8 @@ export const callersTransactionCases: readonly StoreCase[] = [
       const { outbox } = fixture
       const keyed = (count: number): NewMessage[] => messages(count, () => ({ orderingKey: 'k' }))
       const run = (): ReturnType<typeof leaseAll> => leaseAll(outbox, { maxPerKey: 2 })
-      // From a key's second run on, a store may keep a position for that key.
-      for (let runs = 0; runs < 3; runs += 1) {
+      // A store may keep a position for a key that has had many messages.
+      for (let runs = 0; runs < 20; runs += 1) {
         await outbox.append(keyed(2))
         await outbox.settle(succeeded(await run()))
       }
