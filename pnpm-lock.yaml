@@ -242,6 +242,9 @@ importers:
       '@litebus/opentelemetry':
         specifier: workspace:^
         version: link:../packages/opentelemetry
+      '@litebus/operations':
+        specifier: workspace:^
+        version: link:../packages/operations
       '@litebus/outbox':
         specifier: workspace:^
         version: link:../packages/outbox
@@ -426,6 +429,9 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+      '@litebus/operations':
+        specifier: workspace:^
+        version: link:../operations
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
@@ -577,6 +583,15 @@ importers:
       '@opentelemetry/api':
         specifier: 1.10.0
         version: 1.10.0
+
+  packages/operations:
+    dependencies:
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../core
+      '@litebus/redrive':
+        specifier: workspace:^
+        version: link:../redrive
 
   packages/outbox:
     dependencies:

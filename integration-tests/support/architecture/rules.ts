@@ -44,8 +44,9 @@ export const architectureRules: ArchitectureRules = {
       // For the temporary file of a redrive.
       builtins: [...pureBuiltins, 'node:fs', 'node:os', 'node:path', 'node:v8'],
     },
+    'operations-api': domain('contracts', 'operations'),
     'command-line': {
-      mayDependOn: ['contracts', 'operations', 'storage-adapter', 'transport-adapter'],
+      mayDependOn: ['contracts', 'operations', 'operations-api', 'storage-adapter', 'transport-adapter'],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
     composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'),

@@ -13,6 +13,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/inbox': 55,
   '@litebus/ingress': 85,
   '@litebus/opentelemetry': 30,
+  '@litebus/operations': 40,
   '@litebus/outbox': 50,
   '@litebus/processing': 150,
   '@litebus/redrive': 135,

@@ -138,7 +138,7 @@ export {
   type RedriveStep,
 } from './ports/redrive-audit.ts'
 export { type Timer } from './ports/clock.ts'
-export { type DesiredProcessorState, type ControlStore } from './ports/control-store.ts'
+export { type ControlChange, type ControlStore, type DesiredProcessorState } from './ports/control-store.ts'
 export { type DedupClaim, type DedupHold, type DedupStore } from './ports/dedup-store.ts'
 export { type SettlementResult, type ReturnOptions, type Delivery } from './ports/delivery.ts'
 export {
@@ -300,3 +300,14 @@ export {
   type SubscriptionStore,
 } from './ports/service-store.ts'
 export { type ScheduleRow, type TimerKey, type TimerState, type TimerStore } from './ports/timer-store.ts'
+export {
+  type ActivityPoint,
+  type BlockedKey,
+  type Finding,
+  type LiveInstance,
+  type MessageSummary,
+  type Page,
+  type PageRequest,
+  type PendingTimer,
+  type SearchField,
+} from './ports/operations-store.ts'

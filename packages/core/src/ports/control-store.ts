@@ -8,3 +8,17 @@ export interface ControlStore {
   /** Sets the desired state of a processor for all instances. */
   setDesiredState(processor: string, state: DesiredProcessorState): Promise<void>
 }
+
+/** A pause or a resume. */
+export interface ControlChange {
+  /** The handler group; absent for the whole service. */
+  readonly group?: string
+  /** The requested state. */
+  readonly state: DesiredProcessorState
+  /** Who requested it. */
+  readonly actor: string
+  /** Why it was requested. */
+  readonly reason: string
+  /** When it was requested. */
+  readonly at: Date
+}

@@ -4,6 +4,16 @@ export interface ServiceInstance {
   readonly id: string
   /** Name of its service, if it has one. */
   readonly service?: string
+  /** Name of its host. */
+  readonly host?: string
+  /** Id of its process. */
+  readonly pid?: number
+  /** Version of the application, if it has one. */
+  readonly version?: string
+  /** When it started, in ISO 8601 format. */
+  readonly startedAt?: string
+  /** The handler groups that it has paused. */
+  readonly pausedGroups?: readonly string[]
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
   /** The sources that it consumes, as `Transport.readerOf` names them. */

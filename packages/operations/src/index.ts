@@ -1,0 +1,25 @@
+export type {
+  ActivityPoint,
+  BlockedKey,
+  ControlChange,
+  Finding,
+  LiveInstance,
+  MessageSummary,
+  Page,
+  PageRequest,
+  PendingTimer,
+  SearchField,
+} from '@litebus/core/adapter'
+export type {
+  AuditEntry,
+  FindRequest,
+  GroupStatus,
+  MessageDetails,
+  MessagePayload,
+  Operations,
+  Overview,
+  PauseRequest,
+  Schedule,
+  WaitReason,
+  Workers,
+} from './types.ts'

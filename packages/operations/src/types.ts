@@ -1,0 +1,167 @@
+import type { StatusCounts } from '@litebus/core'
+import type {
+  ActivityPoint,
+  Axis,
+  BlockedKey,
+  ControlChange,
+  Finding,
+  LiveInstance,
+  MessageSummary,
+  Page,
+  PageRequest,
+  PendingTimer,
+  RedriveRecord,
+  SearchField,
+} from '@litebus/core/adapter'
+import type { Redrive } from '@litebus/redrive'
+
+/** The current state of a service. */
+export interface Overview {
+  /** Counts of the inbox. */
+  readonly inbox: StatusCounts
+  /** Counts of the outbox. */
+  readonly outbox: StatusCounts
+  /** The pauses that are in effect. */
+  readonly pauses: readonly ControlChange[]
+  /** Number of running buses. */
+  readonly instances: number
+}
+
+/** A search for messages. */
+export interface FindRequest extends PageRequest {
+  /** The fields of which one must equal the text. @defaultValue all except `causationId` */
+  readonly by?: readonly SearchField[] | undefined
+}
+
+/** Why a message has not succeeded yet. */
+export interface WaitReason {
+  /** The reason, for programs. */
+  readonly code:
+    'deadLettered' | 'blocked' | 'paused' | 'noWorker' | 'behind' | 'retry' | 'delayed' | 'running' | 'queued'
+  /** The reason as a sentence. */
+  readonly text: string
+  /** For `blocked` and `behind`, the earlier message of its ordering key. */
+  readonly waitsFor?: MessageSummary
+}
+
+/** A message, and what is known about its history. */
+export interface MessageDetails {
+  /** The message, with its failures. */
+  readonly message: MessageSummary
+  /** Why it is unfinished; absent if it has succeeded. */
+  readonly reason?: WaitReason
+  /** The message that caused it, if this service has stored it. */
+  readonly causedBy?: MessageSummary
+  /** The first page of the messages that its handler sent. */
+  readonly caused: Page<MessageSummary>
+  /** Its last 100 audit entries, oldest first. */
+  readonly redrives: readonly RedriveRecord[]
+}
+
+/** The parts of a message that may contain personal data. */
+export interface MessagePayload {
+  /** The stored bytes. */
+  readonly body: Uint8Array
+  /** The application's headers. */
+  readonly headers: Readonly<Record<string, string>>
+}
+
+/** A handler group of a service. */
+export interface GroupStatus {
+  /** Its name, or `default`. */
+  readonly group: string
+  /** Number of instances that run it. */
+  readonly instances: number
+  /** Number of these that have paused it. */
+  readonly pausedInstances: number
+  /** The pause that applies to it: its own, or else that of the service. */
+  readonly pause?: ControlChange
+}
+
+/** The running buses of a service, and its handler groups. */
+export interface Workers {
+  /** At most 1000 instances. A killed one is listed for up to 45 seconds. */
+  readonly instances: readonly LiveInstance[]
+  /** The groups that have an instance, a subscription, a pause or a backlog. */
+  readonly groups: readonly GroupStatus[]
+}
+
+/** A recurring message. */
+export interface Schedule {
+  /** Its name. */
+  readonly name: string
+  /** Its cron expression and time zone. */
+  readonly expression: string
+  /** The next tick. */
+  readonly nextAt: Date
+  /** The last tick that wrote a message. */
+  readonly lastAt?: Date
+}
+
+/** One action of an operator. */
+export interface AuditEntry {
+  /** What was done. */
+  readonly action: 'redrive' | 'purge' | 'pause' | 'resume'
+  /** When it began. */
+  readonly at: Date
+  /** Who did it. */
+  readonly actor: string
+  /** Why it was done. */
+  readonly reason: string
+  /** The handler group of a pause or resume; absent for the whole service. */
+  readonly group?: string
+  /** Id of a redrive or purge. */
+  readonly redriveId?: string
+  /** Number of dead letters that a redrive or purge has removed from their place. */
+  readonly count?: number
+}
+
+/** A request to pause or resume handlers. */
+export interface PauseRequest {
+  /** The handler group, or `default` for the handlers without one. @defaultValue the whole service */
+  readonly group?: string | undefined
+  /** Who requests it, for the audit. */
+  readonly actor: string
+  /** Why, for the audit. */
+  readonly reason: string
+}
+
+/** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
+export interface Operations {
+  /** Counts messages and instances. */
+  overview(): Promise<Overview>
+  /**
+   * The activity of the last `windowMs` (one minute to 24 hours, by default one hour) in 60 intervals, oldest first. It
+   * is computed from the stored messages. If there are too many to read quickly, the window is shortened.
+   */
+  activity(axis: Axis, windowMs?: number): Promise<readonly ActivityPoint[]>
+  /** Finds messages in any state, in inbox and outbox, newest first. */
+  find(text: string, request?: FindRequest): Promise<Page<MessageSummary>>
+  /** Explains one message; undefined if it does not exist. */
+  message(axis: Axis, id: string): Promise<MessageDetails | undefined>
+  /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
+  payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
+  /** Lists the blocked ordering keys of inbox and outbox. */
+  blockedKeys(page?: PageRequest): Promise<Page<BlockedKey>>
+  /** Lists the running buses and the handler groups. */
+  workers(): Promise<Workers>
+  /** Lists pending timers, earliest first, optionally those of one business key. */
+  timers(request?: PageRequest & { readonly key?: string | undefined }): Promise<Page<PendingTimer>>
+  /** Lists the schedules. */
+  schedules(): Promise<readonly Schedule[]>
+  /** Lists redrives, purges, pauses and resumes, newest first. */
+  audit(page?: PageRequest): Promise<Page<AuditEntry>>
+  /**
+   * Stops all instances from starting handlers, within a few seconds and across restarts. Running handlers finish, and
+   * messages are still received and published. An unknown group is rejected.
+   */
+  pause(request: PauseRequest): Promise<void>
+  /** Ends the pause of a group, or that of the service. Each pause is ended separately. */
+  resume(request: PauseRequest): Promise<void>
+  /** Checks the installation. A healthy one has no findings. */
+  doctor(): Promise<readonly Finding[]>
+  /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */
+  readonly deadLetters: Redrive
+  /** Why the guard would refuse to change the dead letters of inbox and outbox, with the remedy; otherwise undefined. */
+  redriveRefusal(): Promise<string | undefined>
+}
