@@ -47,6 +47,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly timers?: TimerStore<TTransaction>
   /** For the test bus: makes stored messages and timers due this much earlier. */
   advanceTime?(ms: number): Promise<void>
+  /** Whether transactional handlers can run. Not with an ORM that has to open transactions itself. @defaultValue true */
+  readonly lendsTransactions?: boolean
   /** Runs `work` in a transaction. */
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /** Creates and migrates the storage's tables. */

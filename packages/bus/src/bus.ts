@@ -1,5 +1,6 @@
 import {
   isLiteBusError,
+  silentLogger,
   StoreUnavailableError,
   type ContractWithInput,
   type Logger,
@@ -63,6 +64,8 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   drain(timeoutMs?: number): Promise<Backlog>
   /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
   topology(): readonly TopologyResource[]
+  /** Runs only the first step of `start`, which prepares the storage, so that messages can be sent before handlers run. */
+  prepare(): Promise<void>
   /**
    * Stops receiving and lets running handlers finish, while sending and publishing continue until `stop`. For frameworks
    * that close the dependencies of handlers before the HTTP server, as NestJS does.
@@ -174,6 +177,13 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
   let draining: Promise<unknown> = Promise.resolve()
+  let prepared: Host | undefined
+  const stop = async (): Promise<BusStopReport> => {
+    const report = await host.stop()
+    // A host that was never started stops no parts.
+    if (report.parts.length === 0) await prepared?.stop()
+    return state.left === undefined ? report : Object.assign(report, { left: state.left })
+  }
 
   return {
     ...host,
@@ -199,15 +209,20 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       await drained
       return countBacklog(storage)
     },
+    async prepare() {
+      const first = parts.filter(({ name }) => name === 'storage' || name === 'schema')
+      prepared ??= createHost({ parts: first, clock, shutdownBudgetMs, logger: silentLogger })
+      await prepared.start()
+    },
     async stopHandlers() {
       const budgetMs = shutdownBudgetMs * stopShares.worker
       const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
       // The engines keep their results, which `stop` reports.
       await Promise.allSettled(handling.map((part) => Promise.resolve(part.stop?.(budget))))
     },
-    async stop() {
-      const report = await host.stop()
-      return state.left === undefined ? report : Object.assign(report, { left: state.left })
+    stop,
+    async [Symbol.asyncDispose]() {
+      await stop()
     },
   }
 }

@@ -35,6 +35,7 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     isDone: false,
     isLate: false,
   }
+  let starting: Promise<void> | undefined
   let retrying: Promise<void> | undefined
 
   const defer = (): void => {
@@ -55,6 +56,16 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     state.isDone = true
     done.resolve(undefined)
   }
+  const start = async (): Promise<void> => {
+    const running = run()
+    const ended = running.catch((error: unknown) => {
+      state.failure = { error }
+      if (state.isLate && !signal.aborted)
+        logger.error(`the ${name} cannot be brought up to date`, errorFields(error))
+    })
+    await Promise.race([running, deferred.promise])
+    retrying = ended
+  }
   return {
     get isDone() {
       return state.isDone
@@ -66,16 +77,7 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     },
     part: {
       name,
-      async start() {
-        const running = run()
-        const ended = running.catch((error: unknown) => {
-          state.failure = { error }
-          if (state.isLate && !signal.aborted)
-            logger.error(`the ${name} cannot be brought up to date`, errorFields(error))
-        })
-        await Promise.race([running, deferred.promise])
-        retrying = ended
-      },
+      start: () => (starting ??= start()),
       async stop() {
         stopping.abort()
         await retrying

@@ -194,6 +194,7 @@ export async function createTestBus<TTransaction>(
     ...host,
     ...extend(),
     storage,
+    prepare: () => Promise.resolve(),
     stopHandlers,
     runUntilIdle,
     topology: () => [],

@@ -58,6 +58,8 @@ export interface LibraryStorage<TTransaction>
   forService?(profile: ServiceProfile): LibraryStorage<TTransaction> & { readonly claim?: ServiceClaim }
   /** Timers and schedules of the inbox. */
   readonly timers?: TimerStore<TTransaction>
+  /** Whether transactional handlers can run. */
+  readonly lendsTransactions?: boolean
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -135,6 +137,7 @@ export function storageFor<TTransaction extends object>(
   const { dedup, instances, subscriptions, timers } = storage
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
+    lendsTransactions: library.lend !== undefined,
     ...(instances && { instances }),
     ...(subscriptions && { subscriptions }),
     ...(timers && {
