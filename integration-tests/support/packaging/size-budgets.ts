@@ -12,6 +12,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/host': 30,
   '@litebus/inbox': 55,
   '@litebus/ingress': 85,
+  '@litebus/nestjs': 45,
   '@litebus/opentelemetry': 30,
   '@litebus/operations': 40,
   '@litebus/outbox': 50,

@@ -7,6 +7,8 @@ import { prismaClient, readTransactionExamples } from '../../../support/readmes/
 
 /** The conformance tests compare the toy broker's examples on this page with their own sources. */
 const checkedElsewhere = 'docs/contributing/custom-adapters.md'
+/** `nestjs.test.ts` compiles and runs it in projects of the Nest CLI. */
+const nestGuide = 'docs/guides/nestjs.md'
 /** `examples-with-services.test.ts` runs these. */
 const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
 
@@ -16,7 +18,7 @@ async function examplesOf(list: readonly string[]): Promise<Example[]> {
 }
 
 const examples = [
-  ...(await examplesOf(pages.filter((page) => page !== checkedElsewhere))),
+  ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide].includes(page)))),
   ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
 ]
 const standalone = await examplesOf(pages.filter((page) => !needServers.includes(page)))

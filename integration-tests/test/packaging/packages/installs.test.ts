@@ -57,6 +57,8 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
       '@aws-sdk/client-sqs',
       '@azure/service-bus',
       '@opentelemetry/api',
+      '@nestjs/common',
+      '@nestjs/core',
     ])
     const names = (await builtPackages()).map((name) => name.replace('@litebus/', 'litebus/'))
     await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))

@@ -122,11 +122,15 @@ describe('all packages', () => {
   test.each(['esm', 'cjs'] as const)(
     'work from one file that a bundler made, as %s',
     async (format) => {
+      // NestJS itself can be bundled only with a list of its optional packages.
+      const included = names.filter((name) => name !== '@litebus/nestjs')
       // Used as a whole, each package is in the bundle with all it has.
-      const all = names.map((name, index) => `import * as m${String(index)} from '${name}'\n`).join('')
-      const count = `[${names.map((_, index) => `m${String(index)}`).join()}].length`
+      const all = included.map((name, index) => `import * as m${String(index)} from '${name}'\n`).join('')
+      const count = `[${included.map((_, index) => `m${String(index)}`).join()}].length`
       const bundled = `${all}${program}\nvoid handleOne().then((seen) => console.log(seen.join(), ${count}))`
-      expect(await runBundled(consumerOf('all'), bundled, format)).toBe(`Pending,7 ${String(names.length)}\n`)
+      expect(await runBundled(consumerOf('all'), bundled, format)).toBe(
+        `Pending,7 ${String(included.length)}\n`,
+      )
     },
     60_000,
   )

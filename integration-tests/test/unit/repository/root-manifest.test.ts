@@ -15,6 +15,8 @@ test('the root declares the dependencies of all packages, because an install fro
     Object.assign(all.dependencies, dependencies)
     Object.assign(all.peerDependencies, peerDependencies)
   }
+  // A narrower range would make npm refuse the install beside an older NestJS, even if the module is not used.
+  Object.assign(all.peerDependencies, { '@nestjs/common': '*', '@nestjs/core': '*' })
   // The SDKs that the CLI depends on are peers of the other packages, which users install themselves.
   const foreign = Object.entries(all.dependencies).filter(
     ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),

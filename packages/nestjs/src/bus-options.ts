@@ -1,0 +1,52 @@
+import type { BusOptions } from '@litebus/bus'
+import { defineBatchHandler, defineHandler, type AnyMessageHandler } from '@litebus/core'
+import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
+import type { HandlerMethod } from './discovery.ts'
+import { nestLogger } from './logger.ts'
+import { handleInHost, joinHost } from './transaction-host.ts'
+import type { LiteBusModuleOptions, TransactionHostLike } from './types.ts'
+
+/** Adds the decorated methods to the options of the module. */
+export function busOptionsOf(
+  module: LiteBusModuleOptions,
+  methods: readonly HandlerMethod[],
+): BusOptions<unknown> {
+  const { transactionHost: host = false, ...options } = module
+  const scope = createAttemptScope()
+  const groups = new Map(Object.entries(options.groups ?? {}))
+  for (const { classGroup } of methods)
+    if (classGroup !== undefined && methods.some((method) => method.options.group === classGroup.name))
+      groups.set(classGroup.name, { ...classGroup.options, ...groups.get(classGroup.name) })
+  return {
+    ...options,
+    logger: options.logger ?? nestLogger(),
+    groups: Object.fromEntries(groups),
+    handlers: methods.map((method) => handlerOf(method, scope, host)).concat(options.handlers ?? []),
+    schedules: methods.flatMap(({ schedule }) => schedule ?? []).concat(options.schedules ?? []),
+    sendMiddleware: [...(host === false ? [] : [joinHost(host)]), scope.middleware].concat(
+      options.sendMiddleware ?? [],
+    ),
+  }
+}
+
+function handlerOf(
+  { options, isBatch, call }: HandlerMethod,
+  scope: AttemptScope,
+  host: TransactionHostLike | false,
+): AnyMessageHandler {
+  if (isBatch)
+    return defineBatchHandler({
+      ...options,
+      handle: (items, context) => scope.run({ transaction: context.transaction }, () => call(items, context)),
+    })
+  const handler = defineHandler({
+    ...options,
+    handle: (message, context) => scope.run({ from: context }, () => call(message, context)),
+  })
+  if (host === false || options.transactional !== true) return handler
+  return defineHandler({
+    ...handler,
+    transactional: false,
+    handle: (message, context) => handleInHost(host, context, () => handler.handle(message, context)),
+  })
+}

@@ -1,0 +1,15 @@
+export { LiteBusConsoleModule, type ConsoleLike, type LiteBusConsoleOptions } from './console-module.ts'
+export {
+  HandlerGroup,
+  OnBatch,
+  OnMessage,
+  OnSchedule,
+  type HandlerDecorator,
+  type OnBatchOptions,
+  type OnMessageOptions,
+  type OnScheduleOptions,
+} from './decorators.ts'
+export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'
+export { LiteBusModule } from './module.ts'
+export { LiteBusService } from './service.ts'
+export type { InjectedFactory, LiteBusModuleOptions, MessageContext, TransactionHostLike } from './types.ts'

@@ -1,0 +1,93 @@
+import type { BusOptions, LiteBus } from '@litebus/bus'
+import { InvalidOperationError, OptionsError } from '@litebus/core'
+import { optionFaults } from '@litebus/core/adapter'
+import type { ModulesContainer } from '@nestjs/core'
+import { busOptionsOf } from './bus-options.ts'
+import { blameMethods, checkMethods } from './check-methods.ts'
+import { discoverMethods, hasTransactionHost } from './discovery.ts'
+import { checkHost } from './transaction-host.ts'
+import type { LiteBusModuleOptions } from './types.ts'
+
+/** Token of the {@link BusFactory}, which tests override. */
+export const busFactoryToken = 'LiteBusFactory'
+
+/** Creates the bus of the module. */
+export interface BusFactory {
+  /** Changes the options of the application after they were checked. */
+  readonly adapt?: (options: LiteBusModuleOptions) => LiteBusModuleOptions
+  readonly create: (options: BusOptions<unknown>) => LiteBus<unknown> | Promise<LiteBus<unknown>>
+}
+
+/** Owns the bus, which can be created only after the providers that inject it, because they are its handlers. */
+export class BusRuntime {
+  readonly #options: LiteBusModuleOptions
+  readonly #modules: ModulesContainer
+  readonly #factory: BusFactory
+  #bus: LiteBus<unknown> | undefined
+
+  constructor(options: LiteBusModuleOptions, modules: ModulesContainer, factory: BusFactory) {
+    this.#options = options
+    this.#modules = modules
+    this.#factory = factory
+  }
+
+  bus(): LiteBus<unknown> {
+    if (this.#bus !== undefined) return this.#bus
+    throw new InvalidOperationError(
+      'expected an initialized application, found the bus used earlier; use it in onModuleInit or later instead of a constructor or factory, and call init() on a testing module',
+    )
+  }
+
+  async onModuleInit(): Promise<void> {
+    const faults = moduleFaults(this.#options, this.#modules)
+    if (faults.length > 0) throw new OptionsError('LiteBusModule', faults)
+    const methods = discoverMethods(this.#modules)
+    checkMethods(this.#options, methods)
+    const options = this.#factory.adapt?.(this.#options) ?? this.#options
+    try {
+      this.#bus = await this.#factory.create(busOptionsOf(options, methods))
+    } catch (error) {
+      blameMethods(error, options, methods)
+      throw error
+    }
+    const { transactionHost = false } = options
+    try {
+      await this.#bus.prepare()
+      if (transactionHost !== false) await checkHost(transactionHost, this.#bus.storage)
+    } catch (error) {
+      await this.stop()
+      throw error
+    }
+  }
+
+  async stopHandlers(): Promise<void> {
+    await this.#bus?.stopHandlers()
+  }
+
+  async stop(): Promise<void> {
+    await this.#bus?.stop()
+  }
+}
+
+function moduleFaults(
+  options: LiteBusModuleOptions | undefined,
+  modules: ModulesContainer,
+): readonly string[] {
+  if ([...modules.values()].filter((module) => module.hasProvider(BusRuntime)).length > 1)
+    return [
+      'expected one call of forRoot or forRootAsync, found several; keep one, since the module is global',
+    ]
+  if (options?.storage === undefined) return ['expected options with a storage, found none']
+  const { transactionHost } = options
+  if (transactionHost === false) return []
+  if (transactionHost !== undefined)
+    return optionFaults(
+      '',
+      { transactionHost },
+      { shape: { transactionHost: { members: ['isTransactionActive', 'withTransaction'] } } },
+    )
+  if (!hasTransactionHost(modules)) return []
+  return [
+    'expected transactionHost in an application with @nestjs-cls/transactional, found none, so messages would outlive a rollback; inject TransactionHost in forRootAsync and pass it, or pass false',
+  ]
+}

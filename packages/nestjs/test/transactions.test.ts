@@ -1,0 +1,132 @@
+import { expect, it, jest } from '@jest/globals'
+import { postpone, reject, retry, type HandlerResult } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import { Inject, type Provider } from '@nestjs/common'
+import { Test } from '@nestjs/testing'
+import type { TransactionalAdapter } from '@nestjs-cls/transactional'
+import {
+  LiteBusModule,
+  LiteBusService,
+  OnMessage,
+  type LiteBusModuleOptions,
+  type TransactionHostLike,
+} from '../src/index.ts'
+import { getTestBus, withTestBus } from '../src/testing.ts'
+import { invoiced, placed, start, type Order } from './fixture.ts'
+
+// Jest lets these CommonJS packages require Nest only after it has been evaluated.
+const { ClsPluginTransactional, Transactional, TransactionHost } = await import('@nestjs-cls/transactional')
+const { ClsModule } = await import('nestjs-cls')
+
+/** An application whose `TransactionHost` opens transactions of a storage in memory. */
+function application(providers: Provider[], { options = {}, isForeign = false } = {}) {
+  const storage = memoryStorage()
+  const adapter: TransactionalAdapter<unknown, object, object> = {
+    connection: storage,
+    optionsFactory: () => ({
+      getFallbackInstance: () => ({}),
+      wrapWithTransaction: (_, work, setTransaction) =>
+        storage.transaction(async (transaction) => {
+          setTransaction(isForeign ? {} : transaction)
+          await work()
+        }),
+    }),
+  }
+  const imports = [
+    ClsModule.forRoot({ global: true, plugins: [new ClsPluginTransactional({ adapter })] }),
+    LiteBusModule.forRootAsync({
+      inject: [TransactionHost],
+      useFactory: (transactionHost: TransactionHostLike): LiteBusModuleOptions => ({
+        storage,
+        transactionHost,
+        sends: [invoiced],
+        ...options,
+      }),
+    }),
+  ]
+  const builder = Test.createTestingModule({ imports, providers })
+  return { builder, start: () => start(withTestBus(builder, { storage })) }
+}
+
+class Billing {
+  @Inject(LiteBusService) bus!: LiteBusService
+  finish: () => HandlerResult = () => undefined
+
+  @Transactional()
+  @OnMessage(placed, { transactional: true, maxAttempts: 1 })
+  async issue(order: Order) {
+    await this.bus.send(invoiced, order)
+    return this.finish()
+  }
+}
+const fail = (): never => {
+  throw new Error('failed')
+}
+
+it('joins a send to @Transactional(), and stores one outside of it alone', async () => {
+  await using app = await application([Billing]).start()
+  const billing = app.get(Billing)
+  await billing.issue({ id: 'committed' })
+  billing.finish = fail
+  await expect(billing.issue({ id: 'rolled back' })).rejects.toThrow('failed')
+  await billing.bus.send(invoiced, { id: 'alone' })
+  expect((await getTestBus(app).sent(invoiced)).map(({ payload }) => payload.id)).toEqual([
+    'committed',
+    'alone',
+  ])
+})
+
+it.each([
+  ['a throw', fail, [{ error: 'failed' }]],
+  ['retry', () => retry({ code: 'BUSY' }), [{ code: 'BUSY' }]],
+  ['reject', () => reject({ code: 'BAD' }), [{ code: 'BAD' }]],
+  ['postpone', () => postpone({ afterMs: 600_000 }), []],
+])('rolls a handler back after %s', async (_, finish, letters) => {
+  await using app = await application([Billing]).start()
+  app.get(Billing).finish = finish
+  const bus = getTestBus(app)
+  await bus.deliver(placed, { id: '7' })
+  expect(await bus.sent(invoiced)).toEqual([])
+  expect(await bus.deadLetters()).toMatchObject(letters)
+})
+
+it('has completed the message when the answer to the commit is lost', async () => {
+  await using app = await application([Billing]).start()
+  const host = app.get<TransactionHostLike>(TransactionHost)
+  const commit = host.withTransaction.bind(host)
+  jest.spyOn(host, 'withTransaction').mockImplementationOnce((work) => commit(work).then(fail))
+  const bus = getTestBus(app)
+  await bus.deliver(placed, { id: '7' })
+  expect(await bus.sent(invoiced)).toHaveLength(1)
+  expect(await bus.deadLetters()).toEqual([])
+})
+
+it('runs a test bus in memory beside the transactions of a database', async () => {
+  const { builder } = application([Billing], { isForeign: true, options: { requireTransaction: true } })
+  await using app = await start(withTestBus(builder))
+  await app.get(Billing).issue({ id: '1' })
+  await getTestBus(app).deliver(placed, { id: '2' })
+  expect(await getTestBus(app).sent(invoiced)).toHaveLength(2)
+})
+
+it('refuses a handler whose own @Transactional() would commit without the message', async () => {
+  class Repeating {
+    @OnMessage(placed)
+    @Transactional()
+    issue() {
+      return Promise.resolve()
+    }
+  }
+  await expect(application([Repeating]).start()).rejects.toThrow(/Repeating.issue.*set transactional: true/)
+})
+
+it('refuses to ignore a TransactionHost unless it is told to', async () => {
+  await expect(application([], { options: { transactionHost: undefined } }).start()).rejects.toThrow(
+    'inject TransactionHost',
+  )
+  await (await application([], { options: { transactionHost: false } }).start()).close()
+})
+
+it('refuses a storage for another library', async () => {
+  await expect(application([], { isForeign: true }).start()).rejects.toThrow("wrap it in your ORM's adapter")
+})
