@@ -12,6 +12,18 @@ CREATE SEQUENCE litebus.inbox_sought START 0 CACHE 1;
 
 CREATE SEQUENCE litebus.redrive_id_seq START 1 CACHE 1;
 
+CREATE TABLE litebus.control (
+  id bigint NOT NULL,
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  group_name text COLLATE "C" NOT NULL,
+  state text NOT NULL,
+  actor text NOT NULL,
+  reason text NOT NULL,
+  PRIMARY KEY (id)
+);
+
+CREATE INDEX control_group ON litebus.control USING btree (group_name, id);
+
 CREATE TABLE litebus.dedup (
   generation bigint NOT NULL,
   expires_at timestamp with time zone,
@@ -30,6 +42,14 @@ CREATE TABLE litebus.group_limit (
   leased bigint[] NOT NULL,
   PRIMARY KEY (axis, group_name)
 ) WITH (fillfactor=10);
+
+CREATE INDEX inbox_by_causation ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"causationId":"'::text, 2), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"causationId":"'::text) > 0);
+
+CREATE INDEX inbox_by_correlation ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"correlationId":"'::text, 2), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"correlationId":"'::text) > 0);
+
+CREATE INDEX inbox_by_key ON litebus.inbox_message USING btree (ordering_key, seq) WHERE (ordering_key IS NOT NULL);
+
+CREATE INDEX inbox_by_source ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"sourceId":"'::text, '-1'::integer), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"sourceId":"'::text) > 0);
 
 CREATE TABLE litebus.inbox_dead (
   seq bigint NOT NULL,
@@ -121,6 +141,8 @@ CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, 
 CREATE TABLE litebus.instance (
   id uuid NOT NULL,
   profile json NOT NULL,
+  role_name text NOT NULL DEFAULT CURRENT_USER,
+  seen_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
   expires_at timestamp with time zone NOT NULL,
   PRIMARY KEY (id)
 );

@@ -49,7 +49,11 @@ export const architectureRules: ArchitectureRules = {
       mayDependOn: ['contracts', 'operations', 'operations-api', 'storage-adapter', 'transport-adapter'],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
-    composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'),
+    composition: {
+      mayDependOn: ['contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
+      // For the host and process id in the list of workers.
+      builtins: [...pureBuiltins, 'node:os', 'node:process'],
+    },
     lifecycle: {
       mayDependOn: ['contracts'],
       builtins: [...pureBuiltins, 'node:diagnostics_channel', 'node:process'],

@@ -19,7 +19,9 @@ import {
   optional,
   portRules,
   resolveOptions,
+  type ControlLog,
   type InstanceRegistry,
+  type OperationsStore,
   type OptionShape,
   type ServiceClaim,
   type ServiceProfile,
@@ -39,6 +41,10 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly outbox: MessageStore<TTransaction>
   /** The buses that use the storage; without it, a second service on the same tables is not noticed. */
   readonly instances?: InstanceRegistry
+  /** The pauses of handler groups; without it, operators cannot pause the bus. */
+  readonly control?: ControlLog
+  /** The queries of `@litebus/operations`. */
+  readonly operations?: OperationsStore
   /** The contracts that each handler group gets; needed for `service` and for handler groups. */
   readonly subscriptions?: SubscriptionStore
   /** The storage of a named service, separate from that of other services. @defaultValue this storage */
@@ -96,6 +102,8 @@ export interface BusOptions<TTransaction> {
    * @defaultValue none: name queues with `source` and `routing`
    */
   readonly service?: string
+  /** Version of the application, shown by `litebus workers`. @defaultValue `npm_package_version`, which `npm start` sets */
+  readonly version?: string | undefined
   /** The storage; closed when the bus has stopped. A pool that was given to it stays open. */
   readonly storage: BusStorage<TTransaction>
   /** Handlers of this service. @defaultValue none */
@@ -189,6 +197,7 @@ const shape: OptionShape<BusOptions<never>> = {
   handlers: optional.kind('list?', []),
   transport: { ...portRules.transport, optional: true },
   service: 'text?',
+  version: 'text?',
   source: optional.where(
     optional.any(undefined),
     (source: unknown) => [source].flat().every((name) => typeof name === 'string'),

@@ -14,6 +14,7 @@ import { withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
 import { countBacklog, drainAll, type Backlog } from './backlog.ts'
 import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
+import { describeInstance } from './describe-instance.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { createIngresses, createRelays, createWorkers } from './engines.ts'
 import { planBus, type BusPlan } from './plan.ts'
@@ -114,7 +115,13 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     ingresses,
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
-  const service = storage.instances && createServicePart(storage.instances, plan, { subscriptions, logger })
+  const service =
+    storage.instances &&
+    createServicePart(storage.instances, plan, {
+      subscriptions,
+      current: describeInstance(plan, { workers, ingresses }),
+      logger,
+    })
   const { schema, topology } = startSteps(plan, { subscriptions, service, logger })
 
   const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {

@@ -18,6 +18,11 @@ export interface ConfiguredProcessor {
   readonly abortWaitMs?: number | undefined
 }
 
+/** The processor of a handler group. */
+export interface Worker extends ConfiguredProcessor {
+  readonly group: string
+}
+
 /** Creates the relay of `routing`, and that of events and commands, as far as the bus needs them. */
 export function createRelays<TTransaction>({
   options,
@@ -114,7 +119,7 @@ interface WorkerParts<TTransaction> {
 export function createWorkers<TTransaction>(
   { options, storage, groups }: BusPlan<TTransaction>,
   { subscriptions, ingresses, extend }: WorkerParts<TTransaction>,
-): ConfiguredProcessor[] {
+): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
   const unreadable = combineUnreadableHandlers(
     new Map([...ingresses].map(([source, ingress]) => [source, ingress.unreadableHandler])),
@@ -147,6 +152,7 @@ export function createWorkers<TTransaction>(
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
+      ...(storage.control && { control: storage.control }),
       ...more,
       ...(Array.isArray(more.contracts)
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
@@ -157,6 +163,6 @@ export function createWorkers<TTransaction>(
       store: storage.inbox,
       handlers: [...handlers.map(wrap), ...builtIn],
     })
-    return [{ engine, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]
+    return [{ engine, group: name, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]
   })
 }

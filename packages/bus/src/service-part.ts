@@ -1,11 +1,14 @@
-import { uuidV7, type Logger } from '@litebus/core'
+import { isDeepStrictEqual } from 'node:util'
+import type { Logger } from '@litebus/core'
 import { errorFields, sleep, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
-import { valuesOf, type BusPlan } from './plan.ts'
+import type { BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 const renewMs = 15_000
+/** How soon a change of state, such as a pause, is recorded. */
+const watchMs = 1000
 const retryMs = 3000
 const ttlMs = 45_000
 const remindMs = 600_000
@@ -21,6 +24,13 @@ export interface ServicePart {
   findPeers(): Promise<boolean>
 }
 
+interface ServiceParts {
+  readonly subscriptions: Subscriptions
+  /** Describes this instance in its current state. */
+  readonly current: () => ServiceInstance
+  readonly logger: Logger
+}
+
 /**
  * Registers a bus with its storage. Its health is degraded while another service uses the same tables, since the worker
  * and the relay of each would take messages of the other.
@@ -28,10 +38,10 @@ export interface ServicePart {
 export function createServicePart<TTransaction>(
   registry: InstanceRegistry,
   plan: BusPlan<TTransaction>,
-  { subscriptions, logger }: { readonly subscriptions: Subscriptions; readonly logger: Logger },
+  { subscriptions, current, logger }: ServiceParts,
 ): ServicePart {
   const { clock } = plan.options
-  const own = instanceOf(plan)
+  let own = current()
   const throttle = createLogThrottle(clock, remindMs)
   let others: readonly ServiceInstance[] = []
   const stopping = new AbortController()
@@ -50,6 +60,7 @@ export function createServicePart<TTransaction>(
   /** Returns the time until the next check. */
   const check = async (): Promise<number> => {
     try {
+      own = current()
       others = await registry.announce(own, ttlMs)
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
@@ -70,9 +81,14 @@ export function createServicePart<TTransaction>(
       return retryMs
     }
   }
+  const sleepUnlessChanged = async (ms: number): Promise<void> => {
+    const until = clock.monotonic() + ms
+    do await sleep(clock, watchMs, stopping.signal)
+    while (!stopping.signal.aborted && clock.monotonic() < until && isDeepStrictEqual(own, current()))
+  }
   const run = async (first: Promise<number>): Promise<void> => {
-    await sleep(clock, await first, stopping.signal)
-    while (!stopping.signal.aborted) await sleep(clock, await check(), stopping.signal)
+    await sleepUnlessChanged(await first)
+    while (!stopping.signal.aborted) await sleepUnlessChanged(await check())
     await registry.withdraw(own.id)
   }
   const part: HostedPart = {
@@ -93,19 +109,6 @@ export function createServicePart<TTransaction>(
     part,
     hasPeers: () => others.length > 0,
     findPeers: async () => (await registry.announce(own, ttlMs)).length > 0,
-  }
-}
-
-function instanceOf<TTransaction>(plan: BusPlan<TTransaction>): ServiceInstance {
-  const { service, transport, publishes, sendOnly, worker } = plan.options
-  return {
-    id: uuidV7(),
-    ...(service === undefined ? {} : { service }),
-    groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
-    sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
-    // A worker with a filter takes no messages of others.
-    handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
-    sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
   }
 }
 

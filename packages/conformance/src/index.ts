@@ -27,3 +27,5 @@ export {
 } from './store/store-fixture.ts'
 export { dedupConformance, type DedupBinding } from './dedup/dedup-conformance.ts'
 export { type DedupFixture } from './dedup/dedup-fixture.ts'
+export { operationsConformance, type OperationsBinding } from './operations/operations-conformance.ts'
+export { type OperationsFixture } from './operations/operations-fixture.ts'

@@ -138,7 +138,12 @@ export {
   type RedriveStep,
 } from './ports/redrive-audit.ts'
 export { type Timer } from './ports/clock.ts'
-export { type ControlChange, type ControlStore, type DesiredProcessorState } from './ports/control-store.ts'
+export {
+  type ControlChange,
+  type ControlLog,
+  type ControlStore,
+  type DesiredProcessorState,
+} from './ports/control-store.ts'
 export { type DedupClaim, type DedupHold, type DedupStore } from './ports/dedup-store.ts'
 export { type SettlementResult, type ReturnOptions, type Delivery } from './ports/delivery.ts'
 export {
@@ -285,7 +290,7 @@ export {
 export { recordedPublisher, type RecordedPublisherOptions } from './publishing/recorded-publisher.ts'
 export { unpatched } from './telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './telemetry/unrecorded.ts'
-export { type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
+export { type Finding, type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
 export {
   type ServiceDescription,
   type ServiceRoute,
@@ -300,14 +305,16 @@ export {
   type SubscriptionStore,
 } from './ports/service-store.ts'
 export { type ScheduleRow, type TimerKey, type TimerState, type TimerStore } from './ports/timer-store.ts'
+export { type Listed, type ListPosition, type ListRange } from './ports/list-range.ts'
 export {
-  type ActivityPoint,
+  type ActivityWindow,
   type BlockedKey,
-  type Finding,
+  type Cohort,
+  type GroupBacklog,
   type LiveInstance,
   type MessageSummary,
-  type Page,
-  type PageRequest,
+  type OperationsStore,
   type PendingTimer,
+  type RedriveSummary,
   type SearchField,
 } from './ports/operations-store.ts'

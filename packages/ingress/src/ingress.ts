@@ -14,7 +14,7 @@ import {
   type StopOptions,
 } from '@litebus/delivery'
 import type { AnyMessageHandler } from '@litebus/core'
-import { createContractRegistry } from '@litebus/core/adapter'
+import { createContractRegistry, type Finding } from '@litebus/core/adapter'
 import { createAcceptor } from './acceptor.ts'
 import { acknowledge } from './acknowledge.ts'
 import { watchBacklog } from './backlog.ts'
@@ -23,7 +23,7 @@ import { ingestDelivery, type IngestContext, type Ingesting } from './ingest-del
 import { createDeliveryMapping } from './map-delivery.ts'
 import { createRequeueLog } from './requeue-log.ts'
 import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
-import { warnOfLossyDiscards } from './start-checks.ts'
+import { lossFindings, warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
 import { createWriteAhead } from './write-ahead.ts'
 
@@ -44,6 +44,8 @@ export interface Ingress extends AsyncDisposable {
    * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
    */
   probe(): Promise<void>
+  /** The ways in which its configuration can lose a message. A bus reports them to `litebus doctor`. */
+  findings?(): readonly Finding[]
   /** Deliveries by terminal. */
   counts(): SettlementCounts
   /** Subscribes. Also resolves if the broker or the store is unreachable; retries then continue in the background. */
@@ -130,6 +132,7 @@ export function createIngress(given: IngressOptions): Ingress {
     },
     ...(options.storeEverything ? { unreadableHandler: createUnreadableHandler(context.map, options) } : {}),
     probe: () => probeIntake(intake, options.source),
+    findings: () => lossFindings(options),
     counts: () => pipeline.counts(),
     async start() {
       if (options.probe !== undefined && intake.state === 'idle') {

@@ -1,16 +1,16 @@
 export type {
-  ActivityPoint,
   BlockedKey,
   ControlChange,
   Finding,
   LiveInstance,
   MessageSummary,
-  Page,
-  PageRequest,
   PendingTimer,
   SearchField,
 } from '@litebus/core/adapter'
+export { createOperations } from './operations.ts'
+export type { OperationsOptions, OperationsStorage } from './options.ts'
 export type {
+  ActivityPoint,
   AuditEntry,
   FindRequest,
   GroupStatus,
@@ -18,6 +18,8 @@ export type {
   MessagePayload,
   Operations,
   Overview,
+  Page,
+  PageRequest,
   PauseRequest,
   Schedule,
   WaitReason,

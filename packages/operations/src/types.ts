@@ -1,19 +1,46 @@
 import type { StatusCounts } from '@litebus/core'
 import type {
-  ActivityPoint,
   Axis,
   BlockedKey,
   ControlChange,
   Finding,
   LiveInstance,
   MessageSummary,
-  Page,
-  PageRequest,
   PendingTimer,
   RedriveRecord,
   SearchField,
 } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
+
+/** Selects one page of a list. */
+export interface PageRequest {
+  /** Maximum number of items, from 1 to 1000. @defaultValue 100 */
+  readonly limit?: number | undefined
+  /** `next` of the previous page. @defaultValue the first page */
+  readonly after?: string | undefined
+}
+
+/** One page of a list. */
+export interface Page<T> {
+  /** Its items. */
+  readonly items: readonly T[]
+  /** Cursor of the next page; absent if the list is complete. */
+  readonly next?: string
+}
+
+/** The activity of a store in one interval. */
+export interface ActivityPoint {
+  /** End of the interval. */
+  readonly at: Date
+  /** Messages that succeeded in the interval. */
+  readonly succeeded: number
+  /** Messages that were dead-lettered in the interval and have not been redriven. */
+  readonly deadLettered: number
+  /** Unfinished messages at its end. */
+  readonly backlog: number
+  /** Age of the oldest of them at that time, in milliseconds; 0 without a backlog. */
+  readonly oldestAgeMs: number
+}
 
 /** The current state of a service. */
 export interface Overview {

@@ -30,6 +30,7 @@ import {
   type OptionChecks,
   type OptionShape,
   type PortRule,
+  type ControlStore,
 } from '@litebus/core/adapter'
 import { leaseFeatureShape, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
@@ -77,6 +78,8 @@ export interface ProcessorTuning {
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
   /** The handler group whose messages it leases. @defaultValue 'default' */
   readonly group?: string
+  /** Pauses the processor while an operator has paused its group. @defaultValue none; `storage.control` for the workers of a bus */
+  readonly control?: ControlStore
   /** Maximum number of concurrent dispatches of the group, across all instances. @defaultValue no limit */
   readonly globalConcurrency?: number
   /** Rate at which dispatches of the group start, across all instances. @defaultValue no limit */
@@ -201,6 +204,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
   ...leaseFeatureShape,
+  control: { members: ['desiredState'], optional: true },
   tenants: filterRule,
   contracts: filterRule,
   keepErrorText: optional.any(true),
@@ -249,7 +253,14 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
 }
 
 type WithoutDefault =
-  'tenants' | 'contracts' | 'classifier' | 'onError' | 'retention' | 'globalConcurrency' | 'rateLimit'
+  | 'control'
+  | 'tenants'
+  | 'contracts'
+  | 'classifier'
+  | 'onError'
+  | 'retention'
+  | 'globalConcurrency'
+  | 'rateLimit'
 
 /** Options with every default filled in. */
 export type ResolvedProcessorOptions<TTransaction> = Required<

@@ -18,6 +18,7 @@ import {
 } from './held-work.ts'
 import { createLeaseCalls } from './lease-calls.ts'
 import { leasePass, startPass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
+import { createPauseSwitch } from './pause-switch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
 import { createQueueGauges } from './queue-gauges.ts'
@@ -104,7 +105,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   let stopped: Promise<ProcessorStopReport> | undefined
   /** True once the stop has finished; a hung lease call is no longer awaited. */
   let hasEnded = false
-  const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[state])
+  const operatorPause = createPauseSwitch(options, () => {
+    if (operatorPause.isOn) runner.releaseQueued()
+    wakeUp.wake()
+  })
+  const visibleState = (): ProcessorState => (state === 'running' && operatorPause.isOn ? 'paused' : state)
+  const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()])
   const gauges = createQueueGauges(options)
   const settler = createSettler({
     store,
@@ -132,7 +138,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const backlog = createBacklogGauge({
     ...options,
     axis: store.axis,
-    loop: () => (state !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling'),
+    loop: () =>
+      visibleState() !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling',
   })
   const unpersisted: HeldWork[] = []
   const runner = createRunner({
@@ -179,8 +186,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
+  const releasesQueued = (): boolean => stopping.signal.aborted || operatorPause.isOn
   const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
     try {
+      if (!operatorPause.isKnown) await operatorPause.read()
+      if (operatorPause.isOn || !mayLeaseAgain())
+        return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
       const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, errorLog, onDeadLetters }
       const limit = Math.max(1, Math.min(limits.limit, leasable()))
       const leased = await leaseCalls.run(() => leasePass(parts, { ...limits, limit }))
@@ -190,8 +201,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         demand.observe(summary.leased, clock.monotonic() - startedAt)
         if (summary.leased > 0 || summary.deadLettered > 0) metrics.passed(summary)
       })
-      // A stop during the lease call released only the rows queued at that time: release this batch too.
-      if (stopping.signal.aborted) runner.releaseQueued()
+      // A stop or pause during the lease call released only the rows queued at that time: release this batch too.
+      if (releasesQueued()) runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) setImmediate(runner.pump)
       else runner.pump()
@@ -254,7 +265,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   return {
     name: options.name,
     get state() {
-      return state
+      return visibleState()
     },
     async probe() {
       refuseAfterStop()
@@ -271,6 +282,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (state === 'idle') state = 'running'
       gauges.start()
       void retain(options, { errorLog, signal: stopping.signal })
+      void operatorPause.follow(stopping.signal)
       loop = runLoop({
         lease: () =>
           lease({
@@ -294,14 +306,15 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
           metrics.loopError()
           demand.failed()
         },
-        isPaused: () => state === 'paused',
+        // Under an operator's pause, a drain ends as soon as the running handlers have finished.
+        isPaused: () => visibleState() === 'paused' || (operatorPause.isOn && !isIdle()),
         drains,
         onDrained: () => {
           options.logger.info('processor has drained: it is paused until it is resumed', {
             processor: options.name,
           })
           state = 'paused'
-          drains.end(true)
+          drains.end(!operatorPause.isOn)
           idle.release()
         },
       })
@@ -314,6 +327,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         )
       }
       if (state === 'paused') return startPass(0, 0).finished
+      if (options.control !== undefined) await operatorPause.read()
       const isFirst = !hasPassed
       hasPassed = true
       const { pass, batch } = await leaseWhatIsDue(options.batchSize)

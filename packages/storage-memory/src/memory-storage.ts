@@ -2,19 +2,23 @@ import type { MessageStore } from '@litebus/core'
 import {
   SuspectGate,
   type Axis,
+  type ControlLog,
   type DedupStore,
   type InstanceRegistry,
+  type OperationsStore,
   type ServiceProfile,
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
+import { createMemoryControl } from './control-log.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
 import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
+import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
-import { createMemoryTimers } from './timers.ts'
+import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
 import { MemoryWorkSignal } from './work-signal.ts'
 
@@ -28,6 +32,10 @@ export interface MemoryStorage extends AsyncDisposable {
   readonly dedup: DedupStore<MemoryTransaction>
   /** The buses that use this storage. */
   readonly instances: InstanceRegistry
+  /** The pauses of handler groups. */
+  readonly control: ControlLog
+  /** The queries of `@litebus/operations`. */
+  readonly operations: OperationsStore
   /** The contracts that each handler group gets. */
   readonly subscriptions: SubscriptionStore
   /** The storage of a named service. The first service gets this one, and each other service one of its own. */
@@ -62,7 +70,8 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const instances = createMemoryInstances(resolved.clock)
   const subscriptions = createMemorySubscriptions(resolved.clock)
   const services = new Map<string, MemoryStorage>()
-  let timers: TimerStore<MemoryTransaction> | undefined
+  const control = createMemoryControl(resolved.clock)
+  let timers: MemoryTimers | undefined
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
@@ -73,13 +82,16 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     })
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
+    timers ??= createMemoryTimers(store('inbox'), transactions, resolved.clock)
     return {
       inbox: store('inbox'),
       outbox: store('outbox'),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,
       subscriptions,
-      timers: (timers ??= createMemoryTimers(store('inbox'), transactions, resolved.clock)),
+      timers,
+      control,
+      operations: createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
       forService({ service }) {
         const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))
         services.set(service, storage)

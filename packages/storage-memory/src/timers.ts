@@ -3,6 +3,7 @@ import {
   assertStorable,
   type MessageAppender,
   type NewMessage,
+  type PendingTimer,
   type ScheduleRow,
   type TimerKey,
   type TimerStore,
@@ -13,7 +14,13 @@ import type { MemoryTransaction, OpenTransaction, Transactions } from './transac
 /** A pending timer with its due time or, without a message, a fired one with the time at which it fired. */
 interface Timer {
   readonly at: number
+  readonly key?: string
   readonly message?: NewMessage
+}
+
+/** Timers that can also be listed. */
+export interface MemoryTimers extends TimerStore<MemoryTransaction> {
+  pending(): readonly PendingTimer[]
 }
 
 const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
@@ -24,7 +31,7 @@ export function createMemoryTimers(
   inbox: MessageAppender<MemoryTransaction>,
   transactions: Transactions,
   clock: Clock,
-): TimerStore<MemoryTransaction> {
+): MemoryTimers {
   const timers = new Map<string, Timer>()
   /** The values that open transactions have written; undefined for a removal. Such timers do not fire. */
   const uncommitted = new Map<string, Timer | undefined>()
@@ -66,7 +73,7 @@ export function createMemoryTimers(
     async set({ key, message, due }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
-      const old = await replace(nameOf({ ...message, key }), () => ({ at, message }), transaction)
+      const old = await replace(nameOf({ ...message, key }), () => ({ at, key, message }), transaction)
       return old?.message === undefined ? 'scheduled' : 'rescheduled'
     },
     async cancel(key, transaction) {
@@ -78,6 +85,12 @@ export function createMemoryTimers(
       if (old === undefined) return 'notFound'
       return old.message === undefined ? 'alreadyStarted' : 'cancelled'
     },
+    pending: () =>
+      [...timers.values()].flatMap(({ at, key, message }) => {
+        if (key === undefined || message === undefined) return []
+        const { contractName, tenantId = '' } = message
+        return { contractName, key, ...(tenantId === '' ? {} : { tenantId }), dueAt: new Date(at) }
+      }),
     state() {
       let nextTimerAt: number | undefined
       for (const { at, message } of timers.values())

@@ -1,6 +1,12 @@
 import { describe, it } from '@jest/globals'
-import { dedupConformance, registerSuite, storeConformance } from '@litebus/conformance'
-import { memoryBinding, memoryDedupBinding } from './memory-fixture.ts'
+import {
+  dedupConformance,
+  operationsConformance,
+  registerSuite,
+  storeConformance,
+} from '@litebus/conformance'
+import { memoryBinding, memoryDedupBinding, memoryOperationsBinding } from './memory-fixture.ts'
 
 registerSuite(storeConformance(memoryBinding), { describe, it })
 registerSuite(dedupConformance(memoryDedupBinding), { describe, it })
+registerSuite(operationsConformance(memoryOperationsBinding), { describe, it })

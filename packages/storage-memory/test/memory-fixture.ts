@@ -2,6 +2,7 @@ import {
   manualClock,
   type CallersTransaction,
   type DedupBinding,
+  type OperationsBinding,
   type StoreBinding,
 } from '@litebus/conformance'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '../src/index.ts'
@@ -74,5 +75,15 @@ export const memoryDedupBinding: DedupBinding = {
       ...transactionsOf(storage),
       pass: (ms: number) => clock.advance(ms),
     })
+  },
+}
+
+/** Its queries and pauses, likewise. */
+export const memoryOperationsBinding: OperationsBinding = {
+  adapter: 'memory',
+  capabilities,
+  open() {
+    const clock = manualClock()
+    return Promise.resolve({ ...memoryStorage({ clock }), pass: (ms: number) => clock.advance(ms) })
   },
 }

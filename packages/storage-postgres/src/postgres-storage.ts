@@ -7,8 +7,10 @@ import {
   shareAbsence,
   SuspectGate,
   type Axis,
+  type ControlLog,
   type DedupStore,
   type InstanceRegistry,
+  type OperationsStore,
   type RedriveAudit,
   type ServiceClaim,
   type ServiceProfile,
@@ -24,6 +26,8 @@ import { createLateCalls } from './database/late-calls.ts'
 import type { PostgresPool, PostgresTransaction } from './database/postgres-client.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { clientConfig, connectionOf, type PostgresConnection } from './connection.ts'
+import { createControlLog } from './operations/control-log.ts'
+import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
@@ -64,6 +68,10 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly redriveAudit: RedriveAudit
   /** The buses that use this schema. */
   readonly instances?: InstanceRegistry
+  /** The pauses of handler groups. */
+  readonly control?: ControlLog
+  /** The queries of `@litebus/operations`. */
+  readonly operations?: OperationsStore
   /** The contracts that each handler group gets. */
   readonly subscriptions?: SubscriptionStore
   /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
@@ -321,6 +329,8 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     }),
     advanceTime: (ms) => advanceTime(maintenance, names, ms),
     instances: createInstanceRegistry(housekeeping.database, names),
+    control: createControlLog(housekeeping.database, names, migrated),
+    operations: createOperationsStore(database, names, migrated),
     redriveAudit: createRedriveAudit(maintenance, names, ready),
     schema,
     close,

@@ -1,6 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import pg from 'pg'
-import type { CallersTransaction, DedupBinding, Scope, StoreBinding, StorePair } from '@litebus/conformance'
+import type {
+  CallersTransaction,
+  DedupBinding,
+  OperationsBinding,
+  Scope,
+  StoreBinding,
+  StorePair,
+} from '@litebus/conformance'
 import { silentLogger, systemClock, type Clock } from '@litebus/core'
 import { postgres } from '../../../integration-tests/support/services/index.ts'
 import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
@@ -30,7 +37,7 @@ export async function dropSchema(schema: string, url: string = databaseUrl()): P
 /** What both suites need from a storage besides its stores. */
 interface Opened {
   readonly schema: string
-  readonly storage: PostgresStorage
+  readonly storage: Required<PostgresStorage>
   /** Another storage on the same schema, by the clock of another machine if one is given. */
   readonly open: (clock?: Clock) => PostgresStorage
   readonly begin: () => Promise<CallersTransaction<PostgresTransaction>>
@@ -59,7 +66,7 @@ async function openSchema(scope: Scope, { owner, worker = owner, grant }: Access
   await installer.schema.migrate()
   await grant?.(admin, schema)
   await admin.end()
-  const open = (clock: Clock = systemClock): PostgresStorage =>
+  const open = (clock: Clock = systemClock): Required<PostgresStorage> =>
     scope.use(postgresStorage({ connection: worker, listen: owner, schema, clock }))
   const storage = open()
   const callers = new pg.Pool({ connectionString: worker, max: 12 })
@@ -161,3 +168,13 @@ export const postgresDedupBinding = (
     }
   },
 })
+
+/** Its queries and pauses, likewise. */
+export const postgresOperationsBinding: OperationsBinding = {
+  adapter: 'postgres',
+  capabilities,
+  async open(scope) {
+    const { storage, pass } = await openSchema(scope, { owner: databaseUrl() })
+    return { ...storage, pass }
+  },
+}

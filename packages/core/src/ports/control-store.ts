@@ -1,7 +1,9 @@
-/** The state that an operator has requested for a named processor. */
+import type { Listed, ListRange } from './list-range.ts'
+
+/** The state that an operator has requested for a processor. Processors treat `draining` as `paused`. */
 export type DesiredProcessorState = 'running' | 'paused' | 'draining'
 
-/** Desired state of processors, shared by all instances. */
+/** Desired state of processors, shared by all instances. A processor is identified by its handler group. */
 export interface ControlStore {
   /** The desired state of a processor; `running` when none was set. */
   desiredState(processor: string): Promise<DesiredProcessorState>
@@ -21,4 +23,14 @@ export interface ControlChange {
   readonly reason: string
   /** When it was requested. */
   readonly at: Date
+}
+
+/** A {@link ControlStore} that records who changed what. A pause of the whole service applies to every group. */
+export interface ControlLog extends ControlStore {
+  /** Records a change, and deletes replaced ones that are more than a year old. */
+  record(change: Omit<ControlChange, 'at'>): Promise<void>
+  /** The last change of each group and of the service, unless its state is `running`. */
+  pauses(): Promise<readonly ControlChange[]>
+  /** All changes, newest first. */
+  history(range: ListRange): Promise<readonly Listed<ControlChange>[]>
 }

@@ -1,3 +1,15 @@
+/** A problem with an installation. */
+export interface Finding {
+  /** The check that found it. */
+  readonly check: 'schema' | 'permissions' | 'pooler' | 'workers' | 'retention' | 'queues'
+  /** `error` if messages are not handled or can be lost. */
+  readonly severity: 'error' | 'warning'
+  /** What is wrong. */
+  readonly problem: string
+  /** What to do. */
+  readonly remedy: string
+}
+
 /** What one running bus does with a storage. */
 export interface ServiceInstance {
   /** UUID of this run. */
@@ -14,6 +26,10 @@ export interface ServiceInstance {
   readonly startedAt?: string
   /** The handler groups that it has paused. */
   readonly pausedGroups?: readonly string[]
+  /** The problems that it has found in its own configuration and connections. */
+  readonly findings?: readonly Finding[]
+  /** The longest `retentionMs` that its options set. */
+  readonly retentionMs?: number
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
   /** The sources that it consumes, as `Transport.readerOf` names them. */

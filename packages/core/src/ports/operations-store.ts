@@ -1,8 +1,10 @@
 import type { Axis, MessageState } from '../messages/message-state.ts'
-import type { ServiceInstance } from './instance-registry.ts'
+import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { FailureRecord } from './lease.ts'
+import type { Listed, ListRange } from './list-range.ts'
+import type { RedriveRecord } from './redrive-audit.ts'
 
-/** A stored message without its payload and headers. After retention, only its ids, contract, key and times remain. */
+/** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {
   /** The store that has it. */
   readonly axis: Axis
@@ -45,22 +47,6 @@ export interface MessageSummary {
 /** A field by which messages can be found. */
 export type SearchField = 'id' | 'sourceId' | 'orderingKey' | 'correlationId' | 'causationId'
 
-/** Selects one page of a list. */
-export interface PageRequest {
-  /** Maximum number of items, from 1 to 1000. @defaultValue 100 */
-  readonly limit?: number | undefined
-  /** `next` of the previous page. @defaultValue the first page */
-  readonly after?: string | undefined
-}
-
-/** One page of a list. */
-export interface Page<T> {
-  /** Its items. */
-  readonly items: readonly T[]
-  /** Cursor of the next page; absent if the list is complete. */
-  readonly next?: string
-}
-
 /** An ordering key that has a dead letter. */
 export interface BlockedKey {
   /** Its earliest dead letter, which names the key, the tenant and the handler group. */
@@ -91,28 +77,70 @@ export interface PendingTimer {
   readonly dueAt: Date
 }
 
-/** The activity of a store in one interval. */
-export interface ActivityPoint {
-  /** End of the interval. */
-  readonly at: Date
-  /** Messages that succeeded in the interval. */
-  readonly succeeded: number
-  /** Messages that were dead-lettered in the interval and have not been redriven. */
-  readonly deadLettered: number
-  /** Unfinished messages at its end. */
-  readonly backlog: number
-  /** Age of the oldest of them at that time, in milliseconds; 0 without a backlog. */
-  readonly oldestAgeMs: number
+/** One redrive or purge. */
+export interface RedriveSummary {
+  /** Its first audit entry. */
+  readonly first: Pick<RedriveRecord, 'redriveId' | 'at' | 'approver' | 'reason' | 'target'>
+  /** Number of dead letters that it has removed from their place. */
+  readonly settled: number
 }
 
-/** A problem with an installation. */
-export interface Finding {
-  /** The check that found it. */
-  readonly check: 'schema' | 'permissions' | 'pooler' | 'workers' | 'retention' | 'queues'
-  /** `error` if messages are not handled or can be lost. */
-  readonly severity: 'error' | 'warning'
-  /** What is wrong. */
-  readonly problem: string
-  /** What to do. */
-  readonly remedy: string
+/** Messages that were stored in the same interval, and that ended in the same interval and state. */
+export interface Cohort {
+  /** Their number. */
+  readonly count: number
+  /** When the first was stored, in milliseconds since the epoch. */
+  readonly createdAt: number
+  /** When and how they ended; absent if they are unfinished. */
+  readonly end?: { readonly at: number; readonly state: 'succeeded' | 'parked' }
+}
+
+/** The messages that were unfinished at any time in a window. Times are milliseconds since the epoch. */
+export interface ActivityWindow {
+  /** Start of the window. */
+  readonly from: number
+  /** Its end, which is the current time. */
+  readonly to: number
+  /** The messages, except those whose first attempt is not due yet. */
+  readonly cohorts: readonly Cohort[]
+}
+
+/** A group that has unfinished messages. */
+export interface GroupBacklog {
+  /** Its name, or `default`. */
+  readonly group: string
+  /** Number of its messages that are due and not leased. */
+  readonly due: number
+  /** Whether a processor holds a lease in it, or is known to wait for its messages. */
+  readonly hasProcessor: boolean
+}
+
+/** The queries of operators. They need read permission only, and load no payloads. */
+export interface OperationsStore {
+  /** Messages of which one of the fields equals the text, newest first. */
+  find(
+    axis: Axis,
+    search: { readonly text: string; readonly by: readonly SearchField[] },
+    range: ListRange,
+  ): Promise<readonly Listed<MessageSummary>[]>
+  /** For a waiting message: the earliest dead letter of its ordering key, or else its earliest unfinished predecessor. */
+  waitsFor(axis: Axis, id: string): Promise<MessageSummary | undefined>
+  /** Ordering keys that have a dead letter, in the order in which those messages were stored. */
+  blockedKeys(axis: Axis, range: ListRange): Promise<readonly Listed<BlockedKey>[]>
+  /** The groups that have unfinished messages. */
+  backlogs(axis: Axis): Promise<readonly GroupBacklog[]>
+  /** The last `windowMs`, or less if that has too many messages, divided into equal intervals. */
+  activity(axis: Axis, windowMs: number, intervals: number): Promise<ActivityWindow>
+  /** Milliseconds since the oldest succeeded message that still has its payload has ended; 0 if there is none. */
+  oldestPayloadAgeMs(axis: Axis): Promise<number>
+  /** The running buses, at most 1000. */
+  instances(): Promise<readonly LiveInstance[]>
+  /** Pending timers, earliest first; with a business key, only its timers. */
+  timers(key: string | undefined, range: ListRange): Promise<readonly Listed<PendingTimer>[]>
+  /** Redrives and purges, newest first, if the storage has the redrive audit. */
+  redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>
+  /** The user of this connection, if the storage has users. */
+  user?(): Promise<string>
+  /** Checks the schema, the server settings, and the permissions of this connection and of the application's users. */
+  diagnose?(applicationUsers: readonly string[]): Promise<readonly Finding[]>
 }

@@ -11,10 +11,12 @@ import { decodeMessage } from '../lease/decode-leased.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, isLeased, where } from './filter-sql.ts'
 
-const milliseconds = (expression: string): string =>
+/** SQL for a time as milliseconds since the epoch, in text. */
+export const milliseconds = (expression: string): string =>
   `(date_part('epoch', ${expression}) * 1000)::bigint::text`
 
-const columns = `m.seq::text,
+/** The columns that {@link recordOf} reads, except the body, which is the last. */
+export const recordColumns: string = `m.seq::text,
   case when q.seq is not null then case when ${isLeased} then 'leased'
     when q.attempts > 0 then 'retryScheduled' else 'awaiting' end
     when x.seq is not null then 'parked' else 'succeeded' end,
@@ -26,7 +28,7 @@ const columns = `m.seq::text,
   coalesce(q.failures, x.failures)::text,
   (m.body is null)::text,
   m.id::text, ${milliseconds('m.created_at')}, m.tenant, m.contract_name, m.contract_version::text, m.ordering_key,
-  m.idempotency_key, m.metadata, m.trace, null, encode(m.body, 'base64')`
+  m.idempotency_key, m.metadata, m.trace, null`
 
 /** One page by sequence. */
 export async function query(
@@ -38,7 +40,7 @@ export async function query(
   const all = [...conditions, `m.seq > $${String(values.length + 1)}::bigint`]
   const rows = await database.read(
     'query messages',
-    `select ${columns} from ${joins} where ${where(all)} order by m.seq limit ${String(limit + 1)}`,
+    `select ${recordColumns}, encode(m.body, 'base64') from ${joins} where ${where(all)} order by m.seq limit ${String(limit + 1)}`,
     [...values, after],
   )
   const page = rows.slice(0, limit)
@@ -59,7 +61,8 @@ export async function get(
   return page.records[0]
 }
 
-function recordOf(row: Row): MessageRecord {
+/** Decodes a row of {@link recordColumns}. */
+export function recordOf(row: Row): MessageRecord {
   const [, state, attempts, dueAt, endedAt, firstFailureAt, failures, stripped] = row
   return {
     message: decodeMessage(row, 8, {

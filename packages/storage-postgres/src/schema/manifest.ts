@@ -1,4 +1,5 @@
 import type { Run } from '../database/database.ts'
+import { searchIndexName } from './current/search-indexes.ts'
 import type { Migration } from './migrations.ts'
 import { literal, type Names } from './names.ts'
 
@@ -24,7 +25,8 @@ select pg_catalog.json_object_agg(m.name, m.definition)::text from (${query}) m(
 ) where version = ${String(migrations.at(-1)?.version)}`
 }
 
-function manifestArguments(
+/** Schema, table prefix, and the patterns of the unprefixed names of relations and functions. */
+export function manifestArguments(
   names: Names,
   migrations: readonly Pick<Migration, 'relations' | 'functions'>[],
 ): readonly string[] {
@@ -33,22 +35,25 @@ function manifestArguments(
   return [names.schemaName, names.prefix, patternOf('relations'), patternOf('functions')]
 }
 
-/** Lists every difference between the stored manifest and the current one. */
+/** Lists every difference between the stored manifest and the current one, except in the search indexes. */
 export function compareManifests(
   expected: ReadonlyMap<string, string>,
   found: ReadonlyMap<string, string>,
 ): readonly string[] {
   const faults: string[] = []
   for (const [name, definition] of expected) {
+    if (searchIndexName.test(name)) continue
     const actual = found.get(name)
     if (actual === undefined) faults.push(`${name} is missing`)
     else if (actual !== definition) faults.push(`${name}: expected ${definition}, found ${actual}`)
   }
-  for (const name of found.keys()) if (!expected.has(name)) faults.push(`${name} is not of this schema`)
+  for (const name of found.keys())
+    if (!expected.has(name) && !searchIndexName.test(name)) faults.push(`${name} is not of this schema`)
   return faults
 }
 
-const ownNames = 'left(c.relname, length($2)) = $2 and substr(c.relname, length($2) + 1) ~ $3'
+/** Whether a relation `c` has one of the names in {@link manifestArguments}. */
+export const ownNames = 'left(c.relname, length($2)) = $2 and substr(c.relname, length($2) + 1) ~ $3'
 
 const manifestSql = `
 with own as (

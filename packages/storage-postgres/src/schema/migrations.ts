@@ -1,3 +1,4 @@
+import { controlTable } from './current/control-table.ts'
 import { currentFunctions } from './current/functions.ts'
 import { groupColumns, lockAlteredTables, requeueTrigger, sharedGroupTables } from './current/group-tables.ts'
 import {
@@ -7,6 +8,7 @@ import {
   ownerColumns,
 } from './current/lease-changes.ts'
 import { instanceTable } from './current/instance-table.ts'
+import { createSearchIndexes } from './current/search-indexes.ts'
 import { serviceTables } from './current/service-tables.ts'
 import { timerTables } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
@@ -77,7 +79,7 @@ export const migrations: readonly Migration[] = [
     marker: 'owner.server_started_at',
     name: 'services, handler groups, limits and fenced ordering keys',
     isAdditive: true,
-    relations: 'timer|schedule|service|subscription|instance|group_limit',
+    relations: 'timer|schedule|service|subscription|instance|control|group_limit',
     functions: `(inbox|outbox)_(restore_group|${addedFunctions.join('|')})`,
     statements: (names) => [
       lockAlteredTables(names),
@@ -86,16 +88,18 @@ export const migrations: readonly Migration[] = [
       grantLike(names.sleeper, names.groupLimit),
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...groupColumns(names, axis),
+        createSearchIndexes(axis),
         ...requeueTrigger(axis),
         ...currentFunctions(names, axis),
         ...dropFormerLeaseFunctions(axis),
         grantAddedFunctions(axis),
       ]),
       instanceTable(names),
+      ...controlTable(names),
       ...serviceTables(names),
       ...timerTables(names),
-      ...[names.instance, names.service, names.subscription, names.timer, names.schedule].map((table) =>
-        grantLike(names.sleeper, table),
+      ...[names.instance, names.control, names.service, names.subscription, names.timer, names.schedule].map(
+        (table) => grantLike(names.sleeper, table),
       ),
     ],
   },

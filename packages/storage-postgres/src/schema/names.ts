@@ -54,6 +54,8 @@ export interface Names {
   readonly subscription: string
   /** Running buses. */
   readonly instance: string
+  /** Pauses and resumes. */
+  readonly control: string
   /** Token buckets and concurrency slots of groups. */
   readonly groupLimit: string
   /** The redrive audit. */
@@ -129,6 +131,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     service: qualify('service'),
     subscription: qualify('subscription'),
     instance: qualify('instance'),
+    control: qualify('control'),
     groupLimit: qualify('group_limit'),
     redrive: qualify('redrive'),
     dedup: qualify('dedup'),

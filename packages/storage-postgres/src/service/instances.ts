@@ -13,7 +13,7 @@ export function createInstanceRegistry(database: Database, { instance: table }: 
             select id from ${table} where expires_at <= clock_timestamp() and id <> $1::uuid for update skip locked))
         insert into ${table} (id, profile, expires_at)
         values ($1::uuid, $2::json, clock_timestamp() + $3::float8 * interval '1 millisecond')
-        on conflict (id) do update set profile = excluded.profile, expires_at = excluded.expires_at`,
+        on conflict (id) do update set profile = excluded.profile, seen_at = excluded.seen_at, expires_at = excluded.expires_at`,
         [instance.id, JSON.stringify(instance), ttlMs],
       )
       // Read after the commit, so that of two instances that start together at least one sees the other.

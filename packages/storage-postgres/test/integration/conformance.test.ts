@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import {
   dedupConformance,
+  operationsConformance,
   registerSuite,
   storeConformance,
   type StoreSuiteOptions,
@@ -8,13 +9,19 @@ import {
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import type { ServiceNode } from '../../../../integration-tests/support/services/index.ts'
-import { databaseUrl, postgresBinding, postgresDedupBinding } from '../postgres-fixture.ts'
+import {
+  databaseUrl,
+  postgresBinding,
+  postgresDedupBinding,
+  postgresOperationsBinding,
+} from '../postgres-fixture.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
 const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_000 } : {}
 
 registerSuite(storeConformance(postgresBinding('postgres'), options), { describe, it })
 registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
+registerSuite(operationsConformance(postgresOperationsBinding), { describe, it })
 
 async function versionOf(url: string): Promise<number> {
   const client = new pg.Client({ connectionString: url })

@@ -11,7 +11,7 @@ export function lockAlteredTables({ owner, sleeper, inbox, outbox }: Names): str
   for v_attempt in 1..20 loop
     begin
       perform set_config('lock_timeout', (20 * v_attempt * v_attempt)::text, true);
-      lock table ${[outbox.queue, inbox.queue, outbox.dead, inbox.dead, owner, sleeper].join(', ')};
+      lock table ${[outbox.message, inbox.message, outbox.queue, inbox.queue, outbox.dead, inbox.dead, owner, sleeper].join(', ')};
       exit;
     exception when lock_not_available or deadlock_detected then
       if v_attempt = 20 then raise; end if;

@@ -1,0 +1,53 @@
+import { hostname } from 'node:os'
+import { env, pid } from 'node:process'
+import { uuidV7 } from '@litebus/core'
+import { definedOptions, type Finding, type ServiceInstance } from '@litebus/core/adapter'
+import type { Ingress } from '@litebus/ingress'
+import type { Worker } from './engines.ts'
+import { valuesOf, type BusPlan } from './plan.ts'
+
+const noNotifications: Finding = {
+  check: 'pooler',
+  severity: 'warning',
+  problem:
+    'Notifications do not arrive, as behind a pooler in transaction mode. Messages wait for the next poll, and after a crash for their lease to expire.',
+  remedy: 'Set listen in postgresStorage to a direct connection.',
+}
+
+/** Returns a function that describes a bus in its current state, for the other instances and for operators. */
+export function describeInstance<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  {
+    workers,
+    ingresses,
+  }: { readonly workers: readonly Worker[]; readonly ingresses: ReadonlyMap<string, Ingress> },
+): () => ServiceInstance {
+  const { service, version, transport, publishes, sendOnly, worker, relay, clock } = plan.options
+  const retentions = [plan.groups[0]?.options.retention, relay?.retention].flatMap((retention) =>
+    typeof retention === 'object' ? (retention.retentionMs ?? []) : [],
+  )
+  const profile = definedOptions<ServiceInstance>({
+    id: uuidV7(),
+    service,
+    host: hostname(),
+    pid,
+    version: version ?? env['npm_package_version'],
+    startedAt: new Date(clock.now()).toISOString(),
+    retentionMs: retentions.length === 0 ? undefined : Math.max(...retentions),
+    groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
+    // A worker with a filter takes no messages of others.
+    handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
+    sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
+  })
+  return () => ({
+    ...profile,
+    pausedGroups: workers
+      .filter(({ engine, group }) => engine.state === 'paused' && profile.groups?.includes(group))
+      .map(({ group }) => group),
+    findings: [
+      ...(plan.storage.inbox.isWorkSignalDegraded() ? [noNotifications] : []),
+      ...[...ingresses.values()].flatMap((ingress) => ingress.findings?.() ?? []),
+    ],
+  })
+}

@@ -1,0 +1,19 @@
+import type { ControlChange, ControlLog, ControlStore } from '../ports/control-store.ts'
+
+/** How long a store keeps a pause or resume that a later one has replaced. */
+export const controlRetentionMs: number = 365 * 86_400_000
+
+/** The pause that applies to a group: its own, or else that of the service. */
+export function pauseOf(pauses: readonly ControlChange[], group: string): ControlChange | undefined {
+  return pauses.find((pause) => pause.group === group) ?? pauses.find((pause) => pause.group === undefined)
+}
+
+/** Implements the methods of a {@link ControlStore} on a log of changes. */
+export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): ControlLog {
+  return {
+    ...log,
+    desiredState: async (group) => pauseOf(await log.pauses(), group)?.state ?? 'running',
+    setDesiredState: (group, state) =>
+      log.record({ group, state, actor: 'application', reason: 'setDesiredState' }),
+  }
+}

@@ -1,0 +1,23 @@
+import type { ActivityWindow } from '@litebus/core/adapter'
+import type { ActivityPoint } from './types.ts'
+
+/** Number of points in a chart. */
+export const intervals = 60
+
+/** Computes throughput, backlog and age at the end of each interval. */
+export function pointsOf({ from, to, cohorts }: ActivityWindow): readonly ActivityPoint[] {
+  const stepMs = (to - from) / intervals
+  return Array.from({ length: intervals }, (_, index) => {
+    const at = from + (index + 1) * stepMs
+    const point = { at: new Date(at), succeeded: 0, deadLettered: 0, backlog: 0, oldestAgeMs: 0 }
+    for (const { count, createdAt, end } of cohorts) {
+      if (end !== undefined && end.at <= at) {
+        if (end.at > at - stepMs) point[end.state === 'parked' ? 'deadLettered' : 'succeeded'] += count
+      } else if (createdAt <= at) {
+        point.backlog += count
+        point.oldestAgeMs = Math.max(point.oldestAgeMs, at - createdAt)
+      }
+    }
+    return point
+  })
+}

@@ -1,0 +1,40 @@
+import type { Listed, ListRange, RedriveAudit, RedriveSummary } from '@litebus/core/adapter'
+import type { Context } from './options.ts'
+import type { List } from './pages.ts'
+import type { AuditEntry } from './types.ts'
+
+/** The two lists of the audit, newest first: pauses and resumes, and redrives and purges. */
+export function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
+  return [
+    async (range) =>
+      (await control.history(range)).map(({ item: { state, ...change }, position }) => ({
+        item: { action: state === 'running' ? 'resume' : 'pause', ...change },
+        position,
+      })),
+    async (range) =>
+      (await (store.redrives?.(range) ?? summarize(audit, range))).map(
+        ({ item: { first, settled }, position }) => {
+          const { target, at, approver: actor, reason, redriveId } = first
+          const action = target === undefined ? 'purge' : 'redrive'
+          return { item: { action, at, actor, reason, redriveId, count: settled }, position }
+        },
+      ),
+  ]
+}
+
+/** Reads the whole audit, for a storage that cannot summarize it. */
+async function summarize(
+  audit: RedriveAudit,
+  { limit, after }: ListRange,
+): Promise<readonly Listed<RedriveSummary>[]> {
+  const summaries = new Map<string, RedriveSummary>()
+  for await (const record of audit.read({})) {
+    const { first = record, settled = 0 } = summaries.get(record.redriveId) ?? {}
+    summaries.set(record.redriveId, { first, settled: settled + Number(record.step === 'settled') })
+  }
+  return [...summaries.values()]
+    .map((item, index) => ({ item, position: [String(index)] as const }))
+    .slice(0, Number(after?.[0] ?? Infinity))
+    .slice(-limit)
+    .reverse()
+}

@@ -1,0 +1,66 @@
+import { InvalidOperationError } from '@litebus/core'
+import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
+import { axes } from './arguments.ts'
+import type { Context } from './options.ts'
+import type { Operations } from './types.ts'
+
+/** The users that the redrive guard compares. */
+interface Users {
+  readonly principal?: string | undefined
+  readonly application: readonly string[]
+}
+
+/** The application's users: those of the options, or else those of the running buses. */
+export async function applicationUsers({ credentials, store }: Context): Promise<readonly string[]> {
+  return credentials?.application ?? [...new Set((await store.instances()).flatMap(({ user }) => user ?? []))]
+}
+
+/** Creates the redrive of a storage. It looks up the users for the guard before each change. */
+export function createDeadLetters(context: Context): Pick<Operations, 'deadLetters' | 'redriveRefusal'> {
+  const { storage, store, places, credentials, audit, logger, clock } = context
+  const open = ({ principal, application }: Users): Redrive => {
+    const stores = axes.map((axis) =>
+      storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
+    )
+    return createRedrive({
+      places: [...stores, ...places],
+      credentials: { application },
+      audit,
+      logger,
+      clock,
+    })
+  }
+  const readUsers = async (): Promise<Users> => ({
+    principal: (await store.user?.()) ?? context.principal,
+    application: await applicationUsers(context),
+  })
+  const openToChange = async ({ groups }: RedrivePlan): Promise<Redrive> => {
+    const onBroker = groups.filter(({ place }) => places.some(({ name }) => name === place))
+    if (onBroker.length > 0 && credentials === undefined)
+      throw new InvalidOperationError(
+        "expected the application's broker user, found none: set credentials.application. Nothing was changed",
+      )
+    const users = await readUsers()
+    const refusal = onBroker.length < groups.length ? refusalOf(users) : undefined
+    if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+    return open(users)
+  }
+  return {
+    deadLetters: {
+      ...open({ application: [] }),
+      execute: async (plan, options) => (await openToChange(plan)).execute(plan, options),
+      purge: async (plan, options) => (await openToChange(plan)).purge(plan, options),
+    },
+    redriveRefusal: async () => refusalOf(await readUsers()),
+  }
+}
+
+function refusalOf({ principal, application }: Users): string | undefined {
+  if (principal === undefined)
+    return 'expected the user of the storage, found none: set principal and credentials'
+  if (application.length === 0)
+    return "expected the application's database user, found no running instance that reports it: start the service, or set credentials.application (--application)"
+  return application.includes(principal)
+    ? `expected a database role for operators, found the application's role ${principal}: connect as a separate role with the same permissions`
+    : undefined
+}

@@ -1,0 +1,105 @@
+import { readRetention, type Finding, type LiveInstance } from '@litebus/core/adapter'
+import { axes } from './arguments.ts'
+import { applicationUsers } from './dead-letters.ts'
+import type { Context } from './options.ts'
+import { isServedBy } from './workers.ts'
+
+const dayMs = 86_400_000
+
+/** Runs all checks, and returns the errors before the warnings. */
+export async function runDoctor(context: Context): Promise<readonly Finding[]> {
+  const { store } = context
+  // If the instances cannot be read, `diagnose` finds out why.
+  const findings = [...((await store.diagnose?.(await applicationUsers(context).catch(() => []))) ?? [])]
+  try {
+    const instances = await store.instances()
+    findings.push(
+      ...reportedBy(instances),
+      ...(await checkWorkers(context, instances)),
+      ...(await checkPauses(context)),
+      ...(await checkRetention(context, instances)),
+    )
+  } catch (error) {
+    if (!findings.some(({ severity }) => severity === 'error')) throw error
+    findings.push({
+      check: 'workers',
+      severity: 'warning',
+      problem: 'Workers, pooler, retention and queues could not be checked.',
+      remedy: 'Fix the errors, then run the checks again.',
+    })
+  }
+  return findings.sort((a, b) => a.severity.localeCompare(b.severity))
+}
+
+/** Only an instance knows its own connections and queues. Replicas report the same findings, which are merged. */
+function reportedBy(instances: readonly LiveInstance[]): readonly Finding[] {
+  const reports = instances.flatMap(({ findings = [], host, id }) =>
+    findings.map((finding) => ({ finding, host: host ?? id })),
+  )
+  return [...Map.groupBy(reports, ({ finding }) => finding.problem).values()].flatMap(
+    ([first, ...others]) => {
+      if (first === undefined) return []
+      const more = others.length === 0 ? '' : ` and ${String(others.length)} more`
+      return { ...first.finding, problem: `${first.finding.problem} Reported by ${first.host}${more}.` }
+    },
+  )
+}
+
+async function checkWorkers(
+  { store, storage }: Context,
+  instances: readonly LiveInstance[],
+): Promise<readonly Finding[]> {
+  const findings: Finding[] = []
+  for (const axis of axes) {
+    const backlogs = await store.backlogs(axis)
+    const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
+    const needed = [...subscriptions, ...backlogs.filter(({ due }) => due > 0)].map(({ group }) => group)
+    for (const group of new Set(needed)) {
+      const { due = 0, hasProcessor = false } = backlogs.find((backlog) => backlog.group === group) ?? {}
+      if (hasProcessor || instances.some((instance) => isServedBy(instance, axis, group))) continue
+      findings.push({
+        check: 'workers',
+        severity: 'error',
+        problem: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}. Due in the ${axis}: ${String(due)}.`,
+        remedy:
+          axis === 'inbox'
+            ? 'Start the service. If the group no longer exists, set removed or storedAs in groups.'
+            : 'Start the service.',
+      })
+    }
+  }
+  return findings
+}
+
+async function checkPauses({ control }: Context): Promise<readonly Finding[]> {
+  return (await control.pauses()).map(({ group, actor, at, reason }) => ({
+    check: 'workers',
+    severity: 'warning',
+    problem: `${actor} paused ${group === undefined ? 'the service' : `the handler group ${group}`} at ${at.toISOString()}: ${reason}`,
+    remedy: `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
+  }))
+}
+
+/** Judges by the stored rows, since another process than the bus may run retention. */
+async function checkRetention(
+  { store }: Context,
+  instances: readonly LiveInstance[],
+): Promise<readonly Finding[]> {
+  const expectedMs = Math.max(
+    readRetention().retentionMs,
+    ...instances.map(({ retentionMs = 0 }) => retentionMs),
+  )
+  const days = (ms: number): string => String(Math.floor(ms / dayMs))
+  const findings: Finding[] = []
+  for (const axis of axes) {
+    const ageMs = await store.oldestPayloadAgeMs(axis)
+    if (ageMs > expectedMs + dayMs)
+      findings.push({
+        check: 'retention',
+        severity: 'warning',
+        problem: `The ${axis} keeps payloads that succeeded ${days(ageMs)} days ago; retention should delete them after ${days(expectedMs)}.`,
+        remedy: `Do not set ${axis === 'inbox' ? 'worker' : 'relay'}.retention to false. If it is on, check the logs and the load of the database.`,
+      })
+  }
+  return findings
+}

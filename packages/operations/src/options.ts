@@ -1,0 +1,77 @@
+import { OptionsError, type Clock, type Logger, type MessageStore } from '@litebus/core'
+import {
+  optional,
+  resolveOptions,
+  type ControlLog,
+  type OperationsStore,
+  type OptionShape,
+  type RedriveAudit,
+  type SubscriptionStore,
+  type TimerStore,
+} from '@litebus/core/adapter'
+import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOptions } from '@litebus/redrive'
+
+/** The parts of a storage that operators use. */
+export interface OperationsStorage {
+  /** The inbox. */
+  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts'>
+  /** The outbox. */
+  readonly outbox: OperationsStorage['inbox']
+  /** Its queries; a storage without them is rejected. */
+  readonly operations?: OperationsStore
+  /** Its pauses; a storage without them is rejected. */
+  readonly control?: ControlLog
+  /** The contracts that each handler group gets. */
+  readonly subscriptions?: SubscriptionStore
+  /** Its schedules. */
+  readonly timers?: Pick<TimerStore, 'state'>
+  /** The redrive audit. @defaultValue an audit in memory */
+  readonly redriveAudit?: RedriveAudit
+}
+
+/** Options of {@link createOperations}. */
+export interface OperationsOptions {
+  /** `bus.storage`, or a storage on the service's schema. To redrive, it must not connect as the application's user. */
+  readonly storage: OperationsStorage
+  /** Dead-letter queues of brokers, from `brokerPlace`. @defaultValue none */
+  readonly places?: readonly DeadLetterPlace[]
+  /** The application's users, which may not redrive or purge. @defaultValue the database users of the running buses */
+  readonly credentials?: Credentials
+  /** The user of `storage`, if it cannot report one itself. @defaultValue none */
+  readonly principal?: string
+  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  readonly logger?: Logger
+  /** The clock. @defaultValue the clock of the machine */
+  readonly clock?: Clock
+}
+
+/** The options with their defaults, and the required parts of the storage. */
+export interface Context extends OperationsOptions {
+  readonly places: readonly DeadLetterPlace[]
+  readonly logger: Logger
+  readonly clock: Clock
+  readonly store: OperationsStore
+  readonly control: ControlLog
+  readonly audit: RedriveAudit
+}
+
+const shape: OptionShape<OperationsOptions> = {
+  storage: { members: ['inbox', 'outbox', 'operations', 'control'] },
+  places: optional.kind('list?', []),
+  credentials: { members: ['application'], optional: true },
+  principal: 'text?',
+  logger: optional.logger,
+  clock: optional.clock,
+}
+
+/** @throws OptionsError naming every fault. */
+export function readOptions(given: OperationsOptions): Context {
+  const { options, checks } = resolveOptions<OperationsOptions, 'credentials' | 'principal'>(
+    'operations',
+    given,
+    { shape },
+  )
+  if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
+  const { operations: store, control } = options.storage as Required<OperationsStorage>
+  return { ...options, store, control, audit: options.storage.redriveAudit ?? memoryAudit() }
+}

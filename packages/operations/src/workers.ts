@@ -1,0 +1,56 @@
+import { ArgumentError } from '@litebus/core'
+import { definedOptions, type Axis, type ServiceInstance } from '@litebus/core/adapter'
+import { pauseOf } from '@litebus/core/internal'
+import { readArguments } from './arguments.ts'
+import type { Context } from './options.ts'
+import type { GroupStatus, PauseRequest, Workers } from './types.ts'
+
+/** Whether an instance handles the messages of an inbox group, or publishes those of the outbox. */
+export function isServedBy({ groups = [], sends }: ServiceInstance, axis: Axis, group: string): boolean {
+  return axis === 'inbox' ? groups.includes(group) : sends.length > 0
+}
+
+/** Lists the instances, and every group of which the storage has a trace. */
+export async function listWorkers({ store, control, storage }: Context): Promise<Workers> {
+  const instances = await store.instances()
+  const pauses = await control.pauses()
+  const traces = [
+    ...pauses,
+    ...((await storage.subscriptions?.list()) ?? []),
+    ...(await store.backlogs('inbox')),
+  ]
+  const names = new Set([
+    ...instances.flatMap(({ groups = [] }) => groups),
+    ...traces.flatMap(({ group }) => group ?? []),
+  ])
+  const groups = [...names].sort().map((group) =>
+    definedOptions<GroupStatus>({
+      group,
+      instances: instances.filter((instance) => isServedBy(instance, 'inbox', group)).length,
+      pausedInstances: instances.filter(({ pausedGroups = [] }) => pausedGroups.includes(group)).length,
+      pause: pauseOf(pauses, group),
+    }),
+  )
+  return { instances, groups }
+}
+
+/**
+ * Records a pause or resume.
+ *
+ * @throws ArgumentError for an unknown group, since a misspelt name would pause nothing.
+ */
+export async function setState(
+  context: Context,
+  state: 'paused' | 'running',
+  request: PauseRequest,
+): Promise<void> {
+  const { group, actor, reason } = readArguments('pause', request)
+  if (group !== undefined) {
+    const known = (await listWorkers(context)).groups.map((status) => status.group)
+    if (!known.includes(group))
+      throw new ArgumentError(
+        `expected a handler group of this service (${known.join(', ') || 'it has none'}), found ${group}`,
+      )
+  }
+  await context.control.record({ ...(group === undefined ? {} : { group }), state, actor, reason })
+}

@@ -1,0 +1,87 @@
+import {
+  isUuid,
+  type BlockedKey,
+  type Listed,
+  type ListRange,
+  type MessageSummary,
+  type SearchField,
+} from '@litebus/core/adapter'
+import { summaryOf } from '@litebus/core/internal'
+import { filterSql } from '../admin/filter-sql.ts'
+import { recordColumns, recordOf } from '../admin/query.ts'
+import type { Row, Run } from '../database/database.ts'
+import { indexedId, mentions } from '../schema/current/search-indexes.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
+
+/** Matches the headers in the metadata of a message. */
+const headers = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
+
+const summaryColumns = `octet_length(m.body)::text, ${recordColumns}`
+const joinsOf = (axis: AxisNames): string => filterSql(axis, {}).joins
+
+function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<MessageSummary> {
+  return { item: summaryOf(axis, recordOf(record), Number(bytes)), position: [String(record[0])] }
+}
+
+/** Finds messages, newest first. Each field is read from its own index, which yields one page in order. */
+export async function findMessages(
+  read: Run,
+  axis: AxisNames,
+  { text, by, limit, after }: ListRange & { readonly text: string; readonly by: readonly SearchField[] },
+): Promise<readonly Listed<MessageSummary>[]> {
+  const values: unknown[] = [after?.[0] ?? null, limit]
+  const parameter = (value: string): string => `$${String(values.push(value))}`
+  const conditionOf = (field: SearchField): string => {
+    if (field === 'id') return isUuid(text) ? `s.id = ${parameter(text)}::uuid` : 'false'
+    if (field === 'orderingKey') return `s.ordering_key = ${parameter(text)}::text`
+    if (field === 'sourceId' && axis.axis === 'outbox') return 'false'
+    const member = `${parameter(`"${field}":${JSON.stringify(text)}`)}::text`
+    // The `case` keeps the regular expression from running on every row of a table that lacks the index.
+    return `${mentions('s.metadata', field)} and ${indexedId('s.metadata', field)} = ${indexedId(member, field)}
+      and case when strpos(s.metadata, ${member}) > 0
+        then strpos(regexp_replace(s.metadata, ${headers}, ''), ${member}) > 0 end`
+  }
+  const searches = by.map(
+    (field) => `(select s.seq from ${axis.message} s
+      where ${conditionOf(field)} and ($1::bigint is null or s.seq < $1::bigint) order by s.seq desc limit $2::integer)`,
+  )
+  const rows = await read(
+    `select ${summaryColumns} from ${joinsOf(axis)} where m.seq = any (array(${searches.join(' union ')}))
+    order by m.seq desc limit $2::integer`,
+    values,
+  )
+  return rows.map((row) => listedOf(axis, row))
+}
+
+/** The earliest dead letter of a waiting message's key, or else its earliest unfinished predecessor. */
+export async function waitsFor(read: Run, axis: AxisNames, id: string): Promise<MessageSummary | undefined> {
+  const [row] = await read(
+    `select ${summaryColumns} from ${joinsOf(axis)} where m.seq = (
+      select coalesce(
+        (select min(b.seq + 0) from ${axis.dead} b where b.lane = w.lane and b.blocks),
+        (select min(e.seq) from ${axis.queue} e where e.lane = w.lane and e.seq < w.seq))
+      from ${axis.message} s join ${axis.queue} w on w.seq = s.seq where s.id = $1::uuid and w.lane is not null)`,
+    [id],
+  )
+  return row && listedOf(axis, row).item
+}
+
+/** The keys that have a dead letter, by the sequence of their first one. */
+export async function blockedKeys(
+  read: Run,
+  axis: AxisNames,
+  { limit, after }: ListRange,
+): Promise<readonly Listed<BlockedKey>[]> {
+  const rows = await read(
+    `with k as materialized (
+      select b.lane, min(b.seq) as seq, count(*) as letters from ${axis.dead} b where b.lane is not null and b.blocks
+      group by b.lane having min(b.seq) > $1::bigint order by 2 limit $2::integer)
+    select k.letters::text, (select count(*) from ${axis.queue} w where w.lane = k.lane)::text, ${summaryColumns}
+    from ${joinsOf(axis)} join k on k.seq = m.seq order by k.seq`,
+    [after?.[0] ?? '0', limit],
+  )
+  return rows.map(([deadLetters, waiting, ...summary]) => {
+    const { item: blockedBy, position } = listedOf(axis, summary)
+    return { item: { blockedBy, deadLetters: Number(deadLetters), waiting: Number(waiting) }, position }
+  })
+}

@@ -1,0 +1,118 @@
+import {
+  definedOptions,
+  type OperationsStore,
+  type PendingTimer,
+  type ServiceInstance,
+} from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import { milliseconds } from '../admin/query.ts'
+import type { Database, Run } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+import { readActivity } from './activity.ts'
+import { diagnose } from './diagnose.ts'
+import { blockedKeys, findMessages, waitsFor } from './messages.ts'
+
+/** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
+export function createOperationsStore(
+  database: Database,
+  names: Names,
+  migrated: () => Promise<void>,
+): OperationsStore {
+  const read: Run = async (text, values) => {
+    await migrated()
+    // A transaction has a timeout on the server, so an abandoned query does not keep running.
+    return database.transaction('inspect the storage', async (run) => {
+      // Compiling would take longer than these queries do.
+      await run('set local jit = off', [])
+      return run(text, values)
+    })
+  }
+  return {
+    find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),
+    waitsFor: (axis, id) => waitsFor(read, names[axis], id),
+    blockedKeys: (axis, range) => blockedKeys(read, names[axis], range),
+    activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),
+    diagnose: (users) => diagnose(database, names, users),
+    user: async () => String((await database.read('read the user', 'select current_user::text', []))[0]?.[0]),
+    async backlogs(axis) {
+      const rows = await read(
+        `select nullif(q.group_name, ''), count(*) filter (where coalesce(q.lease_expires_at, q.due_at, now()) <= now())::text,
+          (bool_or(q.lease_expires_at > now()) or exists (select from ${names.sleeper} s
+            where s.axis = $1::text and s.group_name = q.group_name and s.expires_at > now()))::text
+        from ${names[axis].queue} q group by q.group_name order by q.group_name`,
+        [axis],
+      )
+      return rows.map(([group, due, hasProcessor]) => ({
+        group: group ?? defaultGroup,
+        due: Number(due),
+        hasProcessor: hasProcessor === 'true',
+      }))
+    },
+    async oldestPayloadAgeMs(axis) {
+      const [row] = await read(
+        `select ${milliseconds('now() - min(d.ended_at)')} from ${names[axis].done} d where not d.payload_deleted`,
+        [],
+      )
+      return Number(row?.[0] ?? 0)
+    },
+    async instances() {
+      const rows = await read(
+        `select i.profile::text, ${milliseconds('i.seen_at')}, i.role_name from ${names.instance} i
+        where i.expires_at > now() order by i.id limit 1000`,
+        [],
+      )
+      return rows.map(([profile, seenAt, user]) => ({
+        ...(JSON.parse(String(profile)) as ServiceInstance),
+        seenAt: new Date(Number(seenAt)),
+        user: String(user),
+      }))
+    },
+    async timers(key, { limit, after }) {
+      const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
+      const rows = await read(
+        `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant from ${names.timer} t
+        where t.fired_at is null and ($1::text is null or t.key = $1::text) and ($2::text is null
+          or (t.due_at, t.key, t.contract_name, t.tenant)
+            > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
+        order by t.due_at, t.key, t.contract_name, t.tenant limit $6::integer`,
+        [key ?? null, dueMicros, lastKey, contract, tenant, limit],
+      )
+      return rows.map((row) => {
+        const position = row as [dueMicros: string, key: string, contract: string, tenant: string]
+        const item = definedOptions<PendingTimer>({
+          contractName: position[2],
+          key: position[1],
+          tenantId: position[3] === '' ? undefined : position[3],
+          dueAt: new Date(Number(position[0]) / 1000),
+        })
+        return { item, position }
+      })
+    },
+    async redrives({ limit, after }) {
+      // Steps through the index from one redrive to the next.
+      const first = (condition: string): string =>
+        `(select * from ${names.redrive} f where ${condition} order by f.redrive_id, f.id limit 1)`
+      const rows = await read(
+        `with recursive r as (${first('true')} union all select n.* from r, lateral ${first('f.redrive_id > r.redrive_id')} n)
+        select p.id::text, p.redrive_id, ${milliseconds('p.at')}, p.approver, p.reason, p.target,
+          (select count(*) from ${names.redrive} s where s.redrive_id = p.redrive_id and s.step = 'settled')::text
+        from (select * from r where $1::bigint is null or r.id < $1::bigint order by r.id desc limit $2::integer) p
+        order by p.id desc`,
+        [after?.[0] ?? null, limit],
+      )
+      return rows.map(([id, redriveId, at, approver, reason, target, settled]) => ({
+        item: {
+          first: {
+            redriveId: String(redriveId),
+            at: new Date(Number(at)),
+            approver: String(approver),
+            reason: String(reason),
+            ...(target == null ? {} : { target }),
+          },
+          settled: Number(settled),
+        },
+        position: [String(id)],
+      }))
+    },
+  }
+}

@@ -1,0 +1,47 @@
+import { literal, type AxisNames } from '../names.ts'
+
+/** The ids that a message has in its metadata. */
+export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
+
+/** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
+export const searchIndexName = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
+
+/** A migration blocks writes while it builds an index, so it leaves larger tables to `create index concurrently`. */
+const largestTableBytes = 64 * 1024 * 1024
+
+/** Whether metadata may have an id. The text is not parsed, for the reasons given at `groupIn`. */
+export function mentions(metadata: string, field: MetadataId): string {
+  return `strpos(${metadata}, '"${field}":"') > 0`
+}
+
+/**
+ * The indexed prefix of an id. A header can have the same name, so this takes the first or last match, depending on the
+ * side of the headers on which the field is stored.
+ */
+export function indexedId(metadata: string, field: MetadataId): string {
+  const part = field === 'sourceId' ? '-1' : '2'
+  return `left(split_part(split_part(${metadata} collate "C", '"${field}":"', ${part}), '"', 1), 100)`
+}
+
+/** The search indexes of an axis: each quoted name, with the rest of its `create index` statement. */
+export function searchIndexes(axis: AxisNames): readonly (readonly [name: string, definition: string])[] {
+  const byId = (field: MetadataId): string =>
+    `on ${axis.message} ((${indexedId('metadata', field)}), seq) where ${mentions('metadata', field)}`
+  return [
+    [axis.index('by_key'), `on ${axis.message} (ordering_key, seq) where ordering_key is not null`],
+    [axis.index('by_correlation'), byId('correlationId')],
+    [axis.index('by_causation'), byId('causationId')],
+    ...(axis.axis === 'inbox' ? [[axis.index('by_source'), byId('sourceId')] as const] : []),
+  ]
+}
+
+/** Creates the search indexes, unless the table is large. */
+export function createSearchIndexes(axis: AxisNames): string {
+  return `do $litebus$ begin
+  if pg_catalog.pg_table_size(${literal(axis.message)}) < ${String(largestTableBytes)} then
+    ${searchIndexes(axis)
+      .map(([name, definition]) => `create index ${name} ${definition};`)
+      .join('\n    ')}
+  end if;
+end $litebus$`
+}
