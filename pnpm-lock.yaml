@@ -26,6 +26,9 @@ importers:
       amqplib:
         specifier: '>=0.10.9 <3'
         version: 2.3.1
+      chartist:
+        specifier: ^2.4.0
+        version: 2.4.0
       commander:
         specifier: ^15.1.0
         version: 15.1.0
@@ -38,6 +41,12 @@ importers:
       pg:
         specifier: ^8.12.0
         version: 8.23.1
+      preact:
+        specifier: ^10.29.8
+        version: 10.29.8(preact-render-to-string@6.8.4)
+      preact-render-to-string:
+        specifier: ^6.8.4
+        version: 6.8.4(preact@10.29.8)
     devDependencies:
       '@swc/core':
         specifier: 1.16.22
@@ -178,6 +187,9 @@ importers:
       '@litebus/bus':
         specifier: workspace:^
         version: link:../../packages/bus
+      '@litebus/console':
+        specifier: workspace:^
+        version: link:../../packages/console
       '@litebus/core':
         specifier: workspace:^
         version: link:../../packages/core
@@ -224,6 +236,9 @@ importers:
       '@litebus/conformance':
         specifier: workspace:^
         version: link:../packages/conformance
+      '@litebus/console':
+        specifier: workspace:^
+        version: link:../packages/console
       '@litebus/consumer':
         specifier: workspace:^
         version: link:../packages/consumer
@@ -426,6 +441,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@litebus/console':
+        specifier: workspace:^
+        version: link:../console
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
@@ -466,6 +484,27 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+
+  packages/console:
+    dependencies:
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../core
+      '@litebus/operations':
+        specifier: workspace:^
+        version: link:../operations
+      '@litebus/redrive':
+        specifier: workspace:^
+        version: link:../redrive
+      chartist:
+        specifier: ^2.4.0
+        version: 2.4.0
+      preact:
+        specifier: ^10.29.8
+        version: 10.29.8(preact-render-to-string@6.8.4)
+      preact-render-to-string:
+        specifier: ^6.8.4
+        version: 6.8.4(preact@10.29.8)
 
   packages/consumer:
     dependencies:
@@ -3574,6 +3613,10 @@ packages:
     resolution: {integrity: sha512-kWWXztvZ5SBQV+eRgKFeh8q5sLuZY2+8WUIzlxWVTg+oGwY14qylx1KbKzHd8P6ZYkAg0xyIDU9JMHhyJMZ1jw==}
     engines: {node: '>=10'}
 
+  chartist@2.4.0:
+    resolution: {integrity: sha512-XC+exwQzdk3gyRyEf1nUZqfikQ89GpTDr8SvgybbtluWwwW/CwO9L4Q1jfquqCMut+I2Y40tJc/POu35xAV6ug==}
+    engines: {node: '>=14'}
+
   chownr@1.1.4:
     resolution: {integrity: sha512-jJ0bqzaylmJtVnNgzTeSOs8DPavpbYgEr/b0YL8/2GO3xJEhInFmhKMUnEJQjZumK7KXGFhUy89PrsJWlakBVg==}
 
@@ -5141,6 +5184,19 @@ packages:
   postgres@3.4.11:
     resolution: {integrity: sha512-Nq+91BoO4YpEuINyPO+Vq61gyZSqLnhYxxlmTM4yFnJNljC8awbwLlIfUyWlLFLb05Vkx3pPfv6FSvCu/CA2CA==}
     engines: {node: '>=12'}
+
+  preact-render-to-string@6.8.4:
+    resolution: {integrity: sha512-OsrJuD6MuGhgmrwdqjPU4iJaCLcgLLz9XUBVZmrjzqTgdLZ1dzlCOue+i2L4Tv9gSSw9rhTff5Zgu5lTfP4iZA==}
+    peerDependencies:
+      preact: '>=10 || >= 11.0.0-0'
+
+  preact@10.29.8:
+    resolution: {integrity: sha512-ej2aVZ+vZ8WO7tvlQWRM9N63A0KzF9q4mWJfDUHgYaIofWY9hu74QdnQrjoPMmZi2/nZ5gN0bJCQF49xQqx09Q==}
+    peerDependencies:
+      preact-render-to-string: '>=5'
+    peerDependenciesMeta:
+      preact-render-to-string:
+        optional: true
 
   prelude-ls@1.2.1:
     resolution: {integrity: sha512-vkcDPrRZo1QZLbn5RLGPpg/WmIQ65qoWWhcGKf/b5eplkkarX0m9z8ppCat4mlOqUsWpyNuYgO3VRyrYHSzX5g==}
@@ -9073,6 +9129,8 @@ snapshots:
 
   char-regex@1.0.2: {}
 
+  chartist@2.4.0: {}
+
   chownr@1.1.4: {}
 
   ci-info@4.5.0: {}
@@ -10827,6 +10885,14 @@ snapshots:
   postgres-interval@4.1.0: {}
 
   postgres@3.4.11: {}
+
+  preact-render-to-string@6.8.4(preact@10.29.8):
+    dependencies:
+      preact: 10.29.8(preact-render-to-string@6.8.4)
+
+  preact@10.29.8(preact-render-to-string@6.8.4):
+    optionalDependencies:
+      preact-render-to-string: 6.8.4(preact@10.29.8)
 
   prelude-ls@1.2.1: {}
 

@@ -45,8 +45,19 @@ export const architectureRules: ArchitectureRules = {
       builtins: [...pureBuiltins, 'node:fs', 'node:os', 'node:path', 'node:v8'],
     },
     'operations-api': domain('contracts', 'operations'),
+    console: {
+      mayDependOn: ['contracts', 'operations', 'operations-api'],
+      builtins: [...pureBuiltins, 'node:http', 'node:net'],
+    },
     'command-line': {
-      mayDependOn: ['contracts', 'operations', 'operations-api', 'storage-adapter', 'transport-adapter'],
+      mayDependOn: [
+        'console',
+        'contracts',
+        'operations',
+        'operations-api',
+        'storage-adapter',
+        'transport-adapter',
+      ],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
     composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'),
@@ -60,7 +71,11 @@ export const architectureRules: ArchitectureRules = {
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
   },
   typeOnly: { '@litebus/core': ['@standard-schema/spec'] },
-  carriedBy: { '@litebus/bus': ['croner'], '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'] },
+  carriedBy: {
+    '@litebus/bus': ['croner'],
+    '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'],
+    '@litebus/console': ['chartist', 'preact', 'preact-render-to-string'],
+  },
   sdkPeers: {
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],

@@ -6,6 +6,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 105,
   '@litebus/cli': 90,
   '@litebus/conformance': 240,
+  '@litebus/console': 130,
   '@litebus/consumer': 80,
   '@litebus/core': 540,
   '@litebus/delivery': 120,

@@ -26,6 +26,7 @@ const adapterTypes = ['@types/node', '@types/pg']
 const libraries: ReadonlyMap<string, readonly string[]> = new Map([
   ['@litebus/bus', ['croner']],
   ['@litebus/cli', ['commander']],
+  ['@litebus/console', ['chartist', 'preact', 'preact-render-to-string']],
 ])
 
 let work: string

@@ -1,0 +1,22 @@
+import { isLiteBusError } from '@litebus/core'
+
+/** A refused request, with a message for its user. */
+export class HttpError extends Error {
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+/** The HTTP status of an error. Whatever is not the request's fault counts as an unavailable storage. */
+export function statusOf(error: unknown): number {
+  if (error instanceof HttpError) return error.status
+  return isLiteBusError(error, 'ARGUMENT_INVALID') ? 400 : 503
+}
+
+/** The message of an error, without its stack and cause. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message || error.name : String(error)
+}

@@ -1,0 +1,39 @@
+import { HttpError } from './errors.ts'
+
+const maxBodyBytes = 16_384
+
+/** The longest reason that the console writes to the audit. */
+export const maxReasonLength = 500
+
+/** Reads the text fields of a JSON or URL-encoded body. */
+export async function readForm(request: Request): Promise<URLSearchParams> {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const chunk of (request.body ?? []) as AsyncIterable<Uint8Array>) {
+    size += chunk.byteLength
+    if (size > maxBodyBytes)
+      throw new HttpError(413, `The request is larger than ${String(maxBodyBytes)} bytes.`)
+    chunks.push(chunk)
+  }
+  const text = Buffer.concat(chunks).toString()
+  if (request.headers.get('content-type')?.startsWith('application/json') !== true)
+    return new URLSearchParams(text)
+  try {
+    const fields = Object.entries(JSON.parse(text) as Record<string, unknown>)
+    return new URLSearchParams(
+      fields.filter((field): field is [string, string] => typeof field[1] === 'string'),
+    )
+  } catch {
+    throw new HttpError(400, 'The request body is not a JSON object.')
+  }
+}
+
+/** The reason that every change needs. */
+export function reasonOf(form: URLSearchParams): string {
+  const reason = form.get('reason')?.trim() ?? ''
+  if (reason !== '' && reason.length <= maxReasonLength && !reason.includes('\0')) return reason
+  throw new HttpError(
+    400,
+    `Give a reason of 1 to ${String(maxReasonLength)} characters. Nothing was changed.`,
+  )
+}

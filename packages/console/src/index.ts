@@ -1,0 +1,10 @@
+export { createConsole } from './console.ts'
+export { serveConsole, type ConsoleServer, type ServeOptions } from './serve.ts'
+export type {
+  Access,
+  ConsoleOptions,
+  NodeRequest,
+  NodeResponse,
+  OperationsConsole,
+  Permission,
+} from './types.ts'

@@ -1,0 +1,106 @@
+import type { DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
+import { countLetters, filterOf, readCauses } from '../redrive/selection.ts'
+import {
+  actionLink,
+  card,
+  detail,
+  link,
+  notice,
+  pager,
+  relativeTime,
+  table,
+  urlOf,
+} from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted, formatCount } from '../ui/format.ts'
+import { messageLink, searchLink } from '../ui/messages.ts'
+import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
+
+export async function deadLettersPage(visit: Visit): Promise<View> {
+  const causes = await readCauses(visit, filterOf({}))
+  const { groups } = causes
+  const start = Math.max(0, Number(visit.query.get('after')) || 0)
+  const end = start + pageSize
+  return {
+    heading: 'Dead letters',
+    refreshMs: 3 * refreshMs,
+    tools: groups.length > 1 && actionLink(visit, urlOf('redrive'), 'Redrive all…'),
+    content: [
+      cutOffNotice(causes),
+      card(
+        `${counted(countLetters(groups), 'dead letter')} by cause`,
+        causeTable(visit, groups.slice(start, end), { withActions: true }),
+        pager(visit, end < groups.length ? String(end) : undefined),
+      ),
+      detail(
+        'Broker queues are not shown, since reading one counts as a delivery. Use ',
+        tag('code', 'litebus dead-letters --queue'),
+        ' for them.',
+      ),
+    ],
+  }
+}
+
+/** The dead letters of one cause. */
+export async function causePage(visit: Visit): Promise<View> {
+  const filter = filterOf(Object.fromEntries(visit.query))
+  const [causes, letters] = await Promise.all([
+    readCauses(visit, filter),
+    visit.read(visit.operations.deadLetters.list({ ...filter, limit: pageSize })),
+  ])
+  const total = countLetters(causes.groups)
+  return {
+    heading: 'Dead letters of one cause',
+    section: 'dead-letters',
+    content: [
+      cutOffNotice(causes),
+      card('Cause', causeTable(visit, causes.groups, { withActions: true })),
+      card(
+        total > letters.length
+          ? `The first ${formatCount(letters.length)} of ${formatCount(total)} messages`
+          : 'Messages',
+        table(letters, 'None are left.', {
+          Message: ({ place, messageId, contract }) =>
+            messageLink({ axis: place, id: messageId, contractName: contract }),
+          'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+          Tenant: ({ tenantId }) => tenantId,
+          Error: ({ errorText }) => errorText,
+          Attempts: ({ attempts }) => attempts,
+          Since: ({ deadSince }) => relativeTime(deadSince, visit),
+        }),
+      ),
+    ],
+  }
+}
+
+function cutOffNotice({ cutOff }: DeadLetterOverview): Content {
+  return cutOff.map((place) => notice('warning', `The ${place} has more dead letters than are counted here.`))
+}
+
+export function causeTable(
+  visit: Visit,
+  groups: readonly DeadLetterGroup[],
+  { withActions }: { withActions: boolean },
+): Content {
+  const to = (page: string, { place, groupId }: DeadLetterGroup): string =>
+    urlOf(page, { place, cause: groupId })
+  return [
+    table(groups.slice(0, pageSize), 'No dead letters.', {
+      Cause: (group) => [
+        link(to('cause', group), tag('code', group.failure.code)),
+        group.errors?.map(({ text, count }) => detail(`${formatCount(count)} × ${text}`)) ??
+          detail(group.errorText),
+      ],
+      Contract: ({ contract, place, handlerGroup }) => [
+        contract,
+        detail([place, handlerGroup].filter(Boolean).join(' · ')),
+      ],
+      Count: ({ count }) => count,
+      Oldest: ({ oldest }) => relativeTime(oldest, visit),
+      Newest: ({ newest }) => relativeTime(newest, visit),
+      Redrives: ({ redrives }) => redrives,
+      Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
+    }),
+    groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),
+  ]
+}

@@ -1,0 +1,60 @@
+import type { GroupStatus } from '@litebus/operations'
+import { actionLink, badge, card, detail, relativeTime, table, urlOf } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
+import { counted, formatCount } from '../ui/format.ts'
+import { refreshMs, type View, type Visit } from '../visit.ts'
+import { pauseNotice } from './pause.ts'
+
+export async function workersPage(visit: Visit): Promise<View> {
+  const { operations, read } = visit
+  const [{ instances, groups }, overview] = await Promise.all([
+    read(operations.workers()),
+    // Only the overview lists a pause of the service that no group shows. Pausing must also work if its counts time out.
+    read(operations.overview()).catch(() => undefined),
+  ])
+  const servicePause = (overview?.pauses ?? groups.flatMap(({ pause }) => pause ?? [])).find(
+    ({ group }) => group === undefined,
+  )
+  return {
+    heading: 'Workers',
+    refreshMs,
+    tools: servicePause === undefined && actionLink(visit, urlOf('pause'), 'Pause the service…'),
+    content: [
+      servicePause && pauseNotice(servicePause, visit),
+      card(
+        'Handler groups',
+        table(groups, 'No handler groups.', {
+          Group: ({ group }) => group,
+          State: groupState,
+          Instances: (group) => group.instances,
+          'Paused by': ({ pause }) =>
+            pause && [pause.actor, ', ', relativeTime(pause.at, visit), detail(pause.reason)],
+          Action: ({ group, pause }) =>
+            pause?.group === undefined
+              ? actionLink(visit, urlOf('pause', { group }), 'Pause…')
+              : actionLink(visit, urlOf('resume', { group }), 'Resume…'),
+        }),
+      ),
+      card(
+        counted(instances.length, 'instance'),
+        table(instances, 'No bus is running on this storage.', {
+          Host: ({ host, id, pid }) => [host ?? id, pid !== undefined && detail(`process ${String(pid)}`)],
+          Service: ({ service }) => service,
+          Version: ({ version }) => version,
+          Groups: (instance) => instance.groups?.join(', '),
+          'Database user': ({ user }) => user,
+          Started: ({ startedAt }) => startedAt && relativeTime(new Date(startedAt), visit),
+          'Last seen': ({ seenAt }) => relativeTime(seenAt, visit),
+        }),
+      ),
+    ],
+  }
+}
+
+function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {
+  const progress = detail(`${formatCount(pausedInstances)} of ${counted(instances, 'instance')} paused`)
+  if (pause !== undefined)
+    return pausedInstances < instances ? [badge('warning', 'Pausing'), progress] : badge('warning', 'Paused')
+  if (instances === 0) return badge('bad', 'No worker')
+  return pausedInstances > 0 ? [badge('info', 'Resuming'), progress] : badge('good', 'Running')
+}

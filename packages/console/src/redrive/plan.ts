@@ -1,0 +1,111 @@
+import { createHash } from 'node:crypto'
+import { isUuid } from '@litebus/core/adapter'
+import { paceDefaults, type RedrivePlan } from '@litebus/redrive'
+import { HttpError } from '../http/errors.ts'
+import { reasonOf } from '../http/form.ts'
+import { causeTable } from '../pages/dead-letters.ts'
+import { actionForm, card, facts, notice, reasonField, table, urlOf } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { messageLink, searchLink } from '../ui/messages.ts'
+import type { View, Visit } from '../visit.ts'
+import { filterOf, findAudited, selectionOf } from './selection.ts'
+
+/** Shows what a redrive would do, with the form that approves it. */
+export async function planPage(visit: Visit): Promise<View> {
+  const { operations, read } = visit
+  const frame = { heading: 'Plan a redrive', section: 'dead-letters' }
+  const refusal = await read(operations.redriveRefusal())
+  if (refusal !== undefined) {
+    return {
+      ...frame,
+      content: notice('warning', tag('strong', 'This console may not redrive.'), tag('p', refusal)),
+    }
+  }
+  const selection = selectionOf(visit)
+  const plan = await read(operations.deadLetters.plan(filterOf(selection)))
+  const { key, message, tenant } = selection
+  return {
+    ...frame,
+    content: [
+      plan.notes.map((note) => notice('warning', note)),
+      card(
+        `${counted(plan.count, 'dead letter')} would be retried`,
+        (key ?? message) !== undefined &&
+          facts({
+            'Ordering key': searchLink(key),
+            Message: searchLink(message),
+            Tenant: tenant || undefined,
+          }),
+        causeTable(visit, plan.groups, { withActions: false }),
+      ),
+      plan.refusedCount > 0 &&
+        card(
+          `${counted(plan.refusedCount, 'dead letter')} would stay`,
+          table(plan.refused, '', {
+            Message: ({ letter }) =>
+              messageLink({ axis: letter.place, id: letter.messageId, contractName: letter.contract }),
+            Why: ({ reason }) => reason,
+          }),
+        ),
+      plan.count > 0 && approvalCard(plan, visit),
+    ],
+  }
+}
+
+function approvalCard(plan: RedrivePlan, visit: Visit): Content {
+  // Excludes later dead letters, which would otherwise outdate every plan during an incident.
+  const before = String(Math.max(...plan.groups.map(({ newest }) => Number(newest))) + 1)
+  const { stages, ratePerSecond } = paceDefaults
+  return card(
+    'Approve',
+    tag(
+      'p',
+      `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
+    ),
+    actionForm(
+      urlOf('redrive', { ...selectionOf(visit), before, id: plan.redriveId, digest: digestOf(plan) }),
+      `Redrive ${counted(plan.count, 'dead letter')}`,
+      reasonField(visit),
+      tag(
+        'label',
+        `Type ${String(plan.count)} to confirm`,
+        element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
+      ),
+    ),
+  )
+}
+
+function digestOf({ groups }: RedrivePlan): string {
+  const counts = groups.map(({ groupId, count }) => `${groupId}:${String(count)}`)
+  return createHash('sha256').update(counts.sort().join()).digest('hex').slice(0, 16)
+}
+
+/** Plans again, and starts the redrive if the plan is still the one that the user saw. */
+export async function approveRedrive(visit: Visit, form: URLSearchParams): Promise<string> {
+  const { operations, runs, access, query, read } = visit
+  const { id = '', before, digest } = Object.fromEntries(query)
+  if (!isUuid(id) || before === undefined) throw new HttpError(400, 'Plan the redrive first.')
+  const reason = reasonOf(form)
+  const refusal = await read(operations.redriveRefusal())
+  if (refusal !== undefined) throw new HttpError(403, refusal)
+  const selection = { ...selectionOf(visit), before }
+  const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), redriveId: id }))
+  const url = urlOf('progress', { ...selectionOf(visit), id })
+  // A repeated submit, perhaps to another replica, leads to the redrive that the first one started.
+  if (runs.get(id) !== undefined || (await findAudited(visit, id)) !== undefined) return url
+  if (digestOf(plan) !== digest) {
+    throw new HttpError(
+      409,
+      'The dead letters have changed since this plan. Nothing was redriven; reload the page for a new plan.',
+    )
+  }
+  if (form.get('count')?.trim() !== String(plan.count)) {
+    throw new HttpError(
+      400,
+      `Type ${String(plan.count)}, the number of dead letters, to confirm. Nothing was changed.`,
+    )
+  }
+  runs.start({ plan, actor: access.actor, reason, url })
+  return url
+}

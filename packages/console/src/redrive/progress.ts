@@ -1,0 +1,149 @@
+import { HttpError } from '../http/errors.ts'
+import { actionForm, actionLink, card, detail, facts, notice, stat, table, urlOf } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted, formatCount } from '../ui/format.ts'
+import { failureText, searchLink } from '../ui/messages.ts'
+import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
+import { problemsOf, type Run } from './runs.ts'
+import { countLetters, filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
+
+const frame = { heading: 'Redrive', section: 'dead-letters' }
+
+/** Follows a redrive. Only the replica that runs it knows its outcomes; the others show what the storage has. */
+export async function progressPage(visit: Visit): Promise<View> {
+  const id = visit.query.get('id') ?? ''
+  const run = visit.runs.get(id)
+  return run === undefined ? await storedProgress(id, visit) : ownProgress(run, visit)
+}
+
+function ownProgress(run: Run, visit: Visit): View {
+  const { plan, reports, isRunning } = run
+  const total = (field: 'moved' | 'completed' | 'failedAgain'): number =>
+    [...reports.values()].reduce((sum, report) => sum + report[field], 0)
+  const mayStop = isRunning && visit.access.permissions.includes('act')
+  return {
+    ...frame,
+    refreshMs: isRunning ? 1000 : undefined,
+    content: [
+      isRunning
+        ? notice('info', tag('strong', 'Running. You can leave this page.'))
+        : outcome(run, total('completed'), visit),
+      card(
+        'Progress',
+        tag(
+          'div.stats',
+          stat('Approved', plan.count),
+          stat('Requeued', total('moved')),
+          stat('Succeeded', total('completed')),
+          stat('Failed again', total('failedAgain'), urlOf('dead-letters')),
+        ),
+        element('progress', { value: total('moved'), max: plan.count, 'aria-label': 'Requeued' }),
+        table(
+          plan.groups.slice(0, pageSize).map((group) => ({ group, report: reports.get(group.groupId) })),
+          '',
+          {
+            Cause: ({ group }) => failureText(group.failure.code, group.contract),
+            Approved: ({ group }) => group.count,
+            Requeued: ({ report }) => report?.moved ?? 0,
+            Succeeded: ({ report }) => report?.completed ?? 0,
+            Skipped: ({ report }) =>
+              Object.entries(report?.kept ?? {})
+                .map(([code, count]) => `${formatCount(count)} ${code}`)
+                .join(', ') || undefined,
+          },
+        ),
+        plan.groups.length > pageSize &&
+          detail(`And ${counted(plan.groups.length - pageSize, 'more cause')}.`),
+        mayStop && actionForm(urlOf('stop', { id: plan.redriveId }), 'Stop'),
+      ),
+      approvalCard(plan.redriveId, run, visit),
+    ],
+  }
+}
+
+function outcome(run: Run, succeeded: number, visit: Visit): Content {
+  const { count, cutOff, refusedCount } = run.plan
+  const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.`
+  const problems = [...problemsOf(run)]
+  if (cutOff.length > 0 || refusedCount > 0) problems.push('More dead letters match than this plan included.')
+  if (problems.length === 0 && succeeded === count)
+    return notice('good', tag('strong', `Finished: ${result}`))
+  return notice(
+    'warning',
+    tag('strong', `Incomplete: ${result}`),
+    problems.map((problem) => tag('p', problem)),
+    tag('p', 'Requeued messages without an outcome stay queued.'),
+    planAgain(visit),
+  )
+}
+
+async function storedProgress(id: string, visit: Visit): Promise<View> {
+  const [entry, { groups, cutOff }] = await Promise.all([
+    findAudited(visit, id),
+    readCauses(visit, filterOf(selectionOf(visit))),
+  ])
+  const left = countLetters(groups)
+  return {
+    ...frame,
+    refreshMs,
+    content: [
+      notice(
+        'info',
+        tag(
+          'strong',
+          entry === undefined
+            ? 'This redrive is not among the recent actions; it may be about to start.'
+            : 'Another instance started this redrive.',
+        ),
+        tag(
+          'p',
+          'These counts come from the storage. If they do not change for a minute, the redrive has ended.',
+        ),
+        left > 0 && planAgain(visit),
+      ),
+      card(
+        'Progress',
+        tag(
+          'div.stats',
+          stat('Requeued', entry?.count ?? '–'),
+          stat(
+            'Matching dead letters',
+            cutOff.length > 0 ? `over ${formatCount(left)}` : left,
+            urlOf('dead-letters'),
+          ),
+        ),
+      ),
+      entry && approvalCard(id, entry, visit),
+    ],
+  }
+}
+
+function planAgain(visit: Visit): Content {
+  return actionLink(visit, urlOf('redrive', selectionOf(visit)), 'Plan the rest…')
+}
+
+function approvalCard(id: string, { actor, reason }: Pick<Run, 'actor' | 'reason'>, visit: Visit): Content {
+  const { key, message } = selectionOf(visit)
+  return card(
+    'Approval',
+    facts({
+      'Ordering key': searchLink(key),
+      Message: searchLink(message),
+      'Approved by': actor,
+      Reason: reason,
+      'Redrive id': tag('code', id),
+    }),
+  )
+}
+
+export async function stopRedrive({ runs, query, access }: Visit): Promise<string> {
+  const run = runs.get(query.get('id') ?? '')
+  if (run === undefined) {
+    throw new HttpError(
+      409,
+      'Not stopped: another instance runs this redrive. Try again, or pause the handlers.',
+    )
+  }
+  await run.stop(`Stopped by ${access.actor}.`)
+  return run.url
+}

@@ -1,0 +1,79 @@
+/// <reference lib="dom" />
+
+/**
+ * The script of the pages: it refreshes them and submits their forms.
+ *
+ * The browser receives the source text of this function, so it cannot use anything from this module. It also has no
+ * named inner functions, `async` or object spread, for which an application's bundler may insert helper calls.
+ */
+export function client(): void {
+  const stale = document.querySelector('#stale')
+  const live = document.querySelector<HTMLInputElement>('#live')
+  if (stale === null || live === null) return
+  let refreshedAt = Date.now()
+
+  setInterval(() => {
+    const main = document.querySelector('main')
+    const isDue = Date.now() - refreshedAt >= Number(main?.dataset['refreshMs'])
+    if (main === null || !isDue || !live.checked || document.hidden) return
+    refreshedAt = Infinity
+    void fetch(location.href, { signal: AbortSignal.timeout(30_000), redirect: 'error' })
+      .then((response) => response.text())
+      .then((html) => {
+        const page = new DOMParser().parseFromString(html, 'text/html')
+        const next = page.querySelector('#stale + main')
+        if (next === null) throw new Error('not a page of the console')
+        stale.textContent = ''
+        const isInUse = main.querySelector('input:focus, :active, button:disabled') !== null
+        if (isInUse || getSelection()?.isCollapsed === false) return
+        const focused = main.querySelector(':focus')
+        const selector = focused?.matches('a')
+          ? `a[href="${CSS.escape(focused.getAttribute('href') ?? '')}"]`
+          : 'button'
+        const position = Array.from(main.querySelectorAll(selector)).findIndex((one) => one === focused)
+        const alert = main.querySelector('[role=alert]')
+        if (alert !== null) next.querySelector('[role=alert]')?.replaceWith(alert)
+        main.replaceWith(next)
+        document.title = page.title
+        next.querySelectorAll<HTMLElement>(selector)[position]?.focus({ preventScroll: true })
+      })
+      .catch(() => {
+        stale.textContent = 'This page is out of date: the console is unreachable, or you are signed out.'
+      })
+      .finally(() => {
+        refreshedAt = Date.now()
+      })
+  }, 250)
+
+  // Forms are sent as JSON, since Fastify refuses URL-encoded bodies by default.
+  document.addEventListener('submit', (event) => {
+    const form = event.target as HTMLFormElement
+    const button = form.querySelector('button')
+    const alert = form.querySelector('[role=alert]')
+    if (form.method !== 'post' || button === null || alert === null) return
+    event.preventDefault()
+    button.disabled = true
+    alert.textContent = ''
+    void fetch(form.action, {
+      method: 'POST',
+      headers: { accept: 'application/json', 'content-type': 'application/json' },
+      body: JSON.stringify(Object.fromEntries(new FormData(form))),
+      redirect: 'error',
+      signal: AbortSignal.timeout(60_000),
+    })
+      .then((response) =>
+        response.text().then((text) => {
+          if (response.ok) location.assign((JSON.parse(text) as { location: string }).location)
+          else if (response.headers.get('content-type')?.startsWith('text/plain')) alert.textContent = text
+          else
+            alert.textContent = `The application or a proxy answered with status ${String(response.status)}.`
+        }),
+      )
+      .catch(() => {
+        alert.textContent = 'The console did not answer. Check the audit to see whether the change was made.'
+      })
+      .finally(() => {
+        button.disabled = false
+      })
+  })
+}

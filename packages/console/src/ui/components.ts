@@ -1,0 +1,154 @@
+import { messageOf } from '../http/errors.ts'
+import { maxReasonLength } from '../http/form.ts'
+import type { Visit } from '../visit.ts'
+import { element, tag, type Content } from './elements.ts'
+import { formatCount, formatDuration, formatTime } from './format.ts'
+
+/** The color of a status. */
+export type Tone = 'good' | 'warning' | 'bad' | 'info'
+
+/** Query parameters; undefined ones are left out. */
+export type Query = Readonly<Record<string, string | undefined>>
+
+/** The URL of a page. It is only a query string, so it is valid under any path and behind any proxy. */
+export function urlOf(page: string, query: Query = {}): string {
+  const params = new URLSearchParams({ page })
+  for (const [name, value] of Object.entries(query))
+    if (value !== undefined && name !== 'page') params.set(name, value)
+  return `?${params.toString()}`
+}
+
+export function link(href: string, ...content: Content[]): Content {
+  return element('a', { href }, content)
+}
+
+/** A link to the form of an action, for users who may act. */
+export function actionLink({ access }: Visit, href: string, label: string): Content {
+  return access.permissions.includes('act') && element('a.button', { href }, label)
+}
+
+export function badge(tone: Tone, label: string): Content {
+  return tag(`span.badge.${tone}`, label)
+}
+
+export function notice(tone: Tone, ...content: Content[]): Content {
+  return tag(`div.notice.${tone}`, content)
+}
+
+export function unavailable(what: string, error: unknown): Content {
+  return notice('bad', tag('strong', `${what} could not be read.`), tag('p', messageOf(error)))
+}
+
+export function card(heading: string, ...content: Content[]): Content {
+  return tag('section.card', tag('h2', heading), content)
+}
+
+export function empty(text: string): Content {
+  return tag('p.empty', text)
+}
+
+/** A second line in small print. */
+export function detail(...content: Content[]): Content {
+  return tag('small', content)
+}
+
+/** A time relative to now, with the exact time as its tooltip. */
+export function relativeTime(at: Date | undefined, { now }: Visit): Content {
+  if (at === undefined || Number.isNaN(at.getTime())) return undefined
+  const distance = formatDuration(Math.abs(now - at.getTime()))
+  const text = at.getTime() > now + 500 ? `in ${distance}` : `${distance} ago`
+  return element('time', { datetime: at.toISOString(), title: formatTime(at) }, text)
+}
+
+/** A large figure. With `alarmUrl`, a count above 0 is red and links there. */
+export function stat(label: string, value: number | string, alarmUrl?: string): Content {
+  const content = [tag('span', label), tag('strong', typeof value === 'number' ? formatCount(value) : value)]
+  return alarmUrl === undefined || value === 0
+    ? tag('div.stat', content)
+    : element('a.stat.bad', { href: alarmUrl }, content)
+}
+
+/** Names and values; undefined values are left out. */
+export function facts(values: Readonly<Record<string, Content>>): Content {
+  return tag(
+    'dl',
+    Object.entries(values).map(([name, value]) => value !== undefined && [tag('dt', name), tag('dd', value)]),
+  )
+}
+
+/** A table with columns by title. A column without any value is left out. */
+export function table<Row>(
+  rows: readonly Row[],
+  whenEmpty: string,
+  columns: Readonly<Record<string, (row: Row) => Content | number>>,
+): Content {
+  if (rows.length === 0) return empty(whenEmpty)
+  const shown = Object.entries(columns)
+    .map(([title, cellOf]) => ({ title, cells: rows.map(cellOf) }))
+    .filter(({ cells }) => cells.some((cell) => cell !== undefined && cell !== false))
+  const head = shown.map(({ title, cells }) =>
+    element(typeof cells[0] === 'number' ? 'th.number' : 'th', { scope: 'col' }, title),
+  )
+  const body = rows.map((_, index) =>
+    tag(
+      'tr',
+      shown.map(({ title, cells }) => tableCell(title, cells[index])),
+    ),
+  )
+  return tag('table', tag('thead', tag('tr', head)), tag('tbody', body))
+}
+
+function tableCell(title: string, value: Content | number): Content {
+  const isNumber = typeof value === 'number'
+  return element(
+    isNumber ? 'td.number' : 'td',
+    { 'data-label': title },
+    tag('div', isNumber ? formatCount(value) : value),
+  )
+}
+
+/** Links to the first and the next page of the current list. */
+export function pager({ query }: Visit, next: string | undefined): Content {
+  const to = (after: string | undefined, label: string): Content =>
+    element(
+      'a.button',
+      { href: urlOf(query.get('page') ?? '', { ...Object.fromEntries(query), after }) },
+      label,
+    )
+  return tag(
+    'div.tools',
+    query.has('after') && to(undefined, 'First page'),
+    next !== undefined && to(next, 'Next page'),
+  )
+}
+
+/** A form that makes a change. The client script shows a refusal in its alert. */
+export function actionForm(action: string, label: string, ...fields: Content[]): Content {
+  return element(
+    'form.action',
+    { method: 'post', action },
+    fields,
+    element('div.notice.bad', { role: 'alert' }),
+    tag('button.primary', label),
+  )
+}
+
+export function reasonField({ access }: Visit): Content {
+  return tag(
+    'label',
+    'Reason',
+    element('input', { name: 'reason', required: true, maxlength: maxReasonLength, autocomplete: 'off' }),
+    detail('Recorded in the audit with your name, ', tag('bdi', access.actor), '.'),
+  )
+}
+
+/** A search box that opens a page with the parameter `q`. */
+export function searchForm(page: string, label: string, value: string | undefined): Content {
+  return element(
+    'form.search',
+    { role: 'search' },
+    element('input', { type: 'hidden', name: 'page', value: page }),
+    element('input', { type: 'search', name: 'q', value, placeholder: label, 'aria-label': label }),
+    tag('button', 'Search'),
+  )
+}

@@ -1,0 +1,64 @@
+import type { MessageSummary } from '@litebus/operations'
+import type { Visit } from '../visit.ts'
+import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
+import { tag, type Content } from './elements.ts'
+
+const states: Record<MessageSummary['state'], [Tone, string]> = {
+  awaiting: ['info', 'Waiting'],
+  leased: ['info', 'Running'],
+  retryScheduled: ['warning', 'Retrying'],
+  parked: ['bad', 'Dead letter'],
+  succeeded: ['good', 'Completed'],
+}
+
+export function stateBadge({ state, axis }: MessageSummary): Content {
+  return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
+}
+
+export function messageLink({
+  axis,
+  id,
+  contractName,
+}: {
+  axis: string
+  id: string
+  contractName: string
+}): Content {
+  return [link(urlOf('message', { axis, id }), contractName), detail(tag('code', id))]
+}
+
+/** Links an id or a key to all messages that have it. */
+export function searchLink(text: string | undefined): Content {
+  return text === undefined ? undefined : link(urlOf('search', { q: text }), tag('code', text))
+}
+
+export function failureText(code: string, text: string | undefined): Content {
+  return [tag('code', code), detail(text)]
+}
+
+export function lastFailure({ failures }: MessageSummary): Content {
+  const last = failures.at(-1)
+  return last && failureText(last.code, last.text)
+}
+
+/** Plans the redrive of a dead letter. All dead letters of its ordering key are included, to keep their order. */
+export function redriveLink(
+  visit: Visit,
+  { axis, id, orderingKey, group, tenantId = '' }: MessageSummary,
+): Content {
+  const selection =
+    orderingKey === undefined ? { message: id } : { key: orderingKey, group, tenant: tenantId }
+  return actionLink(visit, urlOf('redrive', { place: axis, ...selection }), 'Redrive…')
+}
+
+export function messageTable(visit: Visit, messages: readonly MessageSummary[], whenEmpty: string): Content {
+  return table(messages, whenEmpty, {
+    Message: messageLink,
+    State: stateBadge,
+    Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
+    'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+    Tenant: ({ tenantId }) => tenantId,
+    'Last failure': lastFailure,
+    Stored: ({ createdAt }) => relativeTime(createdAt, visit),
+  })
+}
