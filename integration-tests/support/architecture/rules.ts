@@ -60,7 +60,11 @@ export const architectureRules: ArchitectureRules = {
       ],
       builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
     },
-    composition: domain('contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'),
+    composition: {
+      mayDependOn: ['contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
+      // For the host and process id in the list of workers.
+      builtins: [...pureBuiltins, 'node:os', 'node:process'],
+    },
     lifecycle: {
       mayDependOn: ['contracts'],
       builtins: [...pureBuiltins, 'node:diagnostics_channel', 'node:process'],
