@@ -67,6 +67,11 @@ const providers = {
     if (server !== undefined && promtool !== undefined) return Promise.resolve({ server, promtool })
     throw new ServiceMissing('NOT RUN: Prometheus: install prometheus (Debian)')
   },
+  chromium() {
+    const browser = findProgram('chromium') ?? findProgram('google-chrome')
+    if (browser !== undefined) return Promise.resolve(browser)
+    throw new ServiceMissing('NOT RUN: browser: install chromium (Debian)')
+  },
   terminal() {
     // The BSD program of the same name takes other arguments.
     const script = process.platform === 'linux' ? findProgram('script') : undefined

@@ -1,6 +1,8 @@
 import { OptionsError } from '@litebus/core'
-import { isolateLogger, optional, resolveOptions, withTimeout, type OptionShape } from '@litebus/core/adapter'
+import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { withTimeout } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
+import { memoryAudit } from '@litebus/redrive'
 import { authenticate, requirePermission } from './http/access.ts'
 import { HttpError, messageOf, statusOf } from './http/errors.ts'
 import { readForm } from './http/form.ts'
@@ -25,7 +27,7 @@ const shape: OptionShape<ConsoleOptions> = {
     (origins: readonly string[]) => origins.every(isOrigin),
     'to be origins without a path, such as http://ops.internal:8080',
   ),
-  storage: 'any?',
+  storage: { members: ['inbox', 'outbox'] },
   places: 'any?',
   credentials: 'any?',
   principal: 'any?',
@@ -48,7 +50,9 @@ export function createConsole<Context = unknown>(
   })
   if (checks.faults.length > 0) throw new OptionsError('console', checks.faults)
   const { authorize, title, origins = [], ...shared } = resolved
-  const { clock } = shared
+  const { clock, storage } = shared
+  // Each redrive has its own operations API, and all of them must write to the audit that the pages read.
+  if (storage.redriveAudit === undefined) shared.storage = { ...storage, redriveAudit: memoryAudit() }
   const logger = isolateLogger(shared.logger)
   const operations = createOperations(shared)
   const runs = createRuns({ ...shared, logger })

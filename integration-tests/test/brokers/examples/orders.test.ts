@@ -26,7 +26,7 @@ async function place(service: ServiceProcess, index: number): Promise<string> {
   const response = await fetch(`${service.url}/orders`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
-    body: orderBody(index),
+    body: new Uint8Array(orderBody(index)),
   })
   const placement = (await response.json()) as { readonly messageId?: string }
   if (response.status !== 201 || placement.messageId === undefined) {

@@ -7,14 +7,12 @@ import { pauseNotice } from './pause.ts'
 
 export async function workersPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
-  const [{ instances, groups }, overview] = await Promise.all([
-    read(operations.workers()),
-    // Only the overview lists a pause of the service that no group shows. Pausing must also work if its counts time out.
-    read(operations.overview()).catch(() => undefined),
-  ])
-  const servicePause = (overview?.pauses ?? groups.flatMap(({ pause }) => pause ?? [])).find(
-    ({ group }) => group === undefined,
-  )
+  const { instances, groups } = await read(operations.workers())
+  // A group's own pause hides that of the service. The overview has all pauses, but is slower.
+  const pauses = groups.every(({ pause }) => pause?.group !== undefined)
+    ? await read(operations.overview()).then((overview) => overview.pauses, () => [])
+    : groups.flatMap(({ pause }) => pause ?? [])
+  const servicePause = pauses.find(({ group }) => group === undefined)
   return {
     heading: 'Workers',
     refreshMs,

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { createOperations, type OperationsOptions } from '@litebus/operations'
 import type { GroupReport, RedrivePlan } from '@litebus/redrive'
 import { HttpError, messageOf } from '../http/errors.ts'

@@ -41,7 +41,7 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
     const coordinates = values.flatMap((value, index) => [x(index), y(value)])
     const line = Interpolation.monotoneCubic()(
       coordinates,
-      values.map((value, index) => ({ value, index })),
+      values.map((value, valueIndex) => ({ value, valueIndex })),
     )
     const area = line
       .clone()
