@@ -25,7 +25,9 @@ export type HandlerDecorator<T> = <Method extends (message: never, context: neve
   target: object,
   method: string | symbol,
   descriptor: TypedPropertyDescriptor<Method> &
-    ([T] extends [[...Parameters<Method>, unknown][0]] ? unknown : { readonly firstParameterMustAccept: T }),
+    ([T] extends [Parameters<Method> extends [] ? unknown : Parameters<Method>[0]]
+      ? unknown
+      : { readonly firstParameterMustAccept: T }),
 ) => void
 
 function decorator<T>(declaration: Omit<Declaration, 'method'>): HandlerDecorator<T> {
