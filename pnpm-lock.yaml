@@ -592,6 +592,10 @@ importers:
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
+    devDependencies:
+      '@litebus/storage-memory':
+        specifier: workspace:^
+        version: link:../storage-memory
 
   packages/outbox:
     dependencies:

@@ -66,6 +66,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
   opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
+  operations: { OperationsOptions: '`createOperations`' },
   redrive: {
     RedriveOptions: '`createRedrive`',
     StorePlaceOptions: '`storePlace`',

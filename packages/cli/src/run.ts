@@ -1,15 +1,16 @@
 import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
+import { Command, CommanderError } from 'commander'
 import { locateService, otherSchemas } from './catalog.ts'
 import * as deadLetters from './commands/dead-letters.ts'
 import { migrate } from './commands/migrate.ts'
 import { status } from './commands/status.ts'
+import { addOperationsCommands } from './operations/commands.ts'
+import { atLeast, seconds, several } from './option-parsers.ts'
 import { readSettings, secretsOf, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
-import { durationOf } from './times.ts'
 import { UsageError } from './usage-error.ts'
 
 /** The exit codes of the CLI. */
@@ -20,7 +21,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A redrive or purge left some dead letters behind, or did not read a place completely. */
+  /** A redrive, purge, pause or resume took effect only in part, or `doctor` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -94,6 +95,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .command('status')
     .description('count waiting, running and dead-lettered messages')
     .action(() => act(globals(), (settings, json) => status(settings, terminal, json)))
+  addOperationsCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   program
     .command('migrate')
     .description('bring the schema to the version of this program')
@@ -217,28 +219,4 @@ function approved(command: Command): Command {
     .option('--approver <name>', 'who approves it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))
-}
-
-function several(flags: string, description: string): Option {
-  return new Option(flags, description).argParser((value: string, before: readonly string[] | undefined) => [
-    ...(before ?? []),
-    value,
-  ])
-}
-
-function seconds(flags: string, description: string): Option {
-  return new Option(flags, description).argParser((value: string) => {
-    const ms = /^\d{1,9}$/.test(value) ? Number(value) * 1000 : durationOf(value)
-    if (ms !== undefined) return ms / 1000
-    throw new InvalidArgumentError('expected a whole number, or a duration such as 30s or 2m.')
-  })
-}
-
-function atLeast(least: 0 | 1, flags: string, description: string): Option {
-  return new Option(flags, description).argParser((value: string) => {
-    if (/^\d{1,9}$/.test(value) && Number(value) >= least) return Number(value)
-    throw new InvalidArgumentError(
-      least === 0 ? 'expected a whole number.' : 'expected a whole number above 0.',
-    )
-  })
 }

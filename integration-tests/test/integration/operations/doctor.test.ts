@@ -1,0 +1,93 @@
+import { expect, it } from '@jest/globals'
+import { createOperations } from '@litebus/operations'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+
+type Installation = Awaited<ReturnType<typeof openInstallation>>
+
+const fromQueue = (queue = {}) => ({
+  transport: memoryTransport({ broker: memoryBroker({ queues: [{ name: 'jobs', ...queue }] }) }),
+  source: 'jobs',
+})
+
+async function ageSucceeded(billing: Installation, options = {}) {
+  const bus = await billing.start(options)
+  await bus.send(job, 'old')
+  await bus.drain()
+  await billing.sql(`update inbox_done set ended_at = now() - interval '20 days'`)
+}
+
+it('finds nothing on a healthy system, with read permission only', async () => {
+  await using billing = await openInstallation()
+  const [application, reader] = [await billing.createRole(writeGrants), await billing.createRole(readGrants)]
+  const options = { ...fromQueue(), migrate: false, worker: { retention: { retentionMs: 30 * 86_400_000 } } }
+  await billing.start(options, application.url)
+  await ageSucceeded(billing, { ...options, ...fromQueue() })
+  expect(await billing.cliAs(reader.url)('doctor')).toEqual({ code: 0, out: 'No problems found.', err: '' })
+})
+
+it.each<[string, (billing: Installation) => Promise<unknown>]>([
+  ['error (schema): index inbox_queue_lane is missing', ({ sql }) => sql('drop index inbox_queue_lane')],
+  [
+    'error (workers): No running instance has the handler group default',
+    async ({ start }) => (await start()).stop(),
+  ],
+  [
+    'error (workers): No running instance has a relay. Due in the outbox: 1',
+    ({ storage }) =>
+      storage.outbox.append([
+        { id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') },
+      ]),
+  ],
+  ['warning (workers): on-call paused the service', ({ cli }) => cli('pause', '--reason', 'forgotten')],
+  [
+    'warning (retention): The inbox keeps payloads that succeeded 20 days ago',
+    (billing) => ageSucceeded(billing, { worker: { retention: false } }),
+  ],
+  [
+    'error (queues): jobs has no dead-letter queue',
+    ({ start }) => start({ ...fromQueue(), ingress: { storeEverything: false } }),
+  ],
+  [
+    'warning (queues): jobs has no dead-letter queue, so messages that authorizeDelivery',
+    ({ start }) => start({ ...fromQueue(), ingress: { authorizeDelivery: () => true } }),
+  ],
+  [
+    'error (queues): jobs has a delivery limit',
+    ({ start }) => start({ ...fromQueue({ deliveryLimit: 20 }), ingress: { allowLossyLimit: true } }),
+  ],
+])('reports %s', async (expected, plant) => {
+  await using billing = await openInstallation()
+  await plant(billing)
+  const { code, out } = await billing.cli('doctor')
+  expect([code, out.split('\n\n')]).toEqual([3, [expect.stringContaining(expected)]])
+})
+
+it('says which checks a missing schema or read permission has prevented', async () => {
+  await using billing = await openInstallation()
+  const { url } = await billing.createRole([])
+  expect((await billing.cliAs(url)('doctor')).out).toMatch(/^error \(permissions\).*could not be checked/su)
+  expect((await billing.cli('doctor', '--service', 'other')).out).toMatch(
+    /^error \(schema\).*could not be checked/su,
+  )
+})
+
+it('prints SQL that restores missing permissions and search indexes', async () => {
+  await using billing = await openInstallation()
+  const { name, url } = await billing.createRole(writeGrants)
+  const bus = await billing.start({ migrate: false }, url)
+  await bus.send(job, 'a', { correlationId: 'cart-7' })
+  await billing.sql(`revoke delete on inbox_done from ${name}; drop index inbox_by_correlation`)
+  const operations = createOperations({ storage: billing.storage })
+  const findings = await operations.doctor()
+  expect(findings.map(({ problem }) => problem)).toEqual([
+    `Role ${name} lacks delete on inbox_done.`,
+    expect.stringContaining('Search indexes'),
+  ])
+  expect((await operations.find('cart-7')).items).toHaveLength(1)
+  for (const line of findings
+    .flatMap(({ remedy }) => remedy.split('\n'))
+    .filter((text) => text.endsWith(';')))
+    await billing.sql(line)
+  expect(await operations.doctor()).toEqual([])
+})

@@ -1,0 +1,102 @@
+import { setTimeout } from 'node:timers/promises'
+import type { GroupStatus, LiveInstance } from '@litebus/operations'
+import { ageOf, json as toJson, plain, table, type Column } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import { timeOf, type Invocation } from './invocation.ts'
+
+/** Instances read a pause every two seconds, and report it within another one. */
+const confirmMs = 10_000
+const pollMs = 500
+
+const instanceColumns: readonly Column<LiveInstance>[] = [
+  { title: 'host', value: ({ host = '-' }) => host },
+  { title: 'pid', value: ({ pid }) => pid ?? '-' },
+  { title: 'version', value: ({ version = '-' }) => version },
+  {
+    title: 'started',
+    value: ({ startedAt }) => timeOf(startedAt === undefined ? undefined : new Date(startedAt)),
+  },
+  { title: 'last seen', value: ({ seenAt }) => `${ageOf(Math.max(0, Date.now() - seenAt.getTime()))} ago` },
+  { title: 'groups', value: ({ groups = [] }) => groups.join(', ') || '-' },
+]
+
+const groupColumns: readonly Column<GroupStatus>[] = [
+  { title: 'group', value: ({ group }) => group },
+  { title: 'instances', value: ({ instances }) => instances },
+  { title: 'paused', value: ({ pausedInstances }) => pausedInstances, isAlarm: true },
+  {
+    title: 'paused by',
+    value: ({ pause: change }) =>
+      change === undefined ? '-' : `${change.actor} at ${timeOf(change.at)}: ${change.reason}`,
+  },
+]
+
+/** Prints the instances and the handler groups. */
+export async function workers({ operations, terminal, json }: Invocation): Promise<void> {
+  const { instances, groups } = await operations.workers()
+  if (json) {
+    terminal.out(toJson({ instances, groups }))
+    return
+  }
+  terminal.out(
+    instances.length === 0 ? 'No instance is running.' : table(instances, instanceColumns, terminal),
+  )
+  if (groups.length > 0) terminal.out(`\n${table(groups, groupColumns, terminal)}`)
+}
+
+/** Pauses the service or a group, and returns whether all instances have confirmed it. */
+export async function pause(invocation: Invocation): Promise<boolean> {
+  const { operations, argument: group, options } = invocation
+  if (options.reason === undefined)
+    throw new UsageError('expected --reason, found none: it tells other operators when they can resume')
+  await operations.pause({ group, actor: actorOf(invocation), reason: options.reason })
+  return (await confirm(invocation)).isConfirmed
+}
+
+/** Resumes the service or a group, and returns whether all its handlers run again. */
+export async function resume(invocation: Invocation): Promise<boolean> {
+  const { operations, terminal, argument: group, options } = invocation
+  await operations.resume({ group, actor: actorOf(invocation), reason: options.reason ?? 'none given' })
+  const { groups, isConfirmed } = await confirm(invocation)
+  const remaining = groups.flatMap((status) => status.pause ?? [])
+  for (const other of remaining)
+    terminal.err(
+      plain(
+        other.group === undefined
+          ? 'The whole service is still paused: litebus resume'
+          : `The group ${other.group} is still paused: litebus resume ${other.group}`,
+      ),
+    )
+  return isConfirmed && remaining.length === 0
+}
+
+function actorOf({ options, terminal }: Invocation): string {
+  const actor = options.approver ?? terminal.env['USER']
+  if (actor === undefined)
+    throw new UsageError('expected --approver, found none: it is written to the audit log')
+  return actor
+}
+
+/** Waits until the instances report the stored state of the affected groups, and prints it. */
+async function confirm({
+  operations,
+  terminal,
+  json,
+  argument,
+  options,
+}: Invocation): Promise<{ readonly groups: readonly GroupStatus[]; readonly isConfirmed: boolean }> {
+  const deadline = performance.now() + confirmMs
+  for (;;) {
+    const groups = (await operations.workers()).groups.filter(({ group }) => group === (argument ?? group))
+    const isConfirmed =
+      options.wait === false ||
+      groups.every((status) => status.pausedInstances === (status.pause === undefined ? 0 : status.instances))
+    if (isConfirmed || performance.now() > deadline) {
+      terminal.out(json ? toJson({ groups }) : table(groups, groupColumns, terminal))
+      if (!isConfirmed)
+        terminal.err('The change is stored, but not every instance has confirmed it: see litebus workers')
+      return { groups, isConfirmed }
+    }
+    await setTimeout(pollMs)
+  }
+}
