@@ -14,7 +14,11 @@ export interface QuickstartArguments {
 export function readArguments(argv: readonly string[]): QuickstartArguments {
   const { values } = parseArgs({
     args: argv.filter((argument) => argument !== '--'),
-    options: { broker: { type: 'string' }, json: { type: 'boolean', default: false }, console: { type: 'boolean', default: false } },
+    options: {
+      broker: { type: 'string' },
+      json: { type: 'boolean', default: false },
+      console: { type: 'boolean', default: false },
+    },
   })
   if (values.broker !== undefined && !/^amqps?:\/\/[^/]/.test(values.broker)) {
     throw new Error('expected --broker to be an amqp:// or amqps:// URL with a host')

@@ -12,12 +12,18 @@ const report = defineContract<{ until: string }>({ name: 'revenue.report', versi
  * The billing service of the console demo. Each of `failsOnce` becomes a dead letter whose redrive succeeds. An order in
  * a foreign currency fails again when it is redriven.
  */
-export function createBilling(connection: string, transport: Transport, failsOnce: Set<string>): LiteBus<PostgresTransaction> {
+export function createBilling(
+  connection: string,
+  transport: Transport,
+  failsOnce: Set<string>,
+): LiteBus<PostgresTransaction> {
   const issueInvoice = defineHandler({
     contract: orderPlaced,
     async handle({ orderId, currency }, context) {
-      if (currency !== undefined) return reject({ code: 'UNKNOWN_CURRENCY', reason: `no exchange rate for ${currency}` })
-      if (failsOnce.delete(orderId)) return reject({ code: 'TAX_RATE_MISSING', reason: `the tax service has no rate for ${orderId}` })
+      if (currency !== undefined)
+        return reject({ code: 'UNKNOWN_CURRENCY', reason: `no exchange rate for ${currency}` })
+      if (failsOnce.delete(orderId))
+        return reject({ code: 'TAX_RATE_MISSING', reason: `the tax service has no rate for ${orderId}` })
       await context.send(charge, { orderId })
       await context.schedule(remind, { orderId }, { key: orderId, afterMs: 300_000 })
       return undefined

@@ -20,14 +20,25 @@ export async function runConsoleDemo(
   const broker = resources.use(await openBroker(brokerUrl))
   const failsOnce = new Set<string>()
   const billing = createBilling(connection, broker.connect(), failsOnce)
-  const shop = createBus({ service: 'orders', storage: postgresStorage({ connection }), transport: broker.connect(), publishes: [orderPlaced] })
+  const shop = createBus({
+    service: 'orders',
+    storage: postgresStorage({ connection }),
+    transport: broker.connect(),
+    publishes: [orderPlaced],
+  })
   resources.defer(async () => {
     await Promise.all([shop.stop(), billing.stop()])
   })
   await Promise.all([shop.start(), billing.start()])
 
   let orders = 0
-  async function place({ customer, fault }: { customer?: string; fault?: 'tax' | 'currency' }): Promise<void> {
+  async function place({
+    customer,
+    fault,
+  }: {
+    customer?: string
+    fault?: 'tax' | 'currency'
+  }): Promise<void> {
     orders += 1
     const orderId = `order-${String(orders)}`
     if (fault === 'tax') failsOnce.add(orderId)
@@ -47,8 +58,21 @@ export async function runConsoleDemo(
     { expectation: 'the dead letters of the demo' },
   )
 
-  const storage = resources.use(postgresStorage({ connection: await createOperator(connection), schema: 'litebus_billing', listen: false }))
-  const server = resources.use(await serveConsole({ storage, title: 'billing', actor: 'on-call', permissions: ['view', 'payloads', 'act'] }))
+  const storage = resources.use(
+    postgresStorage({
+      connection: await createOperator(connection),
+      schema: 'litebus_billing',
+      listen: false,
+    }),
+  )
+  const server = resources.use(
+    await serveConsole({
+      storage,
+      title: 'billing',
+      actor: 'on-call',
+      permissions: ['view', 'payloads', 'act'],
+    }),
+  )
   say(`open ${server.url}?minutes=5`)
   say('search for order-3 to see why it waits, and redrive the dead letter that blocks it')
   say('press Ctrl+C to stop')

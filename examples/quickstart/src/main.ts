@@ -33,7 +33,13 @@ try {
   say('starting an embedded PostgreSQL')
   await using database = await startPostgresNode()
   say(options.broker === undefined ? 'using the broker in memory' : 'using the broker of --broker')
-  if (options.console) await runConsoleDemo(database.url, options, say, told.promise.catch(() => undefined))
+  if (options.console)
+    await runConsoleDemo(
+      database.url,
+      options,
+      say,
+      told.promise.catch(() => undefined),
+    )
   else report(await Promise.race([runDemo(database.url, options, say), told.promise]), options.json)
 } catch (error) {
   process.stderr.write(`quickstart failed: ${error instanceof Error ? error.message : String(error)}\n`)

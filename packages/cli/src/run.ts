@@ -3,6 +3,7 @@ import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import { locateService, otherSchemas } from './catalog.ts'
+import { addConsoleCommand } from './commands/console.ts'
 import * as deadLetters from './commands/dead-letters.ts'
 import { migrate } from './commands/migrate.ts'
 import { status } from './commands/status.ts'
@@ -188,6 +189,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     (options: deadLetters.ActOptions) =>
       act(withLetters(), (settings, json) => deadLetters.purge(settings, terminal, { ...options, json })),
   )
+  addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   return program
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { consoleProgram, consoleOutput } from '../../../support/packaging/console-program.ts'
 import {
   createInstalledProject,
   sendThrough,
@@ -36,6 +37,16 @@ afterAll(async () => {
   await rm(work, { recursive: true, force: true })
 })
 
+/** Serves the console from the ESM and the CommonJS build, on the oldest Node that is supported. */
+async function serveConsoleFrom({ folder }: InstalledProject, scope: string): Promise<readonly string[]> {
+  const run = (load: string, ...flags: readonly string[]): Promise<string> =>
+    runCommand(node22, [...flags, '--eval', consoleProgram(load, scope)], { cwd: folder })
+  return [
+    await run('await import', '--input-type=module'),
+    await run('require', '--input-type=commonjs', '--no-experimental-require-module'),
+  ]
+}
+
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {
   /** Runs the installed command on the oldest Node that is supported. */
   async function listDeadLetters({ folder }: InstalledProject): Promise<string> {
@@ -62,6 +73,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))
     await fromGit.run('load-all', {})
     expect(await listDeadLetters(fromGit)).toBe('No dead letters.\n')
+    expect(await serveConsoleFrom(fromGit, 'litebus')).toEqual([consoleOutput, consoleOutput])
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
   }, 330_000)
@@ -73,6 +85,10 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
 })
 
 describe('installed packages', () => {
+  test('serve the console with its charts and assets', async () => {
+    expect(await serveConsoleFrom(project, '@litebus')).toEqual([consoleOutput, consoleOutput])
+  })
+
   test.each(['esm', 'cjs'] as const)('pass a message through memory, as %s', async (format) => {
     const sent = sendThrough(project.folder, {
       format,

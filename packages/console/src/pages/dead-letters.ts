@@ -63,6 +63,7 @@ export async function causePage(visit: Visit): Promise<View> {
           Message: ({ place, messageId, contract }) =>
             messageLink({ axis: place, id: messageId, contractName: contract }),
           'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+          'Correlation id': ({ correlationId }) => searchLink(correlationId),
           Tenant: ({ tenantId }) => tenantId,
           Error: ({ errorText }) => errorText,
           Attempts: ({ attempts }) => attempts,

@@ -84,7 +84,7 @@ function properties({ message, causedBy }: MessageDetails): Content {
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),
     'Sender’s id': searchLink(message.sourceId),
-    'Idempotency key': message.idempotencyKey,
+    'Idempotency key': message.idempotencyKey && tag('code', message.idempotencyKey),
     'Caused by': causedBy === undefined ? searchLink(message.causationId) : messageLink(causedBy),
     Payload: message.bytes === undefined ? 'deleted by retention' : counted(message.bytes, 'byte'),
   })

@@ -91,7 +91,7 @@ function charts(points: readonly ActivityPoint[], windowMs: number): Content {
   return [
     tag(
       'div.columns',
-      chart('Per minute', times, [
+      chart('Throughput/min', times, [
         { name: 'succeeded', tone: 'good', values: points.map(({ succeeded }) => perMinute(succeeded)) },
         {
           name: 'dead letters',

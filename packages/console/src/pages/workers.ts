@@ -10,7 +10,10 @@ export async function workersPage(visit: Visit): Promise<View> {
   const { instances, groups } = await read(operations.workers())
   // A group's own pause hides that of the service. The overview has all pauses, but is slower.
   const pauses = groups.every(({ pause }) => pause?.group !== undefined)
-    ? await read(operations.overview()).then((overview) => overview.pauses, () => [])
+    ? await read(operations.overview()).then(
+        (overview) => overview.pauses,
+        () => [],
+      )
     : groups.flatMap(({ pause }) => pause ?? [])
   const servicePause = pauses.find(({ group }) => group === undefined)
   return {

@@ -18,26 +18,22 @@ export async function progressPage(visit: Visit): Promise<View> {
 
 function ownProgress(run: Run, visit: Visit): View {
   const { plan, reports, isRunning } = run
-  const total = (field: 'moved' | 'completed' | 'failedAgain'): number =>
-    [...reports.values()].reduce((sum, report) => sum + report[field], 0)
   const mayStop = isRunning && visit.access.permissions.includes('act')
   return {
     ...frame,
     refreshMs: isRunning ? 1000 : undefined,
     content: [
-      isRunning
-        ? notice('info', tag('strong', 'Running. You can leave this page.'))
-        : outcome(run, total('completed'), visit),
+      isRunning ? notice('info', tag('strong', 'Running. You can leave this page.')) : outcome(run, visit),
       card(
         'Progress',
         tag(
           'div.stats',
           stat('Approved', plan.count),
-          stat('Requeued', total('moved')),
-          stat('Succeeded', total('completed')),
-          stat('Failed again', total('failedAgain'), urlOf('dead-letters')),
+          stat('Requeued', total(run, 'moved')),
+          stat('Succeeded', total(run, 'completed')),
+          stat('Failed again', total(run, 'failedAgain'), urlOf('dead-letters')),
         ),
-        element('progress', { value: total('moved'), max: plan.count, 'aria-label': 'Requeued' }),
+        element('progress', { value: total(run, 'moved'), max: plan.count, 'aria-label': 'Requeued' }),
         table(
           plan.groups.slice(0, pageSize).map((group) => ({ group, report: reports.get(group.groupId) })),
           '',
@@ -61,7 +57,13 @@ function ownProgress(run: Run, visit: Visit): View {
   }
 }
 
-function outcome(run: Run, succeeded: number, visit: Visit): Content {
+function total({ reports }: Run, field: 'moved' | 'completed' | 'failedAgain'): number {
+  return [...reports.values()].reduce((sum, report) => sum + report[field], 0)
+}
+
+function outcome(run: Run, visit: Visit): Content {
+  const succeeded = total(run, 'completed')
+  const pending = total(run, 'moved') - succeeded - total(run, 'failedAgain')
   const { count, cutOff, refusedCount } = run.plan
   const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.`
   const problems = [...problemsOf(run)]
@@ -72,7 +74,7 @@ function outcome(run: Run, succeeded: number, visit: Visit): Content {
     'warning',
     tag('strong', `Incomplete: ${result}`),
     problems.map((problem) => tag('p', problem)),
-    tag('p', 'Requeued messages without an outcome stay queued.'),
+    pending > 0 && tag('p', `${counted(pending, 'requeued message')} had no outcome yet and stayed queued.`),
     planAgain(visit),
   )
 }

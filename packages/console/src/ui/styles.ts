@@ -52,7 +52,7 @@ nav a[aria-current] { border-color: var(--info); color: var(--text) }
   display: inline-block; padding: 6px 12px; border: 1px solid var(--line); border-radius: 7px;
   background: var(--card); color: var(--text); font: inherit;
 }
-input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page) }
+input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
 .button, button { cursor: pointer; font-weight: 500 }
 .button:hover, button:hover, .button[aria-current] { border-color: var(--info); color: var(--info); text-decoration: none }
 button.primary { justify-self: start; border-color: var(--info); background: var(--info); color: var(--card) }
@@ -66,6 +66,7 @@ progress { width: 100%; accent-color: var(--info) }
 .card { gap: 14px; padding: 16px 20px; border: 1px solid var(--line); background: var(--card) }
 .notice { gap: 6px; justify-items: start; padding: 12px 20px; border: 1px solid color-mix(in srgb, var(--tone) 35%, var(--card)) }
 .notice, .badge, a.stat { background: color-mix(in srgb, var(--tone) 9%, var(--card)) }
+.notice.warning, .badge.warning { background: color-mix(in srgb, #fb2 13%, var(--card)) }
 .badge { padding: 3px 9px; border-radius: 99px; color: var(--tone); font-size: 12px; font-weight: 600 }
 .empty { padding: 28px 0; color: var(--muted); text-align: center }
 .columns { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(290px, 100%), 1fr)); gap: 16px }
@@ -92,6 +93,7 @@ tr > :last-child { padding-right: 0 }
 td:has(.button) { width: 1% }
 .number { text-align: right; font-variant-numeric: tabular-nums }
 
+.columns:has(figure) { gap: 16px 36px; margin-top: 6px }
 figcaption { display: flex; flex-wrap: wrap; gap: 0 10px; margin-bottom: 6px; color: var(--muted); font-size: 12px }
 figcaption strong { margin-right: auto; color: var(--text) }
 figcaption span::before { content: '● '; color: var(--tone) }

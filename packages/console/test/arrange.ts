@@ -1,0 +1,89 @@
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
+import { memoryAudit } from '@litebus/redrive'
+import { memoryStorage } from '@litebus/storage-memory'
+import { eventually } from '../../../integration-tests/support/services/eventually.ts'
+import { createConsole, type Access, type ConsoleOptions } from '../src/index.ts'
+
+export const operator: Access = { actor: 'on-call', permissions: ['view', 'payloads', 'act'] }
+export const sameOrigin = { 'sec-fetch-site': 'same-origin' }
+export const address = 'http://app.test/ops'
+
+/** A console, by default on an empty storage, with shorthands for its requests. */
+export function openConsole(options: Partial<ConsoleOptions> = {}) {
+  const handler = createConsole({
+    storage: memoryStorage(),
+    principal: 'operator',
+    credentials: { application: ['billing'] },
+    logger: silentLogger,
+    authorize: () => operator,
+    ...options,
+  })
+  const get = (query: string) => handler.fetch(new Request(address + query))
+  const html = async (query: string) => (await get(query)).text()
+  const text = async (query: string) => (await html(query)).replaceAll(/(?:<[^>]*>)+/gu, ' ')
+  return {
+    ...handler,
+    get,
+    html,
+    text,
+    post: (query: string, fields: Record<string, string>, headers: Record<string, string> = sameOrigin) =>
+      handler.fetch(
+        new Request(address + query, { method: 'POST', headers, body: new URLSearchParams(fields) }),
+      ),
+    /** The URL to which the form of a page posts. */
+    action: async (query: string) => urlIn(await html(query), /action="([^"]+)"/u),
+    /** Waits until a page has a text, and returns all its text. */
+    shows: (query: string, expectation: string) =>
+      eventually(
+        async () => {
+          const found = await text(query)
+          if (!found.includes(expectation)) throw new Error(found)
+          return found
+        },
+        { expectation },
+      ),
+  }
+}
+
+export function urlIn(html: string, pattern: RegExp): string {
+  const url = pattern.exec(html)?.[1]
+  if (url === undefined) throw new Error(`expected ${String(pattern)}, found ${html}`)
+  return url.replaceAll('&amp;', '&')
+}
+
+const order = defineContract({ name: 'order', version: 1 })
+
+/** A running bus whose handler rejects every message until `fix` is called. */
+export async function startService() {
+  const memory = memoryStorage()
+  const storage = { ...memory, redriveAudit: memoryAudit() }
+  const handled: string[] = []
+  let isFixed = false
+  const handler = defineHandler({
+    contract: order,
+    handle: (_, { messageId }) => (isFixed ? void handled.push(messageId) : reject({ code: 'CLOSED' })),
+  })
+  const bus = createBus({ storage: memory, handlers: [handler], logger: silentLogger })
+  await bus.start()
+  const parked = async () => (await storage.inbox.statusCounts()).parked
+  return {
+    bus,
+    storage,
+    handled,
+    parked,
+    fix: () => (isFixed = true),
+    /** Adds dead letters, and returns their ids. */
+    async park(count: number, options: Parameters<typeof bus.send>[2] = {}) {
+      const expected = (await parked()) + count
+      const receipts = await Promise.all(
+        Array.from({ length: count }, () => bus.send(order, { card: 'secret' }, options)),
+      )
+      await openConsole({ storage }).shows('', `Dead letters ${String(expected)} `)
+      return receipts.map(({ id }) => id)
+    },
+    async [Symbol.asyncDispose]() {
+      await bus.stop()
+    },
+  }
+}
