@@ -14,7 +14,7 @@ const reason = { reason: 'maintenance' }
 describe('options', () => {
   it.each([
     [{}, 'expected authorize, found none'],
-    [{ authorize: () => operator, titel: 'a' }, 'did you mean title'],
+    [{ authorize: () => operator, titel: 'a' }, 'expected no option titel'],
     [{ authorize: () => operator, origins: ['http://app.test/ops'] }, 'origins without a path'],
   ])('%j are refused', (options, fault) => {
     expect(() => createConsole({ storage: memoryStorage(), ...options } as never)).toThrow(fault)

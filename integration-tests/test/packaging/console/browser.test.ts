@@ -69,7 +69,10 @@ await describeWithServices(
     })
     afterEach(() => page.close())
 
-    const sees = (text: string): Promise<void> => page.getByText(text).first().waitFor()
+    async function sees(text: string): Promise<void> {
+      await page.getByText(text).first().waitFor()
+      await page.waitForLoadState()
+    }
     /** Follows a link by keyboard. */
     async function open(name: string): Promise<void> {
       await Promise.all([
@@ -173,7 +176,7 @@ await describeWithServices(
     it('is served by the CLI, and reports an unavailable database or console until it is back', async () => {
       await using database = await services.postgres.createDatabase()
       await using storage = postgresStorage({ connection: database.url })
-      await storage.schema.ensure()
+      await storage.schema.migrate()
       const { hostname, port } = new URL(database.url)
       await using proxy = await startTcpProxy({ host: hostname, port: Number(port || 5432) })
       await using cli = await startProgram([
@@ -216,7 +219,6 @@ await describeWithServices(
       await open('Pause the service…')
       await enter('Reason', 'maintenance')
       await sees('The whole service is paused')
-      await page.waitForLoadState()
       expect(await page.locator('nav').evaluate((nav) => getComputedStyle(nav).display)).toBe('flex')
       await page.close()
     })
@@ -235,6 +237,7 @@ await describeWithServices(
         minify: true,
         keepNames: true,
         write: false,
+        logLevel: 'error',
       })
       await using bundle = await startProgram(['--input-type=commonjs'], outputFiles[0]?.text)
       await page.goto(`${bundle.url}?page=pause`)
