@@ -69,7 +69,7 @@ describe.each([
       [Symbol.asyncDispose]: () => app.close(),
     }
   }
-  const pause = { axis: 'inbox', group: 'default', reason: 'maintenance' }
+  const pause = { reason: 'maintenance' }
 
   it.each([
     ['the global guard', { role: 'admin' }],
