@@ -34,8 +34,9 @@ const batches = 3
  * The lease limit starts at `concurrency`, doubles after a full batch is consumed quickly, and shrinks after a slow
  * one. A failed call halves it, down to one row, since large messages may not arrive in time together.
  *
- * Rows queued behind another of their key do not block leasing, or one slow key would stall all others. Once
- * `batchSize` such rows are held, only one row per key is leased.
+ * Rows queued behind another of their key do not block leasing, or one slow key would stall all others. There is room
+ * for two batches of them, and a key gets a quarter of what is left. If one key took it all, the others would need a
+ * lease call per message.
  */
 export function createDemand({
   concurrency,
@@ -80,7 +81,8 @@ export function createDemand({
     failed() {
       ceiling = Math.ceil(Math.min(limit, ceiling) / 2)
     },
-    mostPerKey: (behind) => (behind < batchSize ? maxPerKey : 1),
+    mostPerKey: (behind) =>
+      behind === 0 ? maxPerKey : Math.max(1, Math.min(maxPerKey, Math.floor((2 * batchSize - behind) / 4))),
     observe(rows, durationMs) {
       const rate = rows / Math.max(durationMs, 0.01)
       rowsPerMs = rowsPerMs === 0 ? rate : rowsPerMs * 0.7 + rate * 0.3

@@ -52,8 +52,8 @@ describe('the demand for another batch', () => {
     expect([demand.limit((nowMs += 10)), demand.limit((nowMs += 10))]).toEqual([16, 16])
   })
 
-  it('leases many rows per key until a batch of them is blocked, then one row per key', () => {
+  it('leases fewer rows per key as more rows wait behind their key, down to one', () => {
     const demand = createDemand({ concurrency: 8, batchSize: 100, maxPerKey: 20 })
-    expect([0, 99, 100, 1000].map((behind) => demand.mostPerKey(behind))).toEqual([20, 20, 1, 1])
+    expect([0, 100, 160, 200, 1000].map((behind) => demand.mostPerKey(behind))).toEqual([20, 20, 10, 1, 1])
   })
 })

@@ -25,7 +25,7 @@ describe('messages queued behind a running message with the same ordering key', 
     await stopped
   })
 
-  it('do not accumulate: once a batch is buffered, only one message per key is leased', async () => {
+  it('do not accumulate: once two batches are buffered, only one message per key is leased', async () => {
     const { add, clock, processor, storage } = bench()
     for (let key = 0; key < 30; key += 1) await add(...times(50, `key-${String(key)}`))
     const subject = processor(
@@ -39,6 +39,28 @@ describe('messages queued behind a running message with the same ordering key', 
     for (let round = 0; round < 20; round += 1) await clock.advance(100)
     expect((await storage.inbox.statusCounts()).leased).toBeLessThanOrEqual(3 * 50)
     const stopped = subject.stop({ graceMs: 0, abortWaitMs: 1 })
+    await clock.advance(10)
+    await stopped
+  })
+
+  it('leave room for the other busy keys, which so need no lease call per message', async () => {
+    const { add, clock, processor, storage } = bench()
+    for (let key = 0; key < 8; key += 1) await add(...times(1000, `key-${String(key)}`))
+    const sizes: number[] = []
+    const store: typeof storage.inbox = {
+      ...storage.inbox,
+      async lease(request) {
+        const batch = await storage.inbox.lease(request)
+        for (const run of Map.groupBy(batch.envelopes, ({ message }) => message.orderingKey).values())
+          sizes.push(run.length)
+        return batch
+      },
+    }
+    const subject = processor(() => sleep(clock, 10).then(succeed), { store })
+    subject.start()
+    for (let round = 0; round < 300; round += 1) await clock.advance(10)
+    expect(sizes.sort((a, b) => a - b)[sizes.length >> 1]).toBeGreaterThan(10)
+    const stopped = subject.stop()
     await clock.advance(10)
     await stopped
   })
