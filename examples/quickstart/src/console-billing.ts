@@ -20,7 +20,7 @@ export function createBilling(
   const issueInvoice = defineHandler({
     contract: orderPlaced,
     async handle({ orderId, currency }, context) {
-      if (currency !== undefined)
+      if (typeof currency === 'string')
         return reject({ code: 'UNKNOWN_CURRENCY', reason: `no exchange rate for ${currency}` })
       if (failsOnce.delete(orderId))
         return reject({ code: 'TAX_RATE_MISSING', reason: `the tax service has no rate for ${orderId}` })

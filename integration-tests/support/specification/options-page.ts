@@ -67,6 +67,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
   opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
   operations: { OperationsOptions: '`createOperations`' },
+  console: { ConsoleOptions: '`createConsole`', ServeOptions: '`serveConsole`' },
   redrive: {
     RedriveOptions: '`createRedrive`',
     StorePlaceOptions: '`storePlace`',

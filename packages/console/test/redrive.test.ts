@@ -20,7 +20,7 @@ describe('a redrive', () => {
     await service.park(1, { visibility: { afterMs: 5 } })
     service.fix()
     const progress = locationOf(await other.post(action, approval(3)))
-    await other.shows(progress, 'Finished: 3 of 3')
+    expect(await other.shows(progress, '3 of 3')).toMatch(/Incomplete.*still has 1 dead letter/u)
     expect(await one.text(progress)).toMatch(/Requeued 3 Matching dead letters 1 .*on-call Reason reopened/u)
     expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
   })

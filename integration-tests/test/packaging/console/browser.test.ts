@@ -39,7 +39,13 @@ async function startProgram(args: readonly string[], input = '') {
     await closed
     return child.exitCode
   }
-  return { url, interrupt, [Symbol.asyncDispose]: async () => void (await interrupt()) }
+  return {
+    url,
+    interrupt,
+    [Symbol.asyncDispose]: async () => {
+      await interrupt()
+    },
+  }
 }
 
 await describeWithServices(
@@ -125,7 +131,9 @@ await describeWithServices(
         logger: silentLogger,
       })
       await using stack = new AsyncDisposableStack()
-      stack.defer(async () => void (await bus.stop()))
+      stack.defer(async () => {
+        await bus.stop()
+      })
       await bus.start()
       const ids = {
         orderingKey: text,

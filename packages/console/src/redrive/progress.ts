@@ -1,4 +1,4 @@
-import { HttpError } from '../http/errors.ts'
+import { HttpError, messageOf } from '../http/errors.ts'
 import { actionForm, actionLink, card, detail, facts, notice, stat, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
@@ -13,17 +13,19 @@ const frame = { heading: 'Redrive', section: 'dead-letters' }
 export async function progressPage(visit: Visit): Promise<View> {
   const id = visit.query.get('id') ?? ''
   const run = visit.runs.get(id)
-  return run === undefined ? await storedProgress(id, visit) : ownProgress(run, visit)
+  return run === undefined ? await storedProgress(id, visit) : await ownProgress(run, visit)
 }
 
-function ownProgress(run: Run, visit: Visit): View {
+async function ownProgress(run: Run, visit: Visit): Promise<View> {
   const { plan, reports, isRunning } = run
   const mayStop = isRunning && visit.access.permissions.includes('act')
   return {
     ...frame,
     refreshMs: isRunning ? 1000 : undefined,
     content: [
-      isRunning ? notice('info', tag('strong', 'Running. You can leave this page.')) : outcome(run, visit),
+      isRunning
+        ? notice('info', tag('strong', 'Running. You can leave this page.'))
+        : await outcome(run, visit),
       card(
         'Progress',
         tag(
@@ -61,13 +63,12 @@ function total({ reports }: Run, field: 'moved' | 'completed' | 'failedAgain'): 
   return [...reports.values()].reduce((sum, report) => sum + report[field], 0)
 }
 
-function outcome(run: Run, visit: Visit): Content {
+async function outcome(run: Run, visit: Visit): Promise<Content> {
   const succeeded = total(run, 'completed')
   const pending = total(run, 'moved') - succeeded - total(run, 'failedAgain')
-  const { count, cutOff, refusedCount } = run.plan
+  const { count } = run.plan
   const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.`
-  const problems = [...problemsOf(run)]
-  if (cutOff.length > 0 || refusedCount > 0) problems.push('More dead letters match than this plan included.')
+  const problems = [...problemsOf(run), ...(await leftovers(visit))]
   if (problems.length === 0 && succeeded === count)
     return notice('good', tag('strong', `Finished: ${result}`))
   return notice(
@@ -77,6 +78,17 @@ function outcome(run: Run, visit: Visit): Content {
     pending > 0 && tag('p', `${counted(pending, 'requeued message')} had no outcome yet and stayed queued.`),
     planAgain(visit),
   )
+}
+
+/** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
+async function leftovers(visit: Visit): Promise<readonly string[]> {
+  try {
+    const { groups, cutOff } = await readCauses(visit, filterOf(selectionOf(visit)))
+    const left = `${cutOff.length > 0 ? 'over ' : ''}${counted(countLetters(groups), 'dead letter')}`
+    return groups.length === 0 ? [] : [`This selection still has ${left}.`]
+  } catch (error) {
+    return [`The remaining dead letters could not be counted: ${messageOf(error)}`]
+  }
 }
 
 async function storedProgress(id: string, visit: Visit): Promise<View> {

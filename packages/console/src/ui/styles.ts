@@ -23,6 +23,7 @@ h2 { font-size: 15px }
 a { color: var(--info); text-decoration: none }
 a:hover, .notice a:not(.button) { text-decoration: underline }
 :focus-visible { outline: 2px solid var(--info); outline-offset: 2px }
+::placeholder { color: var(--muted) }
 small { display: block; color: var(--muted); font-size: 12.5px; font-weight: 400 }
 code, pre, mark { font-family: ui-monospace, Menlo, Consolas, monospace; font-size: .92em; unicode-bidi: isolate }
 pre { padding: 14px; border-radius: 8px; background: var(--page); white-space: pre-wrap }
