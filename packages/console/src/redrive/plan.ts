@@ -54,8 +54,12 @@ export async function planPage(visit: Visit): Promise<View> {
 }
 
 function approvalCard(plan: RedrivePlan, visit: Visit): Content {
+  const seen = [
+    ...plan.groups.map(({ newest }) => newest),
+    ...plan.refused.map(({ letter }) => letter.deadSince),
+  ]
   // Excludes later dead letters, which would otherwise outdate every plan during an incident.
-  const before = String(Math.max(...plan.groups.map(({ newest }) => Number(newest))) + 1)
+  const before = String(Math.max(...seen.map(Number)) + 1)
   const { stages, ratePerSecond } = paceDefaults
   return card(
     'Approve',
