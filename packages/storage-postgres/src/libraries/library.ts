@@ -47,7 +47,14 @@ export interface TransactionLibrary<TTransaction> {
 
 /** A storage whose stores take the transactions of a library. Disposing of it closes the underlying storage. */
 export interface LibraryStorage<TTransaction>
-  extends AsyncDisposable, Pick<PostgresStorage, 'instances' | 'subscriptions' | 'advanceTime'> {
+  extends
+    AsyncDisposable,
+    Partial<
+      Pick<
+        PostgresStorage,
+        'instances' | 'subscriptions' | 'advanceTime' | 'control' | 'operations' | 'redriveAudit'
+      >
+    > {
   /** Store of the inbox. */
   readonly inbox: MessageStore<TTransaction>
   /** Store of the outbox. */
@@ -134,10 +141,13 @@ export function storageFor<TTransaction extends object>(
       completeIn: async (lease, transaction) => store.completeIn?.(lease, clientOf(transaction)),
     }
   }
-  const { dedup, instances, subscriptions, timers } = storage
+  const { dedup, instances, subscriptions, timers, control, operations, redriveAudit } = storage
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     lendsTransactions: library.lend !== undefined,
+    redriveAudit,
+    ...(control && { control }),
+    ...(operations && { operations }),
     ...(instances && { instances }),
     ...(subscriptions && { subscriptions }),
     ...(timers && {
