@@ -4,7 +4,7 @@ import { eventually } from '../services/index.ts'
 
 /** Starts a built application, and waits until it listens. */
 export async function startApplication(file: string, env: NodeJS.ProcessEnv) {
-  const child = spawn(process.execPath, [file], { env: { PORT: '0', ...env } })
+  const child = spawn(process.execPath, [file], { env: { PORT: '0', NO_COLOR: '1', ...env } })
   const closed = once(child, 'close')
   let output = ''
   for (const stream of [child.stdout, child.stderr])

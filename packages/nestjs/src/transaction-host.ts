@@ -6,10 +6,11 @@ import {
   type HandlerResult,
   type HandlerReturn,
 } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/internal'
 import type { MessageContext, TransactionHostLike } from './types.ts'
 
 const checkTimeoutMs = 5000
+const noTimer = { contractName: 'litebus.check', key: 'none', tenantId: undefined }
 
 /** Adds the host's current transaction to a send that names none. */
 export function joinHost(host: TransactionHostLike): SendMiddleware<unknown> {
@@ -39,14 +40,18 @@ export async function handleInHost(
 }
 
 /**
- * Writes an empty batch in a transaction of the host. An unavailable database passes, as it does at any start.
+ * Cancels a timer that does not exist, in a transaction of the host. An unavailable database passes, as at any start.
  *
  * @throws OptionsError if the storage refuses the host's transactions.
  */
-export async function checkHost(host: TransactionHostLike, { inbox }: BusStorage<unknown>): Promise<void> {
+export async function checkHost(host: TransactionHostLike, { timers }: BusStorage<unknown>): Promise<void> {
   try {
-    const write = host.withTransaction(() => inbox.append([], { transaction: host.tx }))
-    await withTimeoutOr(write, { clock: systemClock, limitMs: checkTimeoutMs }, undefined)
+    const write = host.withTransaction(async () => timers?.cancel(noTimer, host.tx))
+    await withTimeout(write, {
+      clock: systemClock,
+      limitMs: checkTimeoutMs,
+      onLate: () => new Error('no answer'),
+    })
   } catch (cause) {
     if (!isLiteBusError(cause, 'INVALID_OPERATION')) return
     throw new OptionsError(

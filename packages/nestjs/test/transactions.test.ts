@@ -126,3 +126,7 @@ it('refuses to ignore a TransactionHost unless it is told to', async () => {
   )
   await (await application([], { options: { transactionHost: false } }).start()).close()
 })
+
+it('refuses a storage for another library', async () => {
+  await expect(application([], { isForeign: true }).start()).rejects.toThrow("wrap it in your ORM's adapter")
+})

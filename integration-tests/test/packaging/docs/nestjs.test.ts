@@ -78,7 +78,7 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
         )
 
         expect(statuses).toEqual(all.map(({ total }) => (total > 0 ? 201 : 500)))
-        expect(await servers.column('select tenant_id from litebus_orders.outbox_message')).toEqual(
+        expect(await servers.column('select tenant from litebus_orders.outbox_message')).toEqual(
           committed.map((id) => `t${id}`).sort(),
         )
         await servers.reaches(
@@ -112,7 +112,7 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
       expect(await servers.column('select id from orders')).toEqual([...answers.keys()].sort())
       await using second = await startApplication(built(mainOrm, 'shop'), servers.env)
       await servers.reaches('select order_id from invoices', ['first', 'last', ...answers.keys()])
-      expect(first.output() + second.output()).not.toMatch(/printer is closed|ERROR/)
+      expect(first.output() + second.output()).not.toMatch(/printer is closed| ERROR /)
     }, 180_000)
 
     test('reports its health, and serves the console behind its guard', async () => {
