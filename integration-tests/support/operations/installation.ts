@@ -49,7 +49,7 @@ export async function openInstallation() {
     cliAs,
     cli: cliAs(url),
     sql: (text: string) => client.query(text),
-    async start(options: Partial<BusOptions<unknown>> = {}, connection = url) {
+    async start(this: void, options: Partial<BusOptions<unknown>> = {}, connection = url) {
       const bus = scope.use(
         createBus<unknown>({
           service: 'billing',
