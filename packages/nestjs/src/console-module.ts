@@ -1,3 +1,4 @@
+/* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
 import {
   All,
   Controller,

@@ -70,6 +70,7 @@ function callerOf(wrapper: Wrapper, method: string | symbol, moduleRef: ModuleRe
     const contextId = ContextIdFactory.create()
     moduleRef.registerRequestByContextId(context, contextId)
     const instance = await moduleRef.resolve<object>(wrapper.token, contextId)
+    // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- the compiler needs it
     return (await methodOf(instance)(message, context)) as HandlerResult
   }
 }

@@ -1,3 +1,4 @@
+/* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
 import { expect, it } from '@jest/globals'
 import { defineContract } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'

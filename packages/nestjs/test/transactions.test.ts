@@ -33,6 +33,7 @@ function application(providers: Provider[], { options = {}, isForeign = false } 
     }),
   }
   const imports = [
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- nestjs-cls declares its options as a class
     ClsModule.forRoot({ global: true, plugins: [new ClsPluginTransactional({ adapter })] }),
     LiteBusModule.forRootAsync({
       inject: [TransactionHost],
