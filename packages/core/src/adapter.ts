@@ -219,6 +219,15 @@ export {
   retentionShape,
   type ResolvedMessageQuery,
 } from './stores/administration-arguments.ts'
+export type {
+  DeadLetterCause,
+  DeadLetterCount,
+  DeadLetterReader,
+  DeadLetterRecord,
+  DeadLetterSearch,
+  ErrorCount,
+} from './ports/dead-letter-query.ts'
+export { normalizeError } from './stores/error-texts.ts'
 export { boundedDelayMs } from './stores/bounded-delay.ts'
 export { storeLimits, assertStorable, isStorableText } from './messages/storable.ts'
 export { isTransactionEnded } from './errors/transaction-ended.ts'

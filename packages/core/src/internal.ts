@@ -17,6 +17,7 @@ export {
 export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
+export { countErrors, errorContains, statusCodePattern } from './stores/error-texts.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
 export {
   createPublishCall,

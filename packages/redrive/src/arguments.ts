@@ -54,7 +54,10 @@ const offsetsShape: OptionShape<OffsetRange> = {
   to: required.integer({ min: ({ from }: OffsetRange) => from }),
 }
 
-const limitRange = { min: 1, max: 60_000 }
+/** The highest `limit` of a request. */
+export const maxLimit = 60_000
+
+const limitRange = { min: 1, max: maxLimit }
 
 const requestShape: OptionShape<RedriveRequest> = {
   places: 'filter?',

@@ -396,6 +396,7 @@ async function openBroker(
   return {
     letters,
     hasMore,
+    total: expected,
     // At the in-flight limit, the broker delivers nothing more.
     get seesReturns() {
       return held.size < reading.maxInFlight

@@ -1,4 +1,5 @@
 import type { Failure } from '@litebus/core'
+import type { FailureRecord } from '@litebus/core/adapter'
 
 /** A dead letter as operators see it, without its payload. */
 export interface DeadLetter {
@@ -16,6 +17,8 @@ export interface DeadLetter {
   readonly failure: { readonly category: Failure['category']; readonly code: string }
   /** Text of the error, where a store keeps it. */
   readonly errorText?: string
+  /** The last 20 failed attempts of a stored message, oldest first; only with the filter `messageIds` or `sourceIds`. */
+  readonly failures?: readonly FailureRecord[]
   /** Attempts that were made. */
   readonly attempts: number
   /** Time of its first failure. */
@@ -30,6 +33,8 @@ export interface DeadLetter {
   readonly orderingKey?: string
   /** Correlation id of the message. */
   readonly correlationId?: string
+  /** Id of the message that caused a stored message. */
+  readonly causationId?: string
   /** The sender's message id, if a store keeps the message under another one. */
   readonly sourceId?: string
   /** Idempotency key of a stored message. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
-import { defaultGroup } from '@litebus/core/internal'
+import type { ErrorCount } from '@litebus/core/adapter'
+import { countErrors, defaultGroup, errorContains } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { countErrors, normalizeError } from './error-texts.ts'
 
 /** Dead letters with one cause. */
 export interface DeadLetterGroup {
@@ -34,7 +34,13 @@ export interface DeadLetterGroup {
 }
 
 /** The group id of a dead letter: a hash of its place, origin, contract, failure and handler group. */
-export function groupIdOf({ place, origin, contract, failure, handlerGroup }: DeadLetter): string {
+export function groupIdOf({
+  place,
+  origin,
+  contract,
+  failure,
+  handlerGroup,
+}: Pick<DeadLetter, 'place' | 'origin' | 'contract' | 'failure' | 'handlerGroup'>): string {
   // The default group adds nothing, so that ids in existing audits stay valid.
   const scope = handlerGroup === undefined ? [] : [handlerGroup]
   const cause = JSON.stringify([place, origin, contract, failure.category, failure.code, ...scope])
@@ -75,14 +81,17 @@ export function groupLetters(
     })
   }
   return [...groups.values()]
-    .map((group) => ({ ...group, ...errorsOf(texts.get(group.groupId) ?? []) }))
+    .map((group) => ({ ...group, ...errorsOf(countErrors(texts.get(group.groupId) ?? [])) }))
     .sort((one, other) => other.count - one.count)
 }
 
-function errorsOf(texts: readonly string[]): Pick<DeadLetterGroup, 'errorText' | 'errors'> {
-  const counted = countErrors(texts)
+/** Number of error texts that a group reports. */
+export const maxErrors = 5
+
+/** The error fields of a group. */
+export function errorsOf(counted: readonly ErrorCount[]): Pick<DeadLetterGroup, 'errorText' | 'errors'> {
   if (counted[0] === undefined) return {}
-  const errors = counted.slice(0, 5).map(({ text, count }) => ({ text, count }))
+  const errors = counted.slice(0, maxErrors).map(({ text, count }) => ({ text, count }))
   return { errorText: counted[0].sample, ...(errors.length > 1 ? { errors } : {}) }
 }
 
@@ -98,14 +107,11 @@ function matchesDetails(
   { handlerGroup = defaultGroup, orderingKey, messageId, sourceId = messageId, errorText = '' }: DeadLetter,
   { handlerGroups, orderingKeys, sourceIds, errors }: DeadLetterFilter,
 ): boolean {
-  // An empty text, as from an unset shell variable, must not select everything.
-  const isInError = (text: string): boolean =>
-    text !== '' && (errorText.includes(text) || normalizeError(errorText).includes(text))
   return (
     (handlerGroups?.includes(handlerGroup) ?? true) &&
     (orderingKeys?.some((key) => key === orderingKey) ?? true) &&
     (sourceIds?.includes(sourceId) ?? true) &&
-    (errors?.some(isInError) ?? true)
+    (errors?.some((part) => errorContains(errorText, part)) ?? true)
   )
 }
 

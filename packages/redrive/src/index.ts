@@ -2,6 +2,7 @@ export { brokerPlace, type BrokerPlaceOptions } from './broker-place.ts'
 export { type DeadLetter, type DeadLetterFilter } from './dead-letter.ts'
 export {
   listingDefaults,
+  maxLimit,
   paceDefaults,
   requestDefaults,
   type RedrivePace,

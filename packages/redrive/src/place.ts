@@ -1,5 +1,6 @@
 import type { Failure } from '@litebus/core'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
+import type { DeadLetterGroup } from './groups.ts'
 
 /** The result of one step for one dead letter. */
 export type MoveResult =
@@ -26,6 +27,8 @@ export interface OpenPlace {
   readonly letters: readonly DeadLetter[]
   /** Whether the place has more dead letters than the limit. */
   readonly hasMore: boolean
+  /** Number of messages that the broker reported for the place, which may be an estimate. */
+  readonly total?: number | undefined
   /** The destination of a dead letter; undefined if unknown. */
   targetOf(letter: DeadLetter, target?: string): string | undefined
   /** Whether a target is this place itself, under whatever name. */
@@ -75,6 +78,10 @@ export interface DeadLetterPlace {
   readonly keepsHeaderTypes?: boolean
   /** Age in milliseconds at which the broker deletes dead letters. @defaultValue never */
   readonly retentionMs?: number
+  /** Whether `open` applies its `filter`. @defaultValue false */
+  readonly canSearch?: boolean
+  /** Groups all matching dead letters, without a limit. @defaultValue those that `open` returns are grouped */
+  groups?(filter: DeadLetterFilter): Promise<readonly Omit<DeadLetterGroup, 'redrives'>[]>
   /**
    * Opens the place with at most `limit` dead letters. `onlyLooks` promises that nothing is moved or deleted, so a
    * place that supports browsing need not hold them. A place that can search counts only dead letters that match

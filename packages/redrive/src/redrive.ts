@@ -10,6 +10,7 @@ import {
   checkRequest,
   checkShape,
   listingDefaults,
+  maxLimit,
   requestDefaults,
   resolvePace,
   type RedrivePace,
@@ -60,6 +61,8 @@ export interface DeadLetterOverview {
   readonly groups: readonly DeadLetterGroup[]
   /** Names of places with more dead letters than were read. */
   readonly cutOff: readonly string[]
+  /** For the places in `cutOff`, the number of messages that their broker reports, whatever the filter. */
+  readonly totals?: Readonly<Record<string, number>>
   /** Names of places that could not be read; the notes say why. */
   readonly unread: readonly string[]
   /** Notes for the operator, such as the side effects of reading. */
@@ -92,7 +95,7 @@ export interface RedriveReport {
 
 /** Dead letters of several places in one list. */
 export interface Redrive {
-  /** Groups by cause. */
+  /** Groups by cause. Stores count all their dead letters; from a broker, at most `limit` are read. */
   groups(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<DeadLetterOverview>
   /** Letters one by one, at most `limit` (default 100). */
   list(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<readonly DeadLetter[]>
@@ -205,19 +208,40 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const cutOff: string[] = []
       const unread: string[] = []
       const notes: string[] = []
-      for (const place of meant(filter)) {
+      const totals = new Map<string, number>()
+      const read = async (place: DeadLetterPlace): Promise<void> => {
+        if (place.groups !== undefined) {
+          const counted = await place.groups(filter)
+          const redrives = await audit.countRedrives(
+            place.name,
+            counted.map(({ groupId }) => groupId),
+          )
+          for (const group of counted) groups.push({ ...group, redrives: redrives.get(group.groupId) ?? 0 })
+          return
+        }
         await within(place, { filter, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
+          if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
           if (place.trace !== undefined && open.letters.length > 0)
             notes.push(`${place.name}: ${place.trace}`)
-        }).catch((error: unknown) => {
+        })
+      }
+      for (const place of meant(filter)) {
+        await read(place).catch((error: unknown) => {
           unread.push(place.name)
           notes.push(`${place.name}: ${error instanceof Error ? error.message : String(error)}`)
         })
       }
-      return { groups: groups.sort((one, other) => other.count - one.count), cutOff, unread, notes }
+      groups.sort((one, other) => other.count - one.count || Number(one.oldest) - Number(other.oldest))
+      return {
+        groups,
+        cutOff,
+        unread,
+        notes,
+        ...(totals.size === 0 ? {} : { totals: Object.fromEntries(totals) }),
+      }
     },
     async list(filter = {}) {
       checkRequest(filter)
@@ -227,12 +251,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const found: DeadLetter[] = []
       for (const place of meant(filter)) {
         if (found.length >= limit) break
-        await within(place, { filter: wide, onlyLooks: true }, (open, history) => {
+        const request = place.canSearch === true ? { ...filter, limit: limit - found.length } : wide
+        await within(place, { filter: request, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
           if (open.hasMore && found.length < limit)
             logger.warn(
-              `only the first ${String(open.letters.length)} letters of ${place.name} were searched: raise the limit`,
+              `only the first ${String(open.letters.length)} letters of ${place.name} were searched${inAll(open)}${request.limit < maxLimit ? ': raise the limit' : ''}`,
             )
         })
       }
@@ -268,7 +293,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           if (open.hasMore) {
             cutOff.push(place.name)
             notes.push(
-              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}`,
+              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}${inAll(open)}`,
             )
           }
         })
@@ -328,6 +353,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
       return purged
     },
   }
+}
+
+function inAll({ total }: OpenPlace): string {
+  return total === undefined ? '' : ` (the broker reports ${String(total)})`
 }
 
 const nearRetention =

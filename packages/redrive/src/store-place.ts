@@ -1,14 +1,14 @@
-import type { MessageFilter, MessageRecord, MessageStore } from '@litebus/core'
-import { definedOptions, isUuid, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import type { MessageRecord, MessageStore } from '@litebus/core'
+import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
-import { isMeant } from './groups.ts'
 import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
 import { readRecords } from './read-records.ts'
+import { createStoreSearch } from './store-search.ts'
 
 /** Options of {@link storePlace}. */
 export interface StorePlaceOptions {
   /** The inbox or outbox store. */
-  readonly store: Pick<MessageStore<never>, 'axis' | 'get' | 'purge' | 'query' | 'requeue'>
+  readonly store: Pick<MessageStore<never>, 'axis' | 'deadLetters' | 'get' | 'purge' | 'query' | 'requeue'>
   /** Name for operators. @defaultValue the axis */
   readonly name?: string
   /** User of its connection. */
@@ -30,20 +30,14 @@ export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
   const { store, name, principal } = resolveOptions<StorePlaceOptions, 'principal'>('store place', options, {
     shape,
   }).options
+  const { find, ...counting } = createStoreSearch(store, { place: name, origin: store.axis })
   return {
     name,
     ...(principal === undefined ? {} : { principal }),
+    ...counting,
+    canSearch: true,
     async open(limit, { filter = {} } = {}) {
-      const { contracts, tenants } = filter
-      // Ids that are not UUIDs belong to broker messages.
-      const ids = filter.messageIds?.filter(isUuid)
-      const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
-      const letters: DeadLetter[] = []
-      for await (const record of readRecords(store, parked)) {
-        const letter = letterOf(record, { place: name, origin: store.axis })
-        if (isMeant(letter, filter)) letters.push(letter)
-        if (letters.length > limit) break
-      }
+      const letters = await find(filter, limit + 1)
       return openStore(store, { letters: letters.slice(0, limit), hasMore: letters.length > limit })
     },
   }
@@ -84,21 +78,24 @@ async function change(
   act: 'requeue' | 'purge',
 ): Promise<readonly MoveResult[]> {
   const asked = letters.map(({ messageId }) => messageId)
-  let ids = await idsOf(store, { ids: asked, states: ['parked'] })
+  let ids = await idsOf(
+    store.deadLetters?.read({ ids: asked }, { limit: asked.length, history: false }) ??
+      readRecords(store, { ids: asked, states: ['parked'] }),
+  )
   const answer = ids.length === 0 ? 0 : await store[act]({ ids, states: ['parked'] }, { limit: ids.length })
   const count = typeof answer === 'number' ? answer : answer.requeued
   if (count === 0) return asked.map(() => gone)
   if (count < ids.length) {
     // The store returns only a count. A row that still exists was not purged; a missing row was not requeued.
-    const left = await idsOf(store, { ids })
+    const left = await idsOf(readRecords(store, { ids }))
     ids = act === 'requeue' ? left : ids.filter((id) => !left.includes(id))
   }
   return asked.map((id) => (ids.includes(id) ? done : gone))
 }
 
-async function idsOf(store: StorePlaceOptions['store'], filter: MessageFilter): Promise<readonly string[]> {
+async function idsOf(records: AsyncIterable<MessageRecord>): Promise<readonly string[]> {
   const ids: string[] = []
-  for await (const { message } of readRecords(store, filter)) ids.push(message.id)
+  for await (const { message } of records) ids.push(message.id)
   return ids
 }
 
@@ -107,33 +104,4 @@ export function aftermathOf(record: MessageRecord, since: Date): Aftermath {
   if (record.state === 'succeeded') return 'completed'
   const last = record.failures.at(-1)
   return record.state === 'parked' || (last !== undefined && last.at > since) ? 'failedAgain' : 'pending'
-}
-
-function letterOf(
-  { message, attempts, endedAt, firstFailureAt, failures }: MessageRecord,
-  { place, origin }: Pick<DeadLetter, 'place' | 'origin'>,
-): DeadLetter {
-  const { category = 'UNKNOWN', code = 'UNKNOWN', text } = failures.at(-1) ?? {}
-  return {
-    letterId: message.id,
-    place,
-    messageId: message.id,
-    origin,
-    contract: message.contractName,
-    failure: { category, code },
-    attempts,
-    bytes: message.body.byteLength,
-    contractVersion: message.contractVersion,
-    ...definedOptions<Partial<DeadLetter>>({
-      handlerGroup: message.group,
-      orderingKey: message.orderingKey,
-      correlationId: message.correlationId,
-      sourceId: message.sourceId,
-      idempotencyKey: message.idempotencyKey,
-    }),
-    ...(text === undefined ? {} : { errorText: text }),
-    ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
-    ...(endedAt === undefined ? {} : { deadSince: endedAt }),
-    ...(message.tenantId === undefined ? {} : { tenantId: message.tenantId }),
-  }
 }

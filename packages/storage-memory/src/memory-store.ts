@@ -20,6 +20,7 @@ import {
 import * as administration from './administration.ts'
 import { append, takeTurns, type AppendContext } from './append.ts'
 import type { AxisState } from './axis-state.ts'
+import { createDeadLetterReader } from './dead-letters.ts'
 import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
 import { fenced, release, renew, settle, succeed } from './settle.ts'
@@ -59,6 +60,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
         return row === undefined ? undefined : administration.recordOf(row, clock.now())
       }),
     query: (query) => attempt(() => administration.query(state, readMessageQuery(query), clock.now())),
+    deadLetters: createDeadLetterReader(state, clock),
     requeue: (filter, requeueOptions) =>
       attempt(() => {
         const wanted = readRequeue(filter, requeueOptions)

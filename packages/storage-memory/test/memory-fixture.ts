@@ -46,6 +46,7 @@ export const memoryBinding: StoreBinding = {
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    deadLetterSearch: true,
   },
   open() {
     const clock = manualClock()

@@ -16,6 +16,7 @@ import {
   type SuspectGate,
 } from '@litebus/core/adapter'
 import { defaultGroup, hasGroupLimit } from '@litebus/core/internal'
+import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
 import { queueStatistics } from './admin/queue-statistics.ts'
@@ -184,6 +185,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     // may be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
+    deadLetters: createDeadLetterReader(maintenance, axis),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
       signals.raiseAll()

@@ -111,6 +111,7 @@ export const postgresBinding = (
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    deadLetterSearch: true,
   },
   async open(scope) {
     const { schema, storage, open, ...rest } = await openSchema(scope, accessOf())

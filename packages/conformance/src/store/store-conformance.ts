@@ -7,6 +7,7 @@ import { callersTransactionCases } from './cases/callers-transaction.ts'
 import { checkerCases } from './cases/checker.ts'
 import { clockSkewCases } from './cases/clock-skew.ts'
 import { completionCases } from './cases/completion.ts'
+import { deadLetterSearchCases } from './cases/dead-letter-search.ts'
 import { dedupCases } from './cases/dedup.ts'
 import { fairTenantCases } from './cases/fair-tenants.ts'
 import { fencingCases } from './cases/fencing.ts'
@@ -47,6 +48,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...unawaitedWriteCases,
     ...administrationCases,
     ...administrationInputCases,
+    ...deadLetterSearchCases,
     ...goingOnCases,
     ...workSignalCases,
     ...clockSkewCases,

@@ -51,6 +51,8 @@ export interface StoreCapabilities {
   readonly separateClock: boolean
   /** The store ends the leases of a disconnected owner before they expire; see `LeaseBatch.guard`. @defaultValue false */
   readonly earlyTakeover?: boolean
+  /** The store has `deadLetters`, and the lease feature `group`. @defaultValue false */
+  readonly deadLetterSearch?: boolean
   /** Lease calls apply `maxBytes`. @defaultValue false */
   readonly byteLimit?: boolean
   /** The store has the lease feature `group`, and the filter `groups`. @defaultValue false */

@@ -1,3 +1,4 @@
+import type { DeadLetterReader } from './dead-letter-query.ts'
 import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
@@ -152,6 +153,8 @@ export interface MessageAdministration {
    * @throws ArgumentError for an invalid filter, limit or cursor.
    */
   query(query: MessageQuery): Promise<MessagePage>
+  /** Counts and searches dead letters in the store. @defaultValue tools read them with `query`, up to a limit */
+  readonly deadLetters?: DeadLetterReader
   /**
    * Makes parked messages pending again: attempts reset, history and first failure kept. At most `limit` (default 1000).
    *

@@ -11,8 +11,14 @@ import { decodeMessage } from '../lease/decode-leased.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, isLeased, where } from './filter-sql.ts'
 
-const milliseconds = (expression: string): string =>
+/** SQL for a timestamp as milliseconds since the epoch, in text. */
+export const milliseconds = (expression: string): string =>
   `(date_part('epoch', ${expression}) * 1000)::bigint::text`
+
+/** The columns that {@link recordOf} reads from a message `m`, up to its body. */
+export const messageColumns: string = `(m.body is null)::text,
+  m.id::text, ${milliseconds('m.created_at')}, m.tenant, m.contract_name, m.contract_version::text, m.ordering_key,
+  m.idempotency_key, m.metadata, m.trace, null`
 
 const columns = `m.seq::text,
   case when q.seq is not null then case when ${isLeased} then 'leased'
@@ -24,9 +30,7 @@ const columns = `m.seq::text,
   ${milliseconds('coalesce(d.ended_at, x.ended_at)')},
   ${milliseconds('coalesce(q.first_failure_at, x.first_failure_at)')},
   coalesce(q.failures, x.failures)::text,
-  (m.body is null)::text,
-  m.id::text, ${milliseconds('m.created_at')}, m.tenant, m.contract_name, m.contract_version::text, m.ordering_key,
-  m.idempotency_key, m.metadata, m.trace, null, encode(m.body, 'base64')`
+  ${messageColumns}, encode(m.body, 'base64')`
 
 /** One page by sequence. */
 export async function query(
@@ -59,7 +63,8 @@ export async function get(
   return page.records[0]
 }
 
-function recordOf(row: Row): MessageRecord {
+/** Decodes a row in the layout of `columns`. */
+export function recordOf(row: Row): MessageRecord {
   const [, state, attempts, dueAt, endedAt, firstFailureAt, failures, stripped] = row
   return {
     message: decodeMessage(row, 8, {
@@ -81,9 +86,14 @@ function failuresOf(text: string | null | undefined): readonly FailureRecord[] {
   const records = JSON.parse(text) as readonly { n: number; c: string; k: string; t: number; m?: string }[]
   return records.map(({ n, c, k, t, m }) => ({
     attempt: n,
-    category: failureCategories.find((category) => category === c) ?? 'UNKNOWN',
+    category: categoryOf(c),
     code: k,
     at: new Date(t),
     ...(m === undefined ? undefined : { text: m }),
   }))
+}
+
+/** Reads a stored failure category, which a newer version may have written. */
+export function categoryOf(stored: string): FailureRecord['category'] {
+  return failureCategories.find((category) => category === stored) ?? 'UNKNOWN'
 }

@@ -1,0 +1,142 @@
+import type { MessageFilter, MessageStore } from '@litebus/core'
+import {
+  definedOptions,
+  isUuid,
+  type DeadLetterCause,
+  type DeadLetterCount,
+  type DeadLetterReader,
+  type DeadLetterRecord,
+  type DeadLetterSearch,
+} from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
+import { errorsOf, groupIdOf, isMeant, maxErrors, type DeadLetterGroup } from './groups.ts'
+import type { DeadLetterPlace } from './place.ts'
+import { readRecords } from './read-records.ts'
+
+type Location = Pick<DeadLetter, 'place' | 'origin'>
+
+/** Finds the dead letters of a store. */
+export interface StoreSearch extends Pick<DeadLetterPlace, 'groups'> {
+  /** The first `limit` matches. */
+  readonly find: (filter: DeadLetterFilter, limit: number) => Promise<readonly DeadLetter[]>
+}
+
+/** Lets the store filter and count. A store that cannot do so is read message by message. */
+export function createStoreSearch(
+  store: Pick<MessageStore<never>, 'query' | 'deadLetters'>,
+  location: Location,
+): StoreSearch {
+  return store.deadLetters === undefined ? scanning(store, location) : searching(store.deadLetters, location)
+}
+
+function searching(reader: DeadLetterReader, location: Location): StoreSearch {
+  /** The causes of the last count, by group id. An id is a hash, which the store cannot search for. */
+  let knownCauses: ReadonlyMap<string, DeadLetterCause> = new Map()
+  const remember = (counts: readonly DeadLetterCount[]): typeof knownCauses => {
+    knownCauses = new Map(counts.map((count) => [groupOf(count, location).groupId, count]))
+    return knownCauses
+  }
+  const causesOf = async (groupIds: readonly string[]): Promise<readonly DeadLetterCause[]> => {
+    const causes = groupIds.every((id) => knownCauses.has(id))
+      ? knownCauses
+      : remember(await reader.count({}, { maxErrors: 0 }))
+    return groupIds.flatMap((id) => causes.get(id) ?? [])
+  }
+  return {
+    async groups(filter) {
+      const counts = await reader.count(searchOf(filter), { maxErrors })
+      remember(counts)
+      return counts
+        .map((count) => groupOf(count, location))
+        .filter(({ groupId }) => filter.groups?.includes(groupId) ?? true)
+    },
+    async find(filter, limit) {
+      const search = { ...searchOf(filter), causes: filter.groups && (await causesOf(filter.groups)) }
+      const history = isLookup(filter)
+      const letters: DeadLetter[] = []
+      for await (const record of reader.read(search, { limit, history }))
+        letters.push(letterOf(record, location, history))
+      return letters
+    },
+  }
+}
+
+function scanning(store: Pick<MessageStore<never>, 'query'>, location: Location): StoreSearch {
+  return {
+    async find(filter, limit) {
+      const { contracts, tenants } = filter
+      // Ids that are not UUIDs belong to broker messages.
+      const ids = filter.messageIds?.filter(isUuid)
+      const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
+      const letters: DeadLetter[] = []
+      for await (const record of readRecords(store, parked)) {
+        const letter = letterOf(
+          { ...record, bytes: record.message.body.byteLength },
+          location,
+          isLookup(filter),
+        )
+        if (isMeant(letter, filter)) letters.push(letter)
+        if (letters.length >= limit) break
+      }
+      return letters
+    },
+  }
+}
+
+function isLookup({ messageIds, sourceIds }: DeadLetterFilter): boolean {
+  return (messageIds ?? sourceIds) !== undefined
+}
+
+function searchOf(filter: DeadLetterFilter): DeadLetterSearch {
+  const { messageIds, handlerGroups, sourceIds, contracts, tenants, orderingKeys, errors, from, before } =
+    filter
+  // Stored messages have no offsets.
+  const ids = filter.offsets === undefined ? messageIds : []
+  return { ids, groups: handlerGroups, sourceIds, contracts, tenants, orderingKeys, errors, from, before }
+}
+
+function groupOf(
+  { contractName, group, category, code, count, attempts, oldest, newest, errors }: DeadLetterCount,
+  location: Location,
+): Omit<DeadLetterGroup, 'redrives'> {
+  const cause = {
+    ...location,
+    contract: contractName,
+    failure: { category, code },
+    ...(group === defaultGroup ? {} : { handlerGroup: group }),
+  }
+  return { groupId: groupIdOf(cause), ...cause, count, attempts, oldest, newest, ...errorsOf(errors) }
+}
+
+function letterOf(
+  { message, attempts, endedAt, firstFailureAt, failures, bytes }: DeadLetterRecord,
+  { place, origin }: Location,
+  history: boolean,
+): DeadLetter {
+  const { category = 'UNKNOWN', code = 'UNKNOWN', text } = failures.at(-1) ?? {}
+  return {
+    letterId: message.id,
+    place,
+    messageId: message.id,
+    origin,
+    contract: message.contractName,
+    failure: { category, code },
+    attempts,
+    bytes,
+    contractVersion: message.contractVersion,
+    ...definedOptions<Partial<DeadLetter>>({
+      handlerGroup: message.group,
+      orderingKey: message.orderingKey,
+      correlationId: message.correlationId,
+      causationId: message.causationId,
+      failures: history ? failures : undefined,
+      sourceId: message.sourceId,
+      idempotencyKey: message.idempotencyKey,
+    }),
+    ...(text === undefined ? {} : { errorText: text }),
+    ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
+    ...(endedAt === undefined ? {} : { deadSince: endedAt }),
+    ...(message.tenantId === undefined ? {} : { tenantId: message.tenantId }),
+  }
+}

@@ -1,0 +1,92 @@
+import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import type { Database, Row } from '../database/database.ts'
+import { groupIn } from '../schema/current/group-parts.ts'
+import type { AxisNames } from '../schema/names.ts'
+import { searchSql } from './dead-letter-filter.ts'
+import { lastError, normalized, withoutLongIds } from './error-text-sql.ts'
+import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
+
+const pageSize = 2000
+
+/** Creates the dead-letter search of one axis. */
+export function createDeadLetterReader(database: Database, axis: AxisNames): DeadLetterReader {
+  const select = (text: string, values: readonly unknown[]): Promise<readonly Row[]> =>
+    database.transaction('read dead letters', async (run) => {
+      // Compiling these statements takes longer than running them.
+      await run("select set_config('jit', 'off', true)", [])
+      return run(text, values)
+    })
+  return {
+    async count(search, { maxErrors }) {
+      const { condition, values } = searchSql(search)
+      const text = countSql(axis, condition, `$${String(values.length + 1)}::integer`)
+      return (await select(text, [...values, maxErrors])).map(countOf)
+    },
+    async *read(search, { limit, history }) {
+      const { condition, values } = searchSql(search)
+      const failures = history ? 'x.failures' : "jsonb_path_query_array(x.failures, '$[last]')"
+      const cursor = `$${String(values.length + 1)}::bigint`
+      let after = '0'
+      for (let left = limit; left > 0; left -= pageSize) {
+        const rows = await select(
+          `select x.seq::text, 'parked', x.attempts::text, null, ${milliseconds('x.ended_at')},
+            ${milliseconds('x.first_failure_at')}, ${failures}::text, ${messageColumns}, null, octet_length(m.body)::text
+          from ${axis.dead} x join ${axis.message} m on m.seq = x.seq
+          where ${condition} and x.seq > ${cursor} and m.seq > ${cursor}
+          order by x.seq limit $${String(values.length + 2)}::integer`,
+          [...values, after, Math.min(left, pageSize)],
+        )
+        for (const row of rows) yield Object.assign(recordOf(row), { bytes: Number(row.at(-1)) })
+        if (rows.length < pageSize) return
+        after = String(rows.at(-1)?.[0])
+      }
+    },
+  }
+}
+
+/** Aggregates in three steps: by roughly masked text, by normalized text, and by cause. */
+function countSql({ dead, message }: AxisNames, condition: string, maxErrors: string): string {
+  const cause = 'contract_name, group_name, category, code'
+  return `with rough as (
+      select m.contract_name, ${groupIn('m.metadata')} as group_name, x.category, x.code,
+        case when ${maxErrors} > 0 then ${withoutLongIds(lastError)} end as error, count(*) as n,
+        max(x.attempts) as attempts, min(x.ended_at) as oldest, max(x.ended_at) as newest, min(x.seq) as first
+      from ${dead} x join ${message} m on m.seq = x.seq where ${condition} group by 1, 2, 3, 4, 5
+    ), exact as (
+      select ${cause}, ${normalized('error')} as error, sum(n) as n,
+        max(attempts) as attempts, min(oldest) as oldest, max(newest) as newest, min(first) as first
+      from rough group by 1, 2, 3, 4, 5
+    ), ranked as (
+      select *, row_number() over (partition by ${cause} order by error is null, n desc, first) as rank from exact
+    )
+    select ${cause}, sum(n)::text, max(attempts)::text, ${milliseconds('min(oldest)')}, ${milliseconds('max(newest)')},
+      (json_agg(json_build_object('text', error, 'count', n,
+          'sample', (select ${lastError} from ${dead} x where x.seq = r.first)) order by rank)
+        filter (where error is not null and rank <= ${maxErrors}))::text
+    from ranked r group by ${cause}`
+}
+
+function countOf([
+  contractName,
+  group,
+  category,
+  code,
+  count,
+  attempts,
+  oldest,
+  newest,
+  errors,
+]: Row): DeadLetterCount {
+  return {
+    contractName: String(contractName),
+    group: group === '' ? defaultGroup : String(group),
+    category: categoryOf(String(category)),
+    code: String(code),
+    count: Number(count),
+    attempts: Number(attempts),
+    oldest: new Date(Number(oldest)),
+    newest: new Date(Number(newest)),
+    errors: JSON.parse(errors ?? '[]') as readonly ErrorCount[],
+  }
+}
