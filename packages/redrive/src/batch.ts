@@ -4,7 +4,7 @@ import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf } from './groups.ts'
 import type { History } from './history.ts'
 import type { Approval } from './guard.ts'
-import type { MoveResult, OpenPlace } from './place.ts'
+import type { Aftermath, MoveResult, OpenPlace } from './place.ts'
 
 /** Dependencies for moving a batch. */
 export interface BatchParts {
@@ -72,6 +72,24 @@ export async function purgeBatch(
   const results = new Map(letters.map((letter, slot) => [letter, answers[slot] ?? unanswered]))
   await writeResults({ went: 'settled', stayed: 'kept' }, letters, { results, write })
   return letters.map((letter, slot) => ({ letter, result: answers[slot] ?? unanswered }))
+}
+
+const outcomeCodes: Partial<Record<Aftermath, string>> = {
+  completed: 'COMPLETED',
+  failedAgain: 'FAILED_AGAIN',
+}
+
+/** Records which of the moved messages have completed or failed again. */
+export function auditOutcomes(
+  letters: readonly DeadLetter[],
+  states: readonly Aftermath[],
+  parts: BatchParts,
+): Promise<void> {
+  const lines = letters.flatMap((letter, slot) => {
+    const outcome = outcomeCodes[states[slot] ?? 'untold']
+    return outcome === undefined ? [] : [{ letter, outcome }]
+  })
+  return auditWriter(parts, (letter) => parts.open.targetOf(letter, parts.target))('observed', lines)
 }
 
 const unanswered: MoveResult = { kind: 'kept', failure: { category: 'UNKNOWN', code: 'UNANSWERED' } }

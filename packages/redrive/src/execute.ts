@@ -1,7 +1,7 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { RedrivePace } from './arguments.ts'
-import { moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
+import { auditOutcomes, moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
 import { KeyOrder } from './key-order.ts'
@@ -124,6 +124,7 @@ async function* redriveGroup(
     for (let start = 0; start < pending.length; start += lookAt) {
       const asked = pending.slice(start, start + lookAt)
       const states = await open.aftermath(asked, since, move)
+      await auditOutcomes(asked, states, parts)
       asked.forEach((letter, slot) => {
         const state = states[slot] ?? 'untold'
         if (state === 'pending') waiting += 1

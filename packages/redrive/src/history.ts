@@ -1,6 +1,7 @@
 import type { RedriveAudit, RedriveStep } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf } from './groups.ts'
+import { inferred } from './interrupted.ts'
 
 /** The audit history of some dead letters of one place. */
 export interface History {
@@ -34,7 +35,9 @@ export async function readHistory(
   for (let start = 0; start < messageIds.length; start += portion) {
     const asked = messageIds.slice(start, start + portion)
     for await (const record of audit.read({ place, messageIds: asked })) {
-      const { redriveId, letterId, messageId, step } = record
+      const { redriveId, letterId, messageId, step, outcome } = record
+      // A removal that was only inferred says nothing about a dead letter that is here.
+      if (step === 'observed' || outcome === inferred) continue
       steps.set(keyOf(letterId, redriveId), step)
       last.set(letterId, step)
       if (step !== 'settled') continue
@@ -61,24 +64,6 @@ export async function readHistory(
     },
     isGone: ({ staysReadable, letterId }) => staysReadable === true && gone.has(letterId),
   }
-}
-
-/**
- * Counts dead letters that a redrive started but did not finish according to the audit, and that are missing from their
- * place.
- */
-export async function countBegun(
-  audit: RedriveAudit,
-  redrive: { readonly place: string; readonly redriveId: string },
-  letters: readonly DeadLetter[],
-): Promise<number> {
-  const begun = new Set<string>()
-  for await (const { letterId, step } of audit.read(redrive)) {
-    if (step === 'intended' || step === 'published') begun.add(letterId)
-    else begun.delete(letterId)
-  }
-  for (const { letterId } of letters) begun.delete(letterId)
-  return begun.size
 }
 
 function keyOf(letterId: string, redriveId: string): string {

@@ -1,4 +1,5 @@
-export { brokerPlace, type BrokerPlaceOptions } from './broker-place.ts'
+export { type BrokerPlaceOptions } from './broker-options.ts'
+export { brokerPlace } from './broker-place.ts'
 export { type DeadLetter, type DeadLetterFilter } from './dead-letter.ts'
 export {
   listingDefaults,
@@ -14,13 +15,13 @@ export { type Approval, type Credentials } from './guard.ts'
 export { memoryAudit } from './memory-audit.ts'
 export { type Aftermath, type DeadLetterPlace, type Move, type MoveResult, type OpenPlace } from './place.ts'
 export { type PlannedGroup, type RedrivePlan, type RefusedLetter } from './plan.ts'
+export { createRedrive } from './redrive.ts'
 export {
-  createRedrive,
   type DeadLetterOverview,
   type ExecuteOptions,
   type PurgeOptions,
   type Redrive,
   type RedriveOptions,
   type RedriveReport,
-} from './redrive.ts'
+} from './redrive-types.ts'
 export { storePlace, type StorePlaceOptions } from './store-place.ts'

@@ -60,6 +60,8 @@ export interface OpenPlace {
   aftermath(letters: readonly DeadLetter[], since: Date, move: Move): Promise<readonly Aftermath[]>
   /** Whether messages wait at a target that has no consumer; false if that is unknown. */
   lacksConsumer?(target: string): Promise<boolean>
+  /** Those of the given letter ids that are known to have left the place. */
+  removedOf?(letterIds: readonly string[]): Promise<readonly string[]>
   /** Releases the held dead letters. */
   close(): Promise<void>
 }

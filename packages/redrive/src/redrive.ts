@@ -1,11 +1,5 @@
-import { ArgumentError, type Clock, type Logger } from '@litebus/core'
-import {
-  isolateLogger,
-  optional,
-  resolveOptions,
-  type OptionShape,
-  type RedriveAudit,
-} from '@litebus/core/adapter'
+import { ArgumentError } from '@litebus/core'
+import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import {
   checkRequest,
   checkShape,
@@ -13,15 +7,15 @@ import {
   maxLimit,
   requestDefaults,
   resolvePace,
-  type RedrivePace,
   type RedriveRequest,
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
-import { assertAllowed, maxBatch, type Approval, type Credentials } from './guard.ts'
-import { countBegun, readHistory, type History } from './history.ts'
+import { assertAllowed, maxBatch, type Approval } from './guard.ts'
+import { readHistory, type History } from './history.ts'
+import { completeAudit, unfinishedRecords } from './interrupted.ts'
 import { countOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
 import {
@@ -31,90 +25,7 @@ import {
   type RedrivePlan,
   type RefusedLetter,
 } from './plan.ts'
-
-/** Options of {@link createRedrive}. */
-export interface RedriveOptions {
-  /** The places that store dead letters. */
-  readonly places: readonly DeadLetterPlace[]
-  /** Records each step. Any process that reads the same audit can resume a redrive. */
-  readonly audit: RedriveAudit
-  /**
-   * The application's users, which may read dead letters but not change them.
-   * @defaultValue nobody may change anything
-   */
-  readonly credentials?: Credentials
-  /**
-   * How long the audit is kept, in milliseconds: each redrive and purge deletes older records first. If a log such as
-   * Kafka retains dead letters for longer, redriven ones are listed again.
-   * @defaultValue 365 days
-   */
-  readonly auditRetentionMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
-  readonly logger?: Logger
-  /** The clock. @defaultValue the clock of the machine */
-  readonly clock?: Clock
-}
-
-/** What was found in all places. */
-export interface DeadLetterOverview {
-  /** The largest group first. */
-  readonly groups: readonly DeadLetterGroup[]
-  /** Names of places with more dead letters than were read. */
-  readonly cutOff: readonly string[]
-  /** For the places in `cutOff`, the number of messages that their broker reports, whatever the filter. */
-  readonly totals?: Readonly<Record<string, number>>
-  /** Names of places that could not be read; the notes say why. */
-  readonly unread: readonly string[]
-  /** Notes for the operator, such as the side effects of reading. */
-  readonly notes: readonly string[]
-}
-
-/** How a plan is executed. */
-export interface ExecuteOptions extends RedrivePace {
-  /** The approval for this operation. */
-  readonly approval: Approval
-  /** Called after each batch with the progress of its group. */
-  readonly onProgress?: (report: GroupReport) => void
-}
-
-/** How the letters of a plan are deleted. */
-export interface PurgeOptions {
-  /** The approval for this operation. */
-  readonly approval: Approval
-  /** Called after each batch with the number deleted so far. */
-  readonly onProgress?: (purged: number) => void
-}
-
-/** What a redrive has done. */
-export interface RedriveReport {
-  /** Its id. */
-  readonly redriveId: string
-  /** The result for each group. */
-  readonly groups: readonly GroupReport[]
-}
-
-/** Dead letters of several places in one list. */
-export interface Redrive {
-  /** Groups by cause. Stores count all their dead letters; from a broker, at most `limit` are read. */
-  groups(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<DeadLetterOverview>
-  /** Letters one by one, at most `limit` (default 100). */
-  list(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<readonly DeadLetter[]>
-  /** Plans what a redrive would do; needs no approval. */
-  plan(request?: RedriveRequest): Promise<RedrivePlan>
-  /**
-   * Redrives the dead letters of a plan, each group in its own stages. Dead letters of one ordering key keep their order.
-   *
-   * @throws InvalidOperationError when the guard refuses a batch; earlier batches are complete, and a plan with the
-   * same id resumes the redrive.
-   */
-  execute(plan: RedrivePlan, options: ExecuteOptions): Promise<RedriveReport>
-  /**
-   * Deletes the dead letters of a plan.
-   *
-   * @throws InvalidOperationError as `execute` does.
-   */
-  purge(plan: RedrivePlan, options: PurgeOptions): Promise<number>
-}
+import type { Redrive, RedriveOptions } from './redrive-types.ts'
 
 const shape: OptionShape<RedriveOptions> = {
   places: 'list',
@@ -287,7 +198,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const old = selection.chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
           if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
           if (request.redriveId !== undefined) {
-            const begun = await countBegun(audit, { place: place.name, redriveId }, open.letters)
+            const here = new Set(open.letters.map(({ letterId }) => letterId))
+            const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
+            const begun = unfinished.filter(({ letterId }) => !here.has(letterId)).length
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
           }
           if (open.hasMore) {
@@ -314,6 +227,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
       const reports: GroupReport[] = []
+      for (const place of request.redriveId === undefined ? [] : meant(request)) {
+        const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
+        if (unfinished.length === 0) continue
+        await within(place, { filter: request, onlyLooks: true }, (open) =>
+          completeAudit(unfinished, { open, audit, clock }),
+        )
+      }
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })

@@ -67,6 +67,10 @@ function openStore(
         found.set(record.message.id, aftermathOf(record, since))
       return letters.map(({ messageId }) => found.get(messageId) ?? 'pending')
     },
+    async removedOf(ids) {
+      const parked = new Set(await parkedOf(store, ids))
+      return ids.filter((id) => !parked.has(id))
+    },
     close: () => Promise.resolve(),
   }
 }
@@ -78,10 +82,7 @@ async function change(
   act: 'requeue' | 'purge',
 ): Promise<readonly MoveResult[]> {
   const asked = letters.map(({ messageId }) => messageId)
-  let ids = await idsOf(
-    store.deadLetters?.read({ ids: asked }, { limit: asked.length, history: false }) ??
-      readRecords(store, { ids: asked, states: ['parked'] }),
-  )
+  let ids = await parkedOf(store, asked)
   const answer = ids.length === 0 ? 0 : await store[act]({ ids, states: ['parked'] }, { limit: ids.length })
   const count = typeof answer === 'number' ? answer : answer.requeued
   if (count === 0) return asked.map(() => gone)
@@ -91,6 +92,13 @@ async function change(
     ids = act === 'requeue' ? left : ids.filter((id) => !left.includes(id))
   }
   return asked.map((id) => (ids.includes(id) ? done : gone))
+}
+
+function parkedOf(store: StorePlaceOptions['store'], ids: readonly string[]): Promise<readonly string[]> {
+  return idsOf(
+    store.deadLetters?.read({ ids }, { limit: ids.length, history: false }) ??
+      readRecords(store, { ids, states: ['parked'] }),
+  )
 }
 
 async function idsOf(records: AsyncIterable<MessageRecord>): Promise<readonly string[]> {

@@ -66,6 +66,18 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     }
   }
 
+  /** Counts offsets, which include transaction markers and compacted records. */
+  const countUncommitted = async (topic: string): Promise<number> => {
+    const group = groupOf(topic)
+    const committed = group === undefined ? undefined : await asking.committedOffsets({ group, topic })
+    let count = 0
+    for (const [partition, { first, end }] of await asking.offsetBounds(topic)) {
+      const offset = committed?.get(partition)?.offset ?? first
+      count += Number(end - (offset > first && offset <= end ? offset : first))
+    }
+    return count
+  }
+
   return {
     system: 'kafka',
     keepsHeaderTypes: true,
@@ -75,6 +87,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     publisher,
     consumer,
     scanner: consumer.scanner,
+    estimateDepth: (topic) => countUncommitted(topic).catch(() => undefined),
     probe,
     close,
     [Symbol.asyncDispose]: close,

@@ -52,6 +52,15 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
       over: over.signal,
     }),
     consumer,
+    async estimateDepth(source) {
+      const names = ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] as const
+      try {
+        const counts = await calls.attributesOf((await queues.find(source)).url, [...names])
+        return names.reduce((sum, name) => sum + Number(counts[name] ?? 0), 0)
+      } catch {
+        return undefined
+      }
+    },
     async probe(destination) {
       if (consumer.closed) throw new TransportClosedError('the SQS transport was closed by its owner')
       // Every request needs a queue or an extra permission, so look up a dummy name: "not found" is a response too.

@@ -5,8 +5,9 @@
  * - `published`: its copy was confirmed; the dead letter is still in its dead-letter queue.
  * - `settled`: it was removed from its dead-letter queue, or counts as removed if the broker is a log that retains it.
  * - `kept`: it stays where it is; the outcome says why.
+ * - `observed`: after its move, the redrive saw the message complete or fail again.
  */
-export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept'
+export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept' | 'observed'
 
 /**
  * One entry of the redrive audit log: who, why, from where, to where, with what outcome. Never contains payload data.
@@ -32,7 +33,10 @@ export interface RedriveRecord {
   readonly target?: string
   /** The step that it reached. */
   readonly step: RedriveStep
-  /** For `kept`, the code of the reason. */
+  /**
+   * For `kept`, the code of the reason. For `observed`, `COMPLETED` or `FAILED_AGAIN`. For `settled`, `ABSORBED` if the
+   * receiver had already handled it, or `INFERRED` if a resumed redrive found it removed.
+   */
   readonly outcome?: string
 }
 

@@ -216,6 +216,10 @@ export interface Transport extends AsyncDisposable {
    * does not report them, for example for a name that is not a queue. Never rejects.
    */
   depthOf?(queue: string): Promise<{ readonly ready: number; readonly consumers: number } | undefined>
+  /** For redrive, without `depthOf`: the approximate number of unacked messages. Undefined if unknown; never rejects. */
+  estimateDepth?(source: string): Promise<number | undefined>
+  /** Attributes that the semantic conventions of this broker add to the span of a delivery. */
+  spanAttributesOf?(source: string, delivery: Delivery): Readonly<Record<string, string | number>>
   /**
    * Resolves when the broker (and the destination, if one is named) can be used; throws otherwise. With `delayMs`, it
    * also checks where messages published with that delay wait. With `onlyConsumes`, blocked publishing need not fail
