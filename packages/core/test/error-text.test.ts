@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { ArgumentError } from '../src/index.ts'
 import { errorText } from '../src/adapter.ts'
 
 const thrownBy = (work: () => unknown): unknown => {
@@ -25,6 +26,21 @@ describe('the stored error text', () => {
     ['undefined for an empty message', new Error(''), undefined],
     ['undefined for undefined', undefined, undefined],
     ['free of lone surrogates and NUL, which databases reject', new Error('a\uD800b\0c'), 'a\uFFFDb\uFFFDc'],
+    [
+      'followed by its causes',
+      new Error('x', { cause: new Error('y', { cause: coded(7) }) }),
+      'x; caused by: y; caused by: 7: no',
+    ],
+    [
+      'without a cause that it quotes',
+      new Error('failed: late', { cause: new Error('late') }),
+      'failed: late',
+    ],
+    [
+      'shortened to fit its cause',
+      new Error('x'.repeat(5000), { cause: 'y' }),
+      `${'x'.repeat(1010)}; caused by: y`,
+    ],
     ['truncated to 1 KB', new Error('x'.repeat(5000)), 'x'.repeat(1024)],
     ['truncated at a character boundary', new Error(`x${'😀'.repeat(300)}`), `x${'😀'.repeat(255)}`],
   ])('is %s', (_, error, text) => {
@@ -40,9 +56,17 @@ describe('the stored error text', () => {
     expect(errorText(error)).toBeUndefined()
   })
 
+  it('ends at a circular cause, and at a LiteBus error, whose cause may quote the payload', () => {
+    const circular = new Error('a')
+    circular.cause = new Error('b', { cause: circular })
+    expect(errorText(circular)).toBe('a; caused by: b')
+    expect(errorText(Object.assign(new ArgumentError('invalid'), { cause: 'card 4111' }))).toBe('invalid')
+  })
+
   it('does not repeat the payload', () => {
     const payload = '{"card":"4111 1111"}'
     expect(errorText(new Error(`cannot book ${payload} today`), payload)).toBe('cannot book [payload] today')
+    expect(errorText(new Error('no', { cause: payload }), payload)).toBe('no; caused by: [payload]')
     for (const broken of ['4111 1111', `{"card":"4111 1111",}`, `${'{"a":1}'.repeat(20)} 4111`]) {
       const text = errorText(thrownBy(() => JSON.parse(broken)))
       expect(text).toContain('JSON')

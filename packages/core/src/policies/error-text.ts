@@ -1,3 +1,4 @@
+import { isLiteBusError } from '../errors/litebus-error.ts'
 import { ownCode } from './classify-failure.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
@@ -7,23 +8,49 @@ const errorTextBytes = 1024
 /** The end of a `JSON.parse` error message, which quotes the input. */
 const quotedJson = /, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
 
+/** Bounds a chain of causes, which may be circular. */
+const maxCauses = 5
+
 /**
- * The text of any thrown value, for operators: at most 1 KB, truncated at a character boundary, with the message's
- * payload removed. Undefined if there is no text. Never throws.
+ * The text of any thrown value and its causes, for operators: at most 1 KB, truncated at a character boundary, with the
+ * message's payload removed. Undefined if there is no text. Never throws.
  */
 export function errorText(error: unknown, payload = ''): string | undefined {
+  const [first, ...causes] = chainOf(error, payload)
+  if (first === undefined) return undefined
+  // A long first text, such as an ORM's failed query, leaves half of the room to its causes.
+  const tail = cut(
+    causes.map((text) => `; caused by: ${text}`).join(''),
+    Math.max(errorTextBytes / 2, errorTextBytes - Buffer.byteLength(first)),
+  )
+  return cut(first, errorTextBytes - Buffer.byteLength(tail)) + tail
+}
+
+/** The texts of an error and its causes, except those that an earlier text quotes. */
+function chainOf(error: unknown, payload: string): readonly string[] {
+  const texts: string[] = []
   try {
-    const inner = unwrapException(error)
-    const text: unknown = typeof inner === 'object' && inner !== null ? (inner as Error).message : inner
-    if (typeof text !== 'string' || text === '') return undefined
-    const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
-    // Databases reject lone surrogates and NUL.
-    return cut(codePrefix(inner) + bare.replace(quotedJson, ', the text'))
-      .toWellFormed()
-      .replaceAll('\0', '\uFFFD')
+    let current = unwrapException(error)
+    for (let depth = 0; depth <= maxCauses; depth += 1) {
+      const text = ownText(current, payload)
+      if (text !== '' && !texts.some((earlier) => earlier.includes(text)))
+        texts.push(codePrefix(current) + text)
+      // LiteBus errors omit the text of their cause on purpose: a parser or driver may quote payload fields or secrets.
+      if (typeof current !== 'object' || current === null || isLiteBusError(current)) break
+      current = unwrapException((current as Error).cause)
+    }
   } catch {
-    return undefined
+    // A getter has thrown; the texts before it are still useful.
   }
+  return texts
+}
+
+function ownText(error: unknown, payload: string): string {
+  const text: unknown = typeof error === 'object' && error !== null ? (error as Error).message : error
+  if (typeof text !== 'string') return ''
+  const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
+  // Databases reject lone surrogates and NUL.
+  return cut(bare.replace(quotedJson, ', the text'), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')
 }
 
 /**
@@ -37,8 +64,8 @@ function codePrefix(error: unknown): string {
   return isCode && ownCode(error) === undefined ? `${String(code)}: ` : ''
 }
 
-function cut(text: string): string {
+function cut(text: string, bytes: number): string {
   // Writes whole characters only.
-  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(errorTextBytes))
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytes))
   return text.slice(0, read)
 }
