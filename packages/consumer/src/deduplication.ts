@@ -130,7 +130,10 @@ export function createDeduplication(parts: DeduplicationOptions): Deduplication 
         former === 'claimed' ? await claim(key) : { state: former, generation: '' }
       outage.ended()
       if (state === 'completed') {
-        options.telemetry.count(transportInstruments.duplicates, 1, { 'messaging.destination.name': source })
+        options.telemetry.count(transportInstruments.duplicates, 1, {
+          'messaging.system': options.transport.system,
+          'messaging.destination.name': source,
+        })
         return { kind: 'duplicate' }
       }
       if (state === 'inProgress') return 'deferred'

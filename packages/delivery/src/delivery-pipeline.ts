@@ -229,7 +229,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
       return failed(error)
     }
   }
-  const record = createDeliveryRecorder({ ...options, system: transport.system })
+  const record = createDeliveryRecorder(options)
   const inTurn = (
     delivery: Delivery,
     recorded: RecordedDelivery | undefined,

@@ -1,4 +1,4 @@
-import { noTelemetry, type Clock, type Telemetry } from '@litebus/core'
+import { noTelemetry, type Clock, type Telemetry, type Transport } from '@litebus/core'
 import { readTrace, transportInstruments, type Delivery } from '@litebus/core/adapter'
 import type { SettlementTerminal } from './ledger.ts'
 
@@ -12,8 +12,8 @@ export interface RecordedDelivery {
 
 /** Options of the delivery recorder. */
 export interface DeliveryRecorderOptions {
-  /** Value of `messaging.system`. */
-  readonly system: string
+  /** The broker. */
+  readonly transport: Pick<Transport, 'system' | 'spanAttributesOf'>
   /** Queue, topic or subscription. */
   readonly source: string
   /** Where spans and measurements go. */
@@ -24,19 +24,20 @@ export interface DeliveryRecorderOptions {
 
 /** Records a span and measurements for each delivery; undefined without telemetry, where they would cost time. */
 export function createDeliveryRecorder({
-  system,
+  transport,
   source,
   telemetry,
   clock,
 }: DeliveryRecorderOptions): ((delivery: Delivery) => RecordedDelivery) | undefined {
   if (telemetry === noTelemetry) return undefined
   const attributes = {
-    'messaging.system': system,
+    'messaging.system': transport.system,
     'messaging.destination.name': source,
     'messaging.operation.name': 'process',
     'messaging.operation.type': 'process',
   }
-  return ({ message }) => {
+  return (delivery) => {
+    const { message } = delivery
     const startedMs = clock.monotonic()
     const trace = readTrace(message.headers)
     const { messageId } = message
@@ -44,7 +45,11 @@ export function createDeliveryRecorder({
     const span = telemetry.startSpan(`process ${source}`, {
       scope: 'LiteBus.Transport',
       kind: 'consumer',
-      attributes: messageId === undefined ? attributes : { ...attributes, 'messaging.message.id': messageId },
+      attributes: {
+        ...attributes,
+        ...transport.spanAttributesOf?.(source, delivery),
+        ...(messageId === undefined ? {} : { 'messaging.message.id': messageId }),
+      },
       ...(trace === undefined ? {} : { trace, traceparent: trace.traceparent }),
     })
     return {

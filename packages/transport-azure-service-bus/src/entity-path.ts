@@ -1,4 +1,4 @@
-const subscriptionSuffix = /\/subscriptions\/[^/]+$/i
+const subscriptionSuffix = /\/subscriptions\/([^/]+)$/i
 const deadLetterSuffix = /\/\$deadletterqueue$/i
 
 /** True for the sub-queue with the dead letters of a queue or subscription. */
@@ -19,4 +19,9 @@ export function destinationOf(path: string): string {
 /** The queue or topic that a path belongs to, in lower case. */
 export function rootOf(path: string): string {
   return destinationOf(path.replace(deadLetterSuffix, '')).toLowerCase()
+}
+
+/** The name of the subscription in a path; undefined for a queue. */
+export function subscriptionOf(path: string): string | undefined {
+  return subscriptionSuffix.exec(path.replace(deadLetterSuffix, ''))?.[1]
 }

@@ -12,6 +12,9 @@ const refusals: Readonly<Record<string, Failure>> = {
   UnauthorizedAccess: { category: 'AUTHORIZATION', code: 'UNAUTHORIZED' },
 }
 
+/** Delays before the retries of a throttled request. */
+export const busyDelaysMs: readonly number[] = [250, 1000, 2000, 4000]
+
 /**
  * The code of an SDK error. The SDK wraps the errors of several attempts in one without a code; the last one is used.
  */

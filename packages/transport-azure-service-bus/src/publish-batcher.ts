@@ -1,6 +1,7 @@
 import type { ServiceBusMessage, ServiceBusMessageBatch, ServiceBusSender } from '@azure/service-bus'
 import {
   publishFailures,
+  sleep,
   untilAborted,
   type OutboundMessage,
   type PublishOutcome,
@@ -8,7 +9,7 @@ import {
 import type { PendingPublish } from '@litebus/core/internal'
 import { maxBatchBytes, maxBatchMessages } from './capabilities.ts'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
-import { codeOf, isRefusal, outcomeOf } from './errors.ts'
+import { busyDelaysMs, codeOf, isRefusal, outcomeOf } from './errors.ts'
 import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.ts'
 import { writeMessage } from './outbound-message.ts'
 import { spreadSession } from './session-ids.ts'
@@ -49,6 +50,8 @@ export function createPublishBatcher(
   let queue: OutstandingPublish[] = []
   let running = false
   let opened: OpenedSender | undefined
+  /** How often each publish has been throttled. */
+  const throttles = new WeakMap<OutstandingPublish, number>()
 
   const senderNow = (): OpenedSender => {
     const generation = connection.current()
@@ -112,7 +115,7 @@ export function createPublishBatcher(
           sender.createMessageBatch({ abortSignal: generation.lost, maxSizeInBytes: maxBatchBytes }),
         )
     } catch (error) {
-      for (const publish of waiting) publish.settle(outcomeOf(error, false))
+      await fail(waiting, error, false)
       return []
     }
     const taken: OutstandingPublish[] = []
@@ -141,6 +144,26 @@ export function createPublishBatcher(
       return undefined
     }
   }
+  /** Settles failed publishes. Throttled ones were not stored, so they are retried first, ahead of later messages. */
+  const fail = async (
+    publishes: readonly OutstandingPublish[],
+    error: unknown,
+    wasSent: boolean,
+  ): Promise<void> => {
+    const outcome = outcomeOf(error, wasSent)
+    const count = publishes.reduce((most, publish) => Math.max(most, throttles.get(publish) ?? 0), 0)
+    const delayMs = busyDelaysMs[count]
+    if (codeOf(error) !== 'ServiceBusy' || outcome.status !== 'rejected' || delayMs === undefined) {
+      for (const publish of publishes) publish.settle(outcome)
+      return
+    }
+    for (const publish of publishes) {
+      throttles.set(publish, count + 1)
+      if (publish.state === 'sent') publish.state = 'waiting'
+    }
+    await sleep(options.clock, delayMs, opened?.generation.lost)
+    await sendAll(publishes)
+  }
   const send = async (
     current: OpenedSender,
     publishes: readonly OutstandingPublish[],
@@ -157,7 +180,7 @@ export function createPublishBatcher(
       // replaced too.
       if (!isRefusal(error) && opened === current) closeSender()
       if (publishes.length === 1 || !aboutOne.has(codeOf(error) ?? '')) {
-        for (const publish of publishes) publish.settle(outcomeOf(error, true))
+        await fail(publishes, error, true)
         return
       }
       // Nothing of a refused batch is stored: bisect it to find the offending message.

@@ -3,7 +3,7 @@ import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { ClientGeneration } from './connection.ts'
 import { isDeadLetterPath } from './entity-path.ts'
-import { codeOf } from './errors.ts'
+import { busyDelaysMs, codeOf } from './errors.ts'
 import type { HeldMessage, ReceivingLink } from './receiving-link.ts'
 
 /** Receives raw messages. The transport renews locks itself, since the SDK tracks them by message id and loses some. */
@@ -64,8 +64,6 @@ interface PeekOptions {
    */
   readonly onMessage?: ((message: ServiceBusReceivedMessage) => void) | undefined
 }
-
-const busyDelaysMs = [250, 1000, 2000, 4000]
 
 async function retryIfBusy<T>(request: () => Promise<T>, clock: Clock | undefined): Promise<T> {
   for (const delayMs of busyDelaysMs) {

@@ -4,7 +4,7 @@ import { createTransportConsumer, type Delivery, type SettlementResult } from '@
 import { maxBatchBytes, serviceBusCapabilities } from './capabilities.ts'
 import { createServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
-import { isReadOnlyPath } from './entity-path.ts'
+import { isReadOnlyPath, subscriptionOf } from './entity-path.ts'
 import { codeOf, isRefusal, tooSmall, unusable } from './errors.ts'
 import {
   resolveServiceBusOptions,
@@ -39,6 +39,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
   const consumer = createTransportConsumer('Service Bus', (request, onDelivery) =>
     createServiceBusSubscription({ options, connection: consuming, request, onDelivery }),
   )
+  let host: string | undefined
   let closing: Promise<void> | undefined
   const shut = async (): Promise<void> => {
     await consumer.close()
@@ -74,6 +75,15 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
     capabilitiesOf: (path) => serviceBusCapabilities(options, path),
     readerOf: (path) =>
       JSON.stringify(['servicebus', consuming.current().client.fullyQualifiedNamespace, path.toLowerCase()]),
+    spanAttributesOf(source, { deliveryCount = 1 }) {
+      host ??= consuming.current().client.fullyQualifiedNamespace.replace(/:\d+$/u, '')
+      const subscription = subscriptionOf(source)
+      return {
+        'server.address': host,
+        'messaging.servicebus.message.delivery_count': deliveryCount,
+        ...(subscription === undefined ? {} : { 'messaging.destination.subscription.name': subscription }),
+      }
+    },
     topologyOf: (service) => serviceBusServiceTopology(service, options, declare),
     publisher: createServiceBusPublisher(options, publishing),
     consumer,
