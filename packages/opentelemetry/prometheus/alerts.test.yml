@@ -210,3 +210,13 @@ tests:
             exp_annotations:
               summary: 'All inbox or all outbox processors of billing have stopped reporting'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#processors-are-gone'
+  - name: the last worker stops in a process that goes on, while another service keeps one
+    interval: 1m
+    input_series:
+      - { series: 'litebus_inbox_processor_state{job="billing"}', values: '0x10 3x50' }
+      - { series: 'litebus_inbox_processor_state{job="mail",instance="a"}', values: '0x10 3x50' }
+      - { series: 'litebus_inbox_processor_state{job="mail",instance="b"}', values: '0x60' }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="LiteBusProcessorsGone",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{job="billing"}', value: 1 }]

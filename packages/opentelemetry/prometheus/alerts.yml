@@ -92,10 +92,10 @@ groups:
           summary: 'The database does not answer {{ $labels.job }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#the-store-does-not-answer'
       - alert: LiteBusProcessorsGone
-        # Processors report the queue gauges, so the backlog alerts end with the last processor.
+        # Processors report the queue gauges, so the backlog alerts end with the last processor. State 3 is "stopped".
         expr: |-
-          (count by (job) (count_over_time(litebus_inbox_processor_state[1d])) unless count by (job) (litebus_inbox_processor_state))
-            or (count by (job) (count_over_time(litebus_outbox_processor_state[1d])) unless count by (job) (litebus_outbox_processor_state))
+          (count by (job) (count_over_time(litebus_inbox_processor_state[1d])) unless count by (job) (litebus_inbox_processor_state != 3))
+            or (count by (job) (count_over_time(litebus_outbox_processor_state[1d])) unless count by (job) (litebus_outbox_processor_state != 3))
         for: 5m
         labels: { severity: page }
         annotations:

@@ -19,7 +19,7 @@ interface Series {
   wasShown: boolean
 }
 
-/** State gauges, for which 0 means "running": a removed series must not report it. */
+/** State gauges, for which 0 means "running": a removed series reports 3, "stopped". */
 const states: ReadonlySet<string> = new Set([
   axisInstruments.inbox.state.name,
   axisInstruments.outbox.state.name,
@@ -32,11 +32,12 @@ const states: ReadonlySet<string> = new Set([
 export function createGauge(instrument: InstrumentId): Gauge {
   const live = new Set<Series>()
   const ended: Series[] = []
+  const endValue = states.has(instrument.name) ? 3 : 0
   return {
     instrument,
     callback(result) {
-      // A live series with the same attributes is observed later and overrides this 0.
-      for (const { attributes } of ended.splice(0)) result.observe(0, attributes)
+      // A live series with the same attributes is observed later and overrides this value.
+      for (const { attributes } of ended.splice(0)) result.observe(endValue, attributes)
       // Reports the highest value of live series with the same attributes. Otherwise the last would win, and a healthy
       // component could hide an unhealthy one.
       const highest = new Map<string, number>()
@@ -54,7 +55,7 @@ export function createGauge(instrument: InstrumentId): Gauge {
       const series: Series = { read, attributes, key, wasShown: false }
       live.add(series)
       return () => {
-        if (live.delete(series) && series.wasShown && !states.has(instrument.name)) ended.push(series)
+        if (live.delete(series) && series.wasShown) ended.push(series)
       }
     },
   }

@@ -9,8 +9,16 @@ import type { Telemetry } from '@litebus/core'
 import type { InstrumentId } from '@litebus/core/adapter'
 import { createGauge, type Gauge } from './gauge.ts'
 
-/** Histogram bucket boundaries that the semantic conventions recommend for durations in seconds. */
-const secondBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]
+/** Boundaries in seconds, up to the default time limit of a handler. */
+const longBoundaries = [30, 60, 120, 300, 900]
+
+/** Histogram bucket boundaries by unit. Up to 10 s, they are those of the semantic conventions and of the SDK. */
+const boundaries: Readonly<Record<string, number[]>> = {
+  s: [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10].concat(longBoundaries),
+  ms: [0, 5, 10, 25, 50, 75, 100, 250, 500, 750, 1000, 2500, 5000, 7500, 10_000].concat(
+    longBoundaries.map((seconds) => seconds * 1000),
+  ),
+}
 
 /** The instruments of one provider, each created once. */
 interface Made {
@@ -62,7 +70,8 @@ function instrumentsOf(provider: MeterProvider): Made {
     provider,
     counterOf: cached((id) => provider.getMeter(id.scope).createCounter(id.name, optionsOf(id))),
     histogramOf: cached((id) => {
-      const advice = id.unit === 's' ? { advice: { explicitBucketBoundaries: secondBoundaries } } : {}
+      const explicitBucketBoundaries = boundaries[id.unit ?? '']
+      const advice = explicitBucketBoundaries === undefined ? {} : { advice: { explicitBucketBoundaries } }
       return provider.getMeter(id.scope).createHistogram(id.name, { ...optionsOf(id), ...advice })
     }),
     gaugeOf: cached((id) => provider.getMeter(id.scope).createObservableGauge(id.name, optionsOf(id))),

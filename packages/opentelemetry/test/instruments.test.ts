@@ -68,7 +68,9 @@ describe('the counters of a processor', () => {
     await inbox.accept(orderPlaced, { id: -1 })
     await worker.processPending()
     expect(await moved()).toEqual({ passes: 1, leases_acquired: 2, succeeded: 1, failed: 1 })
-    expect(await sdk.valueOf(processor('dispatch_duration'))).toBe(2)
+    expect(await sdk.valueOf(processor('dispatch_duration'), { 'litebus.contract': orderPlaced.name })).toBe(
+      2,
+    )
     await worker.stop()
   })
 
@@ -165,7 +167,7 @@ describe('a gauge that was unregistered', () => {
     await worker.pause()
     expect(await sdk.valueOf(processor('state'))).toBe(1)
     await worker.stop()
-    expect(await sdk.valueOf(processor('state'))).toBe(1)
+    expect(await sdk.valueOf(processor('state'))).toBe(3)
   })
 })
 

@@ -340,6 +340,7 @@ describe('of the gauges', () => {
     await clock.advance(20_000)
     expect(await shown()).toEqual([1, 1, 1, 20_000])
     await worker.stop()
+    expect(await shown()).toEqual([3, 0, 0, 0])
   })
 
   it('those of a source show what is held, and why it stands still', async () => {

@@ -9,11 +9,14 @@ export interface ProcessorMetrics {
   /** Counts a fault of the loop. */
   readonly loopError: () => void
   /** Records the duration of one dispatch in milliseconds. */
-  dispatched(durationMs: number): void
+  dispatched(durationMs: number, contract: string): void
 }
 
 /** 0 running, 1 paused, 2 draining. */
 export type ProcessorStateGauge = 0 | 1 | 2
+
+/** Bounds the number of series, since senders choose the names of unknown contracts. */
+const maxContracts = 100
 
 /** Binds the instruments of an axis; `readState` feeds the state gauge until `dispose`. */
 export function createProcessorMetrics(
@@ -22,6 +25,7 @@ export function createProcessorMetrics(
   readState: () => ProcessorStateGauge | undefined,
 ): ProcessorMetrics & { readonly dispose: () => void } {
   const instruments = axisInstruments[axis]
+  const contracts = new Set<string>()
   const count = (id: InstrumentId, value: number): void => {
     if (value > 0) telemetry.count(id, value)
   }
@@ -41,8 +45,11 @@ export function createProcessorMetrics(
     loopError() {
       count(instruments.loopErrors, 1)
     },
-    dispatched(durationMs) {
-      telemetry.record(instruments.dispatchDuration, durationMs)
+    dispatched(durationMs, contract) {
+      if (contracts.size < maxContracts) contracts.add(contract)
+      telemetry.record(instruments.dispatchDuration, durationMs, {
+        'litebus.contract': contracts.has(contract) ? contract : '_OTHER',
+      })
     },
     dispose: telemetry.observe(instruments.state, readState),
   }

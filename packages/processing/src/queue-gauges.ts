@@ -9,6 +9,8 @@ export interface QueueGaugesOptions {
     MessageStore<never>,
     'axis' | 'queueStatistics' | 'statusCounts' | 'isWorkSignalDegraded'
   >
+  /** With `skip`, a dead letter does not block its key. */
+  readonly onKeyDeadLetter?: string
   /** Receives the gauges. With `noTelemetry` the store is never queried. */
   readonly telemetry: Telemetry
   /** Time source. */
@@ -33,7 +35,12 @@ const answerMs = 30_000
 const shown = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const satisfies readonly MessageState[]
 
 /** Registers the gauges. A collection reads cached counts and refreshes stale ones in the background. */
-export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOptions): QueueGauges {
+export function createQueueGauges({
+  store,
+  telemetry,
+  clock,
+  onKeyDeadLetter,
+}: QueueGaugesOptions): QueueGauges {
   if (telemetry === noTelemetry) return { start: () => undefined, close: () => undefined }
   const { axis } = store
   const instruments = axisInstruments[axis]
@@ -45,7 +52,8 @@ export function createQueueGauges({ store, telemetry, clock }: QueueGaugesOption
   const ask = async (): Promise<void> => {
     askedMs = clock.monotonic()
     try {
-      const answer = store.queueStatistics?.() ?? store.statusCounts()
+      const options = { includeBlocked: onKeyDeadLetter === 'skip' }
+      const answer = store.queueStatistics?.(options) ?? store.statusCounts(options)
       const counts = await withTimeout(answer, { clock, limitMs: answerMs })
       if (counts !== undefined) known = { counts, atMs: clock.monotonic() }
       isFailing = false

@@ -230,7 +230,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (work.stage === 'running') finish(work, outcome)
   })
   const finish = (work: HeldWork, outcome: DispatchOutcome): void => {
-    metrics.dispatched(clock.monotonic() - work.startedAt)
+    metrics.dispatched(clock.monotonic() - work.startedAt, work.envelope.message.contractName)
     running -= 1
     overdueShare.leave(work.envelope.message.id, work.overdue)
     conclude(work, outcome)
@@ -246,7 +246,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
     const { first, works, runs } = batch
     if (!runningBatches.delete(batch) || first.stage !== 'running') return
-    metrics.dispatched(clock.monotonic() - first.startedAt)
+    metrics.dispatched(clock.monotonic() - first.startedAt, first.envelope.message.contractName)
     running -= 1
     joined -= works.length - 1
     overdueShare.leave(first.envelope.message.id, false)

@@ -76,14 +76,16 @@ export function purge(
 }
 
 /** Counts by state. */
-export function statusCounts(state: AxisState, now: number): StatusCounts {
+export function statusCounts(state: AxisState, now: number, includeBlocked = false): StatusCounts {
   const counts = { awaiting: 0, leased: 0, retryScheduled: 0, parked: 0 }
   let oldest = Infinity
   for (const row of state.byId.values()) {
     const at = stateOf(row, now)
     if (at === 'succeeded') continue
     counts[at] += 1
-    if (row.place === 'queue' && isDue(row, now)) oldest = Math.min(oldest, dueAtOf(row))
+    if (row.place !== 'queue' || !isDue(row, now)) continue
+    if (includeBlocked || (state.laneOf(row)?.letters.size ?? 0) === 0)
+      oldest = Math.min(oldest, dueAtOf(row))
   }
   const keysBlocked = [...state.groups.values()]
     .flatMap(({ lanes }) => [...lanes.values()])

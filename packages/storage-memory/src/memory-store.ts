@@ -74,7 +74,8 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
         signal.raise()
         return purged
       }),
-    statusCounts: () => attempt(() => administration.statusCounts(state, clock.now())),
+    statusCounts: (counting) =>
+      attempt(() => administration.statusCounts(state, clock.now(), counting?.includeBlocked)),
     runRetention: (request) =>
       attempt(() => administration.runRetention(state, readRetention(request), clock.now())),
     schemaInfo: () => Promise.resolve({ installed: 1, expected: 1 }),

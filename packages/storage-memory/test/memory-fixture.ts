@@ -46,6 +46,7 @@ export const memoryBinding: StoreBinding = {
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    unblockedAge: true,
     deadLetterSearch: true,
   },
   open() {

@@ -196,8 +196,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       signals.raiseAll()
       return purged
     },
-    statusCounts: () => statusCounts(maintenance, axis),
-    queueStatistics: () => queueStatistics(context.database, axis, parts.sleeper),
+    statusCounts: (counting) => statusCounts(maintenance, axis, counting?.includeBlocked),
+    queueStatistics: (counting) =>
+      queueStatistics(context.database, axis, { ...counting, sleeper: parts.sleeper }),
     async runRetention(request) {
       const wanted = readRetention(request)
       try {

@@ -111,6 +111,7 @@ export const postgresBinding = (
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    unblockedAge: true,
     deadLetterSearch: true,
   },
   async open(scope) {

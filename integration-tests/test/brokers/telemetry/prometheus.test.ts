@@ -5,7 +5,8 @@ import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import { MeterProvider } from '@opentelemetry/sdk-metrics'
 import { expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
-import { defineContract, defineHandler } from '@litebus/core'
+import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
+import { transportInstruments } from '@litebus/core/adapter'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { openTelemetry } from '@litebus/opentelemetry'
@@ -45,8 +46,19 @@ async function busyService(port: number) {
   })
   const inbox = createInbox({ store: storage.inbox, contracts: [orderPlaced] })
   const ingress = createIngress({ transport, source: 'billing', inbox, contracts: [orderPlaced], telemetry })
-  const handler = defineHandler({ contract: orderPlaced, handle: () => undefined })
-  const worker = createInboxProcessor({ store: storage.inbox, telemetry, handlers: [handler] })
+  let handled = 0
+  const handler = defineHandler({
+    contract: orderPlaced,
+    handle: () => (handled++ % 10 === 0 ? reject({ code: 'CLOSED' }) : undefined),
+  })
+  // Only the Kafka transport reports this gauge.
+  telemetry.observe(transportInstruments.lag, () => 1)
+  const worker = createInboxProcessor({
+    store: storage.inbox,
+    telemetry,
+    logger: silentLogger,
+    handlers: [handler],
+  })
   await ingress.start()
   relay.start()
   worker.start()

@@ -2,6 +2,7 @@ import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts
 import { administrationCases } from './cases/administration.ts'
 import { administrationInputCases } from './cases/administration-input.ts'
 import { appendCases } from './cases/append.ts'
+import { blockedAgeCases } from './cases/blocked-age.ts'
 import { byteLimitCases } from './cases/byte-limit.ts'
 import { callersTransactionCases } from './cases/callers-transaction.ts'
 import { checkerCases } from './cases/checker.ts'
@@ -49,6 +50,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...administrationCases,
     ...administrationInputCases,
     ...deadLetterSearchCases,
+    ...blockedAgeCases,
     ...goingOnCases,
     ...workSignalCases,
     ...clockSkewCases,

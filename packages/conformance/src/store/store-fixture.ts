@@ -53,6 +53,8 @@ export interface StoreCapabilities {
   readonly earlyTakeover?: boolean
   /** The store has `deadLetters`, and the lease feature `group`. @defaultValue false */
   readonly deadLetterSearch?: boolean
+  /** `oldestDueAgeMs` leaves out the messages of blocked keys. @defaultValue false */
+  readonly unblockedAge?: boolean
   /** Lease calls apply `maxBytes`. @defaultValue false */
   readonly byteLimit?: boolean
   /** The store has the lease feature `group`, and the filter `groups`. @defaultValue false */

@@ -78,7 +78,7 @@ export interface StatusCounts {
   readonly retryScheduled: number
   /** Dead letters. */
   readonly parked: number
-  /** Age of the oldest due message in milliseconds; absent when none is due. */
+  /** Age of the oldest due message in milliseconds, except those of blocked keys; absent when none is due. */
   readonly oldestDueAgeMs?: number
   /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */
   readonly keysBlocked: number

@@ -168,14 +168,14 @@ export interface MessageAdministration {
    * @throws InvalidOperationError for an unrestricted purge without confirmation.
    */
   purge(filter: MessageFilter, options?: { readonly all?: boolean; readonly limit?: number }): Promise<number>
-  /** Counts by state. */
-  statusCounts(): Promise<StatusCounts>
+  /** Counts by state. With `includeBlocked`, the age also covers keys with a dead letter, as the `skip` policy needs. */
+  statusCounts(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts>
   /**
    * Like `statusCounts`, for gauges, in bounded time: exact up to 10 000 messages, estimated beyond, and possibly a few
    * seconds stale. Undefined if no result is available yet.
    * @defaultValue `statusCounts`
    */
-  queueStatistics?(): Promise<StatusCounts | undefined>
+  queueStatistics?(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts | undefined>
   /** Deletes succeeded messages by the time they succeeded. */
   runRetention(request?: RetentionRequest): Promise<RetentionResult>
   /** Version of the installed schema. */

@@ -55,7 +55,7 @@ function ofAxis(axis: Axis): AxisInstruments {
     define(scope, 'gauge', `litebus.${axis}.${name}`, { description })
   const done = axis === 'inbox' ? 'succeeded' : 'published'
   return Object.freeze({
-    state: gauge('processor.state', 'State of the processor: 0 running, 1 paused, 2 draining.'),
+    state: gauge('processor.state', 'State of the processor: 0 running, 1 paused, 2 draining, 3 stopped.'),
     passes: counter('processor.passes', 'A non-empty batch was leased and all its messages have finished.'),
     succeeded: counter(
       `processor.${done}`,
@@ -83,6 +83,7 @@ function ofAxis(axis: Axis): AxisInstruments {
     dispatchDuration: define(scope, 'histogram', `litebus.${axis}.processor.dispatch_duration`, {
       unit: 'ms',
       description: axis === 'inbox' ? 'Time that a handler took.' : 'Time until the broker had confirmed.',
+      attributes: ['litebus.contract'],
     }),
     queueDepth: define(scope, 'gauge', `litebus.${axis}.queue.depth`, {
       description: 'Messages by status: exact up to 10 000, estimated beyond.',
@@ -90,7 +91,8 @@ function ofAxis(axis: Axis): AxisInstruments {
     }),
     oldestAge: define(scope, 'gauge', `litebus.${axis}.queue.oldest_age`, {
       unit: 'ms',
-      description: 'Time since the oldest due message became due; 0 when none is.',
+      description:
+        'Time since the oldest due message became due, except those of blocked keys; 0 when none is.',
     }),
     keysBlocked: gauge('keys.blocked', 'Ordering keys with a dead letter.'),
     workSignalDegraded: gauge('work_signal.degraded', '1 while new messages are found by polling only.'),

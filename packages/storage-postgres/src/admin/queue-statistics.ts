@@ -19,9 +19,9 @@ const now = '(select clock_timestamp())'
 export async function queueStatistics(
   database: Database,
   axis: AxisNames,
-  sleeper: string,
+  { sleeper, includeBlocked = false }: { readonly sleeper: string; readonly includeBlocked?: boolean },
 ): Promise<StatusCounts | undefined> {
-  const id = `statistics:${axis.axis}`
+  const id = `statistics:${axis.axis}${includeBlocked ? '' : ':unblocked'}`
   const [row] = await database.run(
     'read the queue statistics',
     `with due as (
@@ -33,7 +33,7 @@ export async function queueStatistics(
   )
   const [isDue, known] = row ?? []
   if (isDue !== 'true') return known == null ? undefined : (JSON.parse(known) as StatusCounts)
-  const counts = await count(database, axis)
+  const counts = await count(database, axis, includeBlocked)
   await database.run(
     'store the queue statistics',
     `update ${sleeper} set contracts = array[$2] where id = $1`,
@@ -47,18 +47,31 @@ export async function queueStatistics(
  * needed, which the planner's statistics provide. Cost is dominated by the counted rows, so they are neither
  * materialized nor sorted; `count(distinct …)` would sort.
  */
-async function count(database: Database, { queue, dead, message }: AxisNames): Promise<StatusCounts> {
+async function count(
+  database: Database,
+  { queue, dead, message }: AxisNames,
+  includeBlocked: boolean,
+): Promise<StatusCounts> {
+  // `offset 0` keeps this an index probe per row: a join could read all dead letters.
+  const canRun = includeBlocked
+    ? 'true'
+    : `(q.lane is null or not exists (select from ${dead} x where x.lane = q.lane and x.blocks offset 0))`
   const head = String(exact + 1)
   const sizeOf = (table: string): string => `(select case when c.reltuples > 0 and c.relpages > 0
       then c.reltuples / c.relpages * (pg_relation_size(c.oid) / current_setting('block_size')::int) else 0 end
     from pg_catalog.pg_class c where c.oid = '${table.replaceAll("'", "''")}'::regclass)`
   // Steps through the index from one group to the next.
   const firstDue = (condition: string): string => {
-    const first = (groups: string): string => `(select q.group_name, q.due_at from ${queue} q
+    const first = (
+      groups: string,
+      limit = '1',
+    ): string => `(select q.group_name, q.due_at, q.lane from ${queue} q
       where ${groups} and q.due_at is not null and ${condition} and q.lease_expires_at is null
-      order by q.group_name, q.due_at limit 1)`
+      order by q.group_name, q.due_at limit ${limit})`
     return `(with recursive g as (${first('true')}
-      union all select n.* from g cross join lateral ${first('q.group_name > g.group_name')} n) select min(g.due_at) from g)`
+      union all select n.* from g cross join lateral ${first('q.group_name > g.group_name')} n)
+      select min(d.due_at) from g cross join lateral (
+        select q.due_at from ${first('q.group_name = g.group_name', head)} q where ${canRun} order by q.due_at limit 1) d)`
   }
   const [row] = await database.read(
     'count messages',
@@ -66,7 +79,8 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
     counted as (select count(*) as n, count(*) filter (where h.lease_expires_at > ${now}) as leased,
         count(*) filter (where h.attempts > 0 and (h.lease_expires_at > ${now}) is not true) as retried,
         min(h.lease_expires_at) filter (where h.lease_expires_at <= ${now}) as expired,
-        min(h.seq) filter (where h.due_at is null and h.lease_expires_at is null) as first
+        min(h.seq) filter (where h.due_at is null and h.lease_expires_at is null) as first,
+        max(h.seq) as last
       from head h),
     letters as (select case when x.blocks then x.lane end as lane from ${dead} x limit ${head}),
     lanes as (select l.lane, count(*) as n from letters l group by l.lane),
@@ -76,7 +90,10 @@ async function count(database: Database, { queue, dead, message }: AxisNames): P
       (case when p.n > ${String(exact)} then greatest(p.n, ${sizeOf(dead)}) else p.n end)::bigint::text,
       (case when p.n > ${String(exact)} then greatest(p.keys, ${someBlockedKeys(dead)}) else p.keys end)::text,
       (date_part('epoch', clock_timestamp() - least(c.expired, ${firstDue('q.lane is null')}, ${firstDue(hasLane.replace('lane', 'q.lane'))},
-        (select m.created_at from ${message} m where m.seq = coalesce(c.first, case when c.n > ${String(exact)} then ${sampledFirst(queue)} end)))) * 1000)::text
+        (select m.created_at from ${message} m where m.seq = coalesce(
+          (select q.seq from (select q.seq, q.lane from ${queue} q where q.seq between c.first and c.last
+            and q.due_at is null and q.lease_expires_at is null order by q.seq limit ${head}) q where ${canRun} order by q.seq limit 1),
+          case when c.n > ${String(exact)} then ${sampledFirst(queue, canRun)} end)))) * 1000)::text
     from counted c, parked p`,
     [],
   )
@@ -104,9 +121,9 @@ function someBlockedKeys(dead: string): string {
  * Estimates the oldest ready row where the head of the queue has none, as behind many delayed messages. No index has
  * only ready rows, so short ranges are sampled, each a quarter further from the end of the queue than the one before.
  */
-function sampledFirst(queue: string): string {
+function sampledFirst(queue: string, canRun: string): string {
   return `(select min(r.seq)
     from (select (select max(q.seq) from ${queue} q) + 1 - (1.25::float8 ^ n)::bigint as seq from generate_series(0, 100) n) p
     cross join lateral (select q.seq from ${queue} q where q.seq between p.seq - 20 and p.seq
-      and q.due_at is null and q.lease_expires_at is null order by q.seq limit 1) r)`
+      and q.due_at is null and q.lease_expires_at is null and ${canRun} order by q.seq limit 1) r)`
 }

@@ -4,20 +4,26 @@ import type { AxisNames } from '../schema/names.ts'
 import { isLeased } from './filter-sql.ts'
 
 /** Counts by state, from the narrow tables only; succeeded messages are not counted. */
-export async function statusCounts(database: Database, axis: AxisNames): Promise<StatusCounts> {
+export async function statusCounts(
+  database: Database,
+  axis: AxisNames,
+  includeBlocked = false,
+): Promise<StatusCounts> {
   const [row] = await database.read(
     'count messages',
-    `select count(*) filter (where q.attempts = 0)::text,
-      count(*) filter (where ${isLeased})::text,
-      count(*) filter (where q.attempts > 0 and not ${isLeased})::text,
-      (select count(*) from ${axis.dead})::text,
-      (select count(distinct x.lane) from ${axis.dead} x where x.lane is not null and x.blocks)::text,
-      (date_part('epoch', clock_timestamp() - least(
-        min(coalesce(q.lease_expires_at, q.due_at)) filter (where coalesce(q.lease_expires_at, q.due_at) <= clock_timestamp()),
-        (select m.created_at from ${axis.message} m where m.seq = (
-          select min(r.seq) from ${axis.queue} r where r.due_at is null and r.lease_expires_at is null)))) * 1000)::text
-    from ${axis.queue} q`,
-    [],
+    `with blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
+    counted as (select count(*) filter (where q.attempts = 0) as awaiting,
+        count(*) filter (where q.lease_expires_at is not null and ${isLeased}) as leased,
+        count(*) filter (where q.attempts > 0 and not ${isLeased}) as retried,
+        min(coalesce(q.lease_expires_at, q.due_at)) filter (where b.lane is null) as due,
+        min(q.seq) filter (where b.lane is null and q.due_at is null and q.lease_expires_at is null) as first
+      from ${axis.queue} q left join blocked b on b.lane = q.lane and not $1::boolean)
+    select c.awaiting::text, c.leased::text, c.retried::text,
+      (select count(*) from ${axis.dead})::text, (select count(*) from blocked)::text,
+      (date_part('epoch', clock_timestamp() - least(case when c.due <= clock_timestamp() then c.due end,
+        (select m.created_at from ${axis.message} m where m.seq = c.first))) * 1000)::text
+    from counted c`,
+    [includeBlocked],
   )
   const [awaiting, leased, retryScheduled, parked, keysBlocked, age] = row ?? []
   return {
