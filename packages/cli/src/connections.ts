@@ -1,11 +1,10 @@
 import { silentLogger, type Transport } from '@litebus/core'
-import { brokerPlace, createRedrive, storePlace, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
-import { isDatabaseUrl, sessionOf } from './catalog.ts'
+import { isDatabaseUrl } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
-import { loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
+import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
-import { plain, type Terminal } from './terminal.ts'
+import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** Opens the configured storage. */
@@ -27,80 +26,6 @@ export function openStorage({ database, schema, tablePrefix }: Settings): Postgr
   })
 }
 
-/** The redrive tool, opened on all configured places. */
-export interface OpenTool extends AsyncDisposable {
-  /** Whether a redrive has started and can therefore be resumed. */
-  readonly hasBegun: (redriveId: string) => Promise<boolean>
-  readonly redrive: Redrive
-  /** Host, port and name of the database; undefined if it could not be reached. */
-  readonly address: string | undefined
-  /** All configured places. */
-  readonly places: readonly DeadLetterPlace[]
-  /**
-   * Names of the places whose broker connection has no known user. The database user, who writes the audit log, is
-   * checked instead.
-   */
-  readonly withoutUser: readonly string[]
-}
-
-/** Opens all places. */
-export async function openTool(settings: Settings, terminal: Terminal): Promise<OpenTool> {
-  const storage = openStorage(settings)
-  const transports: Transport[] = []
-  const close = async (): Promise<void> => {
-    await Promise.all([storage, ...transports].map((opened) => opened.close()))
-  }
-  try {
-    const { user, address } = (await sessionOf(settings.database ?? '')) ?? {}
-    const principal = user === undefined ? {} : { principal: user }
-    const { inbox, outbox } = storage
-    const places: DeadLetterPlace[] = [
-      storePlace({ store: inbox, name: 'inbox', ...principal }),
-      storePlace({ store: outbox, name: 'outbox', ...principal }),
-    ]
-    const withoutUser: string[] = []
-    for (const broker of await openBrokers(settings, terminal)) {
-      const { transport } = broker
-      transports.push(transport)
-      const byUser = broker.user === undefined ? principal : { principal: broker.user }
-      for (const source of settings.queue ?? []) {
-        if (broker.user === undefined) withoutUser.push(`${broker.name}:${source}`)
-        places.push(
-          brokerPlace({
-            transport,
-            source,
-            name: `${broker.name}:${source}`,
-            inbox,
-            ...(settings.keepsReturned === undefined ? {} : { keepsReturned: settings.keepsReturned }),
-            ...byUser,
-          }),
-        )
-      }
-    }
-    const { application = [] } = settings
-    const credentials = application.length === 0 ? {} : { credentials: { application } }
-    const redrive = createRedrive({
-      places,
-      audit: storage.redriveAudit,
-      logger: {
-        ...silentLogger,
-        warn: (line) => {
-          terminal.err(plain(line))
-        },
-      },
-      ...credentials,
-    })
-    const hasBegun = async (redriveId: string): Promise<boolean> => {
-      for await (const _ of storage.redriveAudit.read({ redriveId })) return true
-      return false
-    }
-    return { redrive, address, hasBegun, places, withoutUser, [Symbol.asyncDispose]: close }
-  } catch (error) {
-    await close()
-    throw error
-  }
-}
-
 /** The region in the host name of a public, FIPS or VPC endpoint, or else that of the environment. */
 export function sqsRegionOf(hostname: string, env: Terminal['env']): string {
   const named =
@@ -109,13 +34,25 @@ export function sqsRegionOf(hostname: string, env: Terminal['env']): string {
   return [named?.[1], env['AWS_REGION'], env['AWS_DEFAULT_REGION']].find(Boolean) ?? 'us-east-1'
 }
 
+/** Reads a connection string, or the host of a namespace, which is used with the default Azure credential. */
+export async function serviceBusAddressOf(
+  text: string,
+  loadIdentity: typeof loadAzureIdentity,
+): Promise<object> {
+  const host = /^(?:(?:sb|https):\/\/)?([a-z\d-]+(?:\.[a-z\d-]+)+)(?::443)?\/?$/iu.exec(text)?.[1]
+  if (host === undefined) return { connectionString: text }
+  const { DefaultAzureCredential } = await loadIdentity()
+  return { namespace: { host, credential: new DefaultAzureCredential() } }
+}
+
 interface OpenBroker {
   readonly name: string
   readonly transport: Transport
   readonly user?: string | undefined
 }
 
-async function openBrokers(
+/** Creates the transports of the configured brokers. */
+export async function openBrokers(
   { amqp, kafka, sqs, servicebus, queue = [], maxMessageBytes }: Settings,
   { env }: Terminal,
 ): Promise<readonly OpenBroker[]> {
@@ -170,7 +107,11 @@ async function openBrokers(
     const user = /SharedAccessKeyName=([^;]+)/i.exec(servicebus)?.[1]
     brokers.push({
       name: 'servicebus',
-      transport: azureServiceBusTransport({ connectionString: servicebus, logger, ...size }),
+      transport: azureServiceBusTransport({
+        ...(await serviceBusAddressOf(servicebus, loadAzureIdentity)),
+        logger,
+        ...size,
+      }),
       user,
     })
   }

@@ -41,6 +41,7 @@ async function main(): Promise<number> {
     out: (text) => process.stdout.write(`${text}\n`),
     err: (text) => process.stderr.write(`${text}\n`),
     isInteractive: process.stdout.isTTY,
+    columns: process.stdout.columns,
     ask,
     env: process.env,
     version,

@@ -3,6 +3,10 @@ import { UsageError } from './usage-error.ts'
 
 type TransportFactory = (options: object) => Transport
 
+interface AzureIdentity {
+  readonly DefaultAzureCredential: new () => object
+}
+
 /** Loads the transport of Amazon SQS. */
 export function loadSqs(): Promise<{ sqsTransport: TransportFactory }> {
   return onDemand('@litebus/transport-sqs', '@aws-sdk/client-sqs')
@@ -11,6 +15,13 @@ export function loadSqs(): Promise<{ sqsTransport: TransportFactory }> {
 /** Loads the transport of Azure Service Bus. */
 export function loadServiceBus(): Promise<{ azureServiceBusTransport: TransportFactory }> {
   return onDemand('@litebus/transport-azure-service-bus', '@azure/service-bus')
+}
+
+/** Loads the credentials of Microsoft Entra ID. */
+export async function loadAzureIdentity(): Promise<AzureIdentity> {
+  // A variable, so that compilers and bundlers do not look for the package.
+  const name = '@azure/identity'
+  return (await import(name).catch(notInstalled(name))) as AzureIdentity
 }
 
 /**

@@ -3,9 +3,11 @@ import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import { locateService, otherSchemas } from './catalog.ts'
-import * as deadLetters from './commands/dead-letters.ts'
 import { migrate } from './commands/migrate.ts'
 import { status } from './commands/status.ts'
+import { purge, redrive } from './dead-letters/change.ts'
+import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
+import type { ActOptions, LetterOptions } from './dead-letters/options.ts'
 import { readSettings, secretsOf, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
@@ -108,7 +110,10 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .option('--amqp <url>', 'RabbitMQ (LITEBUS_AMQP_URL)')
     .option('--kafka <brokers>', 'Kafka, comma-separated host:port (LITEBUS_KAFKA_BROKERS)')
     .option('--sqs <url>', 'Amazon SQS (LITEBUS_SQS_URL)')
-    .option('--servicebus <connection>', 'Azure Service Bus (LITEBUS_SERVICEBUS_CONNECTION_STRING)')
+    .option(
+      '--servicebus <connection>',
+      'Azure Service Bus, connection string or namespace host (LITEBUS_SERVICEBUS_CONNECTION_STRING)',
+    )
     .option(
       '--keeps-returned',
       'confirm that the RabbitMQ queues keep requeued messages: classic, or x-delivery-limit -1',
@@ -126,18 +131,20 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   const withLetters = (): Globals => ({ ...globals(), ...letters.opts() })
 
   meaning(letters.command('groups').description('group dead letters by cause, largest group first')).action(
-    (options: deadLetters.LetterOptions) =>
-      act(withLetters(), (settings, json) => deadLetters.groups(settings, terminal, { ...options, json })),
+    (options: LetterOptions) =>
+      act(withLetters(), (settings, json) => groups(settings, terminal, { ...options, json })),
   )
   meaning(letters.command('list').description('list individual dead letters')).action(
-    (options: deadLetters.LetterOptions) =>
-      act(withLetters(), (settings, json) => deadLetters.list(settings, terminal, { ...options, json })),
+    (options: LetterOptions) =>
+      act(withLetters(), (settings, json) => list(settings, terminal, { ...options, json })),
   )
   letters
     .command('show <message-id>')
     .description('show a dead letter without its payload, by its id or that of its sender')
-    .action((messageId: string) =>
-      act(withLetters(), (settings, json) => deadLetters.show(settings, terminal, { json, messageId })),
+    .option('--headers', 'include the headers of a stored message, which may contain personal data')
+    .addOption(atLeast(1, '--limit <n>', 'maximum dead letters to search in each queue'))
+    .action((messageId: string, options: ShowOptions) =>
+      act(withLetters(), (settings, json) => show(settings, terminal, { ...options, json, messageId })),
     )
   approved(
     meaning(
@@ -181,12 +188,12 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       `do not wait for the outcomes of the first ${paceDefaults.stages.join(' and ')} messages`,
     )
     .option('--resume <id>', 'resume an interrupted redrive')
-    .action((options: deadLetters.ActOptions) =>
-      act(withLetters(), (settings, json) => deadLetters.redrive(settings, terminal, { ...options, json })),
+    .action((options: ActOptions) =>
+      act(withLetters(), (settings, json) => redrive(settings, terminal, { ...options, json })),
     )
   approved(meaning(letters.command('purge').description('delete dead letters'))).action(
-    (options: deadLetters.ActOptions) =>
-      act(withLetters(), (settings, json) => deadLetters.purge(settings, terminal, { ...options, json })),
+    (options: ActOptions) =>
+      act(withLetters(), (settings, json) => purge(settings, terminal, { ...options, json })),
   )
   return program
 }
@@ -214,6 +221,7 @@ function meaning(command: Command): Command {
 function approved(command: Command): Command {
   return command
     .option('--dry-run', 'show what would happen and change nothing')
+    .addOption(atLeast(1, '--up-to <count>', 'repeat while unread dead letters remain, up to this total'))
     .option('--approver <name>', 'who approves it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))

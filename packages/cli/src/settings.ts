@@ -19,7 +19,7 @@ export interface Settings {
   readonly kafka?: string
   /** SQS: endpoint URL, which may include access keys for local servers. */
   readonly sqs?: string
-  /** Azure Service Bus: connection string. */
+  /** Azure Service Bus: connection string, or the host of a namespace. */
   readonly servicebus?: string
   /** The dead-letter queues and topics on the brokers. */
   readonly queue?: readonly string[]

@@ -8,6 +8,8 @@ export interface Terminal {
   readonly err: (text: string) => void
   /** Whether `out` is an interactive terminal. */
   readonly isInteractive: boolean
+  /** Width of the terminal in characters. @defaultValue unlimited */
+  readonly columns?: number | undefined
   /** Prompts the user; resolves to undefined if the input is not interactive or is closed. */
   readonly ask: (question: string) => Promise<string | undefined>
   /** Environment variables. */
@@ -29,11 +31,14 @@ const widest = 60
 /** Characters that control a terminal, break a line or reverse the text direction. */
 const controls = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
 
-/** Formats rows as a table with column titles. Numbers are right-aligned. */
+/**
+ * Formats rows as a table with column titles. Numbers are right-aligned. Columns that do not fit the terminal follow
+ * below each row, so that ids are never cut.
+ */
 export function table<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
-  { isInteractive }: Pick<Terminal, 'isInteractive'>,
+  { isInteractive, columns: room = 0 }: Pick<Terminal, 'isInteractive' | 'columns'>,
 ): string {
   const cells = rows.map((row) => columns.map(({ value }) => value(row)))
   const texts = cells.map((line) =>
@@ -42,8 +47,13 @@ export function table<Row>(
   const widths = columns.map(({ title }, index) =>
     Math.max(title.length, ...texts.map((line) => line[index]?.length ?? 0)),
   )
+  let used = -2
+  const fitting = widths.filter(
+    (width, index) => (used += width + 2) <= room || room === 0 || index === 0,
+  ).length
   const lineOf = (line: readonly string[], numbers: readonly boolean[]): string =>
     line
+      .slice(0, fitting)
       .map((text, index) => {
         const width = widths[index] ?? 0
         const cell = numbers[index] === true ? text.padStart(width) : text.padEnd(width)
@@ -57,8 +67,21 @@ export function table<Row>(
     columns.map(({ title }) => title),
     numeric,
   )
-  const body = texts.map((line) => lineOf(line, numeric))
+  const body = texts.flatMap((line) => {
+    const labelled = line.map((text, index) => (text === '' ? '' : `${columns[index]?.title ?? ''}: ${text}`))
+    return [lineOf(line, numeric), ...indented(labelled.slice(fitting), room)]
+  })
   return [isInteractive ? styleText('bold', head) : head, ...body].join('\n')
+}
+
+/** Fills indented lines with whole texts. */
+function indented(texts: readonly string[], width: number): readonly string[] {
+  const lines: string[] = []
+  for (const text of texts.filter((one) => one !== '')) {
+    const fits = (lines.at(-1)?.length ?? width) + 2 + text.length <= width
+    lines.push(`${fits ? (lines.pop() ?? '') : ''}  ${text}`)
+  }
+  return lines
 }
 
 /** JSON that is safe to print on a terminal: `JSON.stringify` escapes only the first 32 control characters. */

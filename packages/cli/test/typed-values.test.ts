@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from '@jest/globals'
-import { sqsRegionOf } from '../src/connections.ts'
+import { serviceBusAddressOf, sqsRegionOf } from '../src/connections.ts'
 import { masked, withoutSecrets } from '../src/said.ts'
-import { json, plain } from '../src/terminal.ts'
+import { json, plain, table } from '../src/terminal.ts'
 import { dateOf, durationOf } from '../src/times.ts'
 import { litebus, type Ran } from './run-litebus.ts'
 
@@ -60,4 +60,25 @@ it.each([
   ['127.0.0.1', 'eu-north-1'],
 ])('signs requests to %s for %s', (host, region) => {
   expect(sqsRegionOf(host, { AWS_REGION: 'eu-north-1' })).toBe(region)
+})
+
+it('uses an Azure credential for the host of a namespace, but not for a connection string', async () => {
+  const load = () => Promise.resolve({ DefaultAzureCredential: Map })
+  for (const text of ['shop.example', 'sb://shop.example/', 'https://shop.example:443/'])
+    expect(await serviceBusAddressOf(text, load)).toEqual({
+      namespace: { host: 'shop.example', credential: new Map() },
+    })
+  const connectionString = 'Endpoint=sb://shop.example/;SharedAccessKeyName=a;SharedAccessKey=b'
+  expect(await serviceBusAddressOf(connectionString, load)).toEqual({ connectionString })
+})
+
+it.each([
+  [undefined, ['id    n  key  error', 'a-17  2  k    it is closed']],
+  [26, ['id    n  key  error', 'a-17  2  k    it is closed']],
+  [25, ['id    n  key', 'a-17  2  k', '  error: it is closed']],
+  [11, ['id    n', 'a-17  2', '  key: k', '  error: it is closed']],
+])('moves table columns beyond a width of %p below their row', (width, lines) => {
+  const cells = Object.entries({ id: 'a-17', n: 2, key: 'k', error: 'it is closed' })
+  const columns = cells.map(([title, cell]) => ({ title, value: () => cell }))
+  expect(table([0], columns, { isInteractive: false, columns: width }).split('\n')).toEqual(lines)
 })

@@ -74,22 +74,20 @@ export async function purgeBatch(
   return letters.map((letter, slot) => ({ letter, result: answers[slot] ?? unanswered }))
 }
 
-const outcomeCodes: Partial<Record<Aftermath, string>> = {
-  completed: 'COMPLETED',
-  failedAgain: 'FAILED_AGAIN',
-}
+const outcomeCodes = { completed: 'COMPLETED', failedAgain: 'FAILED_AGAIN' } as const
 
-/** Records which of the moved messages have completed or failed again. */
-export function auditOutcomes(
+/** Records which of the moved messages of one place have completed or failed again. */
+export async function auditOutcomes(
   letters: readonly DeadLetter[],
   states: readonly Aftermath[],
-  parts: BatchParts,
+  { audit, redriveId }: BatchParts,
 ): Promise<void> {
-  const lines = letters.flatMap((letter, slot) => {
-    const outcome = outcomeCodes[states[slot] ?? 'untold']
-    return outcome === undefined ? [] : [{ letter, outcome }]
-  })
-  return auditWriter(parts, (letter) => parts.open.targetOf(letter, parts.target))('observed', lines)
+  for (const [state, outcome] of Object.entries(outcomeCodes)) {
+    const ended = letters.filter((_, slot) => states[slot] === state)
+    if (ended[0] === undefined) continue
+    const messageIds = ended.map(({ messageId }) => messageId)
+    await audit.setOutcome?.({ redriveId, place: ended[0].place, messageIds }, outcome)
+  }
 }
 
 const unanswered: MoveResult = { kind: 'kept', failure: { category: 'UNKNOWN', code: 'UNANSWERED' } }

@@ -41,6 +41,8 @@ export interface StageParts extends BatchParts {
   readonly limiter: RateLimiter
   /** Throws when a batch may not be changed. */
   readonly guard: (letters: readonly DeadLetter[]) => void
+  /** Called if outcomes cannot be audited. The redrive continues, since its role may only be allowed to append. */
+  readonly onUnaudited: (error: unknown) => void
   /** Called after each batch. */
   readonly onProgress: (report: GroupReport) => void
 }
@@ -124,7 +126,7 @@ async function* redriveGroup(
     for (let start = 0; start < pending.length; start += lookAt) {
       const asked = pending.slice(start, start + lookAt)
       const states = await open.aftermath(asked, since, move)
-      await auditOutcomes(asked, states, parts)
+      await auditOutcomes(asked, states, parts).catch(parts.onUnaudited)
       asked.forEach((letter, slot) => {
         const state = states[slot] ?? 'untold'
         if (state === 'pending') waiting += 1

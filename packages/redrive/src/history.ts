@@ -37,7 +37,7 @@ export async function readHistory(
     for await (const record of audit.read({ place, messageIds: asked })) {
       const { redriveId, letterId, messageId, step, outcome } = record
       // A removal that was only inferred says nothing about a dead letter that is here.
-      if (step === 'observed' || outcome === inferred) continue
+      if (outcome === inferred) continue
       steps.set(keyOf(letterId, redriveId), step)
       last.set(letterId, step)
       if (step !== 'settled') continue

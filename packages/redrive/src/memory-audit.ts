@@ -1,4 +1,4 @@
-import type { RedriveAudit, RedriveRecord } from '@litebus/core/adapter'
+import type { RedriveAudit, RedriveAuditFilter, RedriveRecord } from '@litebus/core/adapter'
 
 /** An in-memory audit, for tests and read-only tools. */
 export function memoryAudit(): RedriveAudit & { readonly records: readonly RedriveRecord[] } {
@@ -9,15 +9,15 @@ export function memoryAudit(): RedriveAudit & { readonly records: readonly Redri
       records.push(...added)
       return Promise.resolve()
     },
-    async *read({ redriveId, place, messageIds }) {
-      const asked = messageIds === undefined ? undefined : new Set(messageIds)
-      for (const record of records) {
-        const isMeant =
-          (redriveId === undefined || record.redriveId === redriveId) &&
-          (place === undefined || record.place === place) &&
-          (asked?.has(record.messageId) ?? true)
-        if (isMeant) yield record
-      }
+    setOutcome(filter, outcome) {
+      const matches = matcherOf(filter)
+      records.forEach((record, index) => {
+        if (record.step === 'settled' && matches(record)) records[index] = { outcome, ...record }
+      })
+      return Promise.resolve()
+    },
+    async *read(filter) {
+      yield* records.filter(matcherOf(filter))
       await Promise.resolve()
     },
     countRedrives(place, groupIds) {
@@ -35,4 +35,12 @@ export function memoryAudit(): RedriveAudit & { readonly records: readonly Redri
       return Promise.resolve(forgotten)
     },
   }
+}
+
+function matcherOf({ redriveId, place, messageIds }: RedriveAuditFilter): (record: RedriveRecord) => boolean {
+  const asked = messageIds === undefined ? undefined : new Set(messageIds)
+  return (record) =>
+    (redriveId === undefined || record.redriveId === redriveId) &&
+    (place === undefined || record.place === place) &&
+    (asked?.has(record.messageId) ?? true)
 }

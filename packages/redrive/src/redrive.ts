@@ -227,6 +227,12 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
       const reports: GroupReport[] = []
+      let hasWarned = false
+      const onUnaudited = (error: unknown): void => {
+        if (!hasWarned)
+          logger.warn('outcomes could not be added to the redrive audit', { error: String(error) })
+        hasWarned = true
+      }
       for (const place of request.redriveId === undefined ? [] : meant(request)) {
         const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
         if (unfinished.length === 0) continue
@@ -244,7 +250,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
-          const parts = { open, audit, history, approval, redriveId, target, clock }
+          const parts = { open, audit, history, approval, redriveId, target, clock, onUnaudited }
           reports.push(...(await redriveGroups(approved, { ...parts, pace, limiter, guard, onProgress })))
         })
       }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source, type Bench } from './arrange.ts'
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
@@ -44,4 +45,24 @@ describe('after a redrive that crashed between a settlement and its audit record
     await redrive().execute(await redrive().plan(), fast)
     expect(await inbox.statusCounts()).toMatchObject({ parked: 0, awaiting: 1 })
   })
+})
+
+it.each([
+  ['a queue that shows all its messages', true, ['INFERRED', undefined]],
+  ['a queue that may hide messages', false, [undefined]],
+])('a resumed redrive of %s audits only the removals that it knows of', async (_, canScan, outcomes) => {
+  const parts = bench()
+  const { transport, audit } = parts
+  await parts.park(2)
+  await interrupt(parts)
+  const scanning = { ...transport }
+  if (canScan) scanning.scanner = transport.consumer
+  else delete scanning.scanner
+  const tool = parts.redrive({
+    places: [brokerPlace({ transport: scanning, source, principal: 'operator', quietMs: 20 })],
+  })
+  await tool.execute(await tool.plan({ redriveId: audit.records[0]?.redriveId ?? '' }), fast)
+  expect(audit.records.filter(({ step }) => step === 'settled').map(({ outcome }) => outcome)).toEqual(
+    outcomes,
+  )
 })

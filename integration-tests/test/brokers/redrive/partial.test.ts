@@ -59,5 +59,6 @@ await describeWithServices('a plan for an SQS FIFO queue', ['sqs'], ({ sqs }) =>
     await createSqsQueue(queue.client, { name, attributes: { FifoQueue: 'true' } })
     const redrive = await withDeadLetters(queue.transport, name)
     expect(await redrive.plan({ target: queue.name })).toMatchObject({ count: 1, cutOff: ['dead'] })
+    expect((await redrive.groups()).totals).toEqual({ dead: 3 })
   })
 })

@@ -1,27 +1,27 @@
 import type { StatusCounts } from '@litebus/core'
+import { createOperations } from '@litebus/operations'
 import { openStorage } from '../connections.ts'
 import type { Settings } from '../settings.ts'
-import { ageOf, json as toJson, table, type Terminal } from '../terminal.ts'
+import { ageOf, json as toJson, plain, table, type Terminal } from '../terminal.ts'
 
 interface AxisStatus extends StatusCounts {
   readonly axis: string
 }
 
-/** Prints the counts of waiting, running and dead-lettered messages. */
+/** Prints the counts of waiting, running and dead-lettered messages, and the pauses. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
   await using storage = openStorage(settings)
   const { installed, expected } = await storage.schema.version()
   // Not `probe()`, which requires write permission.
   const faults = installed === expected ? [] : (await storage.schema.validate()).faults
   if (faults.length > 0) throw new Error(faults.join('; '))
-  const axes: readonly AxisStatus[] = await Promise.all(
-    [storage.inbox, storage.outbox].map(async (store) => ({
-      axis: store.axis,
-      ...(await store.statusCounts()),
-    })),
-  )
+  const { inbox, outbox, pauses, instances } = await createOperations({ storage }).overview()
+  const axes: readonly AxisStatus[] = [
+    { axis: 'inbox', ...inbox },
+    { axis: 'outbox', ...outbox },
+  ]
   if (json) {
-    terminal.out(toJson({ schema: { installed, expected }, axes }))
+    terminal.out(toJson({ schema: { installed, expected }, axes, pauses, instances }))
     return
   }
   const rows = table(
@@ -41,6 +41,12 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     terminal,
   )
   terminal.out(rows)
+  for (const { group, at, actor, reason } of pauses) {
+    const paused = group === undefined ? 'The service' : `Handler group ${group}`
+    terminal.out(plain(`${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}`))
+  }
+  if (axes.some(({ keysBlocked }) => keysBlocked > 0))
+    terminal.err('What blocks each key: litebus blocked-keys')
   if (axes.some(({ parked }) => parked > 0)) {
     terminal.err('Dead letters by cause: litebus dead-letters groups')
   }

@@ -59,6 +59,15 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     expect(await redriveAs('orders')).toMatchObject({ code: 0, out: 'Nothing would move.' })
   })
 
+  it('reads a topic and its total without a database, which only a change needs', async () => {
+    await using topics = await kafka.createTopics()
+    const { dead } = await parkRecords(topics, 5)
+    const command = ['dead-letters', '--kafka', brokersOf(topics.url).join(), '--queue', dead]
+    const { code, err } = await litebus([...command, 'groups', '--limit', '2'])
+    expect([code, err]).toEqual([0, expect.stringContaining('the broker reports 5')])
+    expect((await litebus([...command, 'purge'])).err).toContain('expected a database for the audit')
+  })
+
   it('redrives a letter that is larger than its transport takes by default', async () => {
     await using topics = await kafka.createTopics()
     await using database = await openDatabase()

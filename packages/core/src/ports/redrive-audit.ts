@@ -5,9 +5,8 @@
  * - `published`: its copy was confirmed; the dead letter is still in its dead-letter queue.
  * - `settled`: it was removed from its dead-letter queue, or counts as removed if the broker is a log that retains it.
  * - `kept`: it stays where it is; the outcome says why.
- * - `observed`: after its move, the redrive saw the message complete or fail again.
  */
-export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept' | 'observed'
+export type RedriveStep = 'intended' | 'published' | 'settled' | 'kept'
 
 /**
  * One entry of the redrive audit log: who, why, from where, to where, with what outcome. Never contains payload data.
@@ -34,8 +33,8 @@ export interface RedriveRecord {
   /** The step that it reached. */
   readonly step: RedriveStep
   /**
-   * For `kept`, the code of the reason. For `observed`, `COMPLETED` or `FAILED_AGAIN`. For `settled`, `ABSORBED` if the
-   * receiver had already handled it, or `INFERRED` if a resumed redrive found it removed.
+   * For `kept`, the code of the reason. For `settled`: `COMPLETED` or `FAILED_AGAIN` if the redrive saw that, `ABSORBED`
+   * if the receiver had already handled the message, or `INFERRED` if a resumed redrive found it removed.
    */
   readonly outcome?: string
 }
@@ -54,6 +53,8 @@ export interface RedriveAuditFilter {
 export interface RedriveAudit {
   /** Resolves when all entries are durable. */
   append(records: readonly RedriveRecord[]): Promise<void>
+  /** Sets the outcome of the matching `settled` entries that have none. @defaultValue they stay without one */
+  setOutcome?(filter: Required<RedriveAuditFilter>, outcome: string): Promise<void>
   /** Entries in the order in which they were written. */
   read(filter: RedriveAuditFilter): AsyncIterable<RedriveRecord>
   /** For each group, the number of redrives that settled its dead letters in `place`. A missing group means 0. */

@@ -1,12 +1,14 @@
 import { isStorableText, isUuid, type DeadLetterSearch } from '@litebus/core/adapter'
 import { storedGroup } from '../database/group-name.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
+import { indexedId, mentions } from '../schema/current/search-indexes.ts'
 import { lastError, normalized } from './error-text-sql.ts'
 import { where } from './filter-sql.ts'
 
 /** Adds a parameter, and returns its placeholder. */
 type Bind = (value: unknown, type: string) => string
 
+/** The sender's id as a JSON string. The pattern is anchored at the end of the metadata, so that no header matches. */
 const sourceId = String.raw`substring(m.metadata from $re$"sourceId":("(?:[^"\\]|\\.)*")(?:,"contentType":"(?:[^"\\]|\\.)*")?}$$re$)`
 
 /** Rounded as in the records, so that the time of a record selects it. */
@@ -28,13 +30,7 @@ export function searchSql(search: DeadLetterSearch): {
   const conditions = [
     ids && hasId(ids),
     sourceIds &&
-      anyOf([
-        among(
-          sourceId,
-          sourceIds.map((id) => JSON.stringify(id)),
-        ),
-        `${hasId(sourceIds)} and ${sourceId} is null`,
-      ]),
+      anyOf([...sourceIds.map((id) => hasSourceId(id, bind)), `${hasId(sourceIds)} and ${sourceId} is null`]),
     contracts && among('m.contract_name', contracts),
     tenants && among('m.tenant', tenants),
     groups && hasGroup(groups),
@@ -60,6 +56,12 @@ export function searchSql(search: DeadLetterSearch): {
 
 function anyOf(conditions: readonly string[]): string {
   return `(${['false', ...conditions].join(' or ')})`
+}
+
+function hasSourceId(id: string, bind: Bind): string {
+  const quoted = bind(JSON.stringify(id), 'text')
+  const indexed = indexedId(`('"sourceId":' || ${quoted})`, 'sourceId')
+  return `${mentions('m.metadata', 'sourceId')} and ${indexedId('m.metadata', 'sourceId')} = ${indexed} and ${sourceId} = ${quoted}`
 }
 
 function hasError(part: string, bind: Bind): string {

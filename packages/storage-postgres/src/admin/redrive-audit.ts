@@ -51,6 +51,16 @@ export function createRedriveAudit(
         ],
       )
     },
+    async setOutcome({ redriveId, place, messageIds }, outcome) {
+      await ready(readSchema)
+      // `is true` keeps the planner off the index by redrive, whose statistics do not know the current one.
+      await database.run(
+        doing,
+        `update ${redrive} set outcome = $4::text where place = $2::text and message_id = any ($3::text[])
+          and (redrive_id = $1::text and step = 'settled' and outcome is null) is true`,
+        [redriveId, place, textArray(messageIds), outcome],
+      )
+    },
     async *read({ redriveId, place, messageIds }) {
       await ready(readSchema)
       const values: unknown[] = []

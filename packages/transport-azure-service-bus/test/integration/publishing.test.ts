@@ -28,6 +28,43 @@ describe('publishing to Service Bus', () => {
     },
   )
 
+  test('retries a throttled send, and keeps the order of a key', async () => {
+    await using arranged = await arrange()
+    arranged.server.faults.throttleSends = 2
+    const sent = ['a', 'b'].map((id) => outbound(id, { orderingKey: 'k' }))
+    expect(await arranged.transport.publisher.publish(sent)).toEqual(
+      sent.map(() => ({ status: 'confirmed' })),
+    )
+    expect(arranged.server.counts('q').ready).toBe(2)
+    const { deliveries } = await arranged.receive('q')
+    await untilDelivered(deliveries, 2)
+    expect(deliveries.map(({ message }) => message.messageId)).toEqual(['a', 'b'])
+  })
+
+  test('gives up a throttled send at its time limit', async () => {
+    await using arranged = await arrange({}, { publishTimeoutMs: 3000 })
+    arranged.server.faults.throttleSends = 100
+    const [outcome] = await arranged.transport.publisher.publish([outbound('a')])
+    expect(outcome?.status).not.toBe('confirmed')
+    expect(arranged.server.faults.throttleSends).toBeGreaterThanOrEqual(96)
+  })
+
+  test('gives the span of a delivery its server, subscription and delivery count', async () => {
+    await using arranged = await arrange()
+    await arranged.transport.publisher.publish([outbound('a')])
+    const { deliveries } = await arranged.receive('q')
+    await untilDelivered(deliveries, 1)
+    expect(
+      deliveries.map((one) => arranged.transport.spanAttributesOf?.('orders/Subscriptions/mail', one)),
+    ).toEqual([
+      {
+        'server.address': expect.stringMatching(/^(?:localhost|127\.0\.0\.1)$/),
+        'messaging.destination.subscription.name': 'mail',
+        'messaging.servicebus.message.delivery_count': 1,
+      },
+    ])
+  })
+
   test('is ambiguous where a retry of the SDK is refused after an attempt without an answer', async () => {
     const retryOptions = { maxRetries: 1, retryDelayInMs: 1000, timeoutInMs: 2000 }
     await using arranged = await arrange({}, { clientOptions: { retryOptions } })

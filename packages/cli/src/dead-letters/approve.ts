@@ -1,20 +1,19 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import type { OpenTool } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
+import type { ActOptions } from './options.ts'
+import type { OpenTool } from './tool.ts'
+
+const noApplication =
+  'expected the user of the application, found none: pass --application USER, so that nobody redrives with its rights'
 
 /** The inputs of an approval. */
 interface Asking {
   readonly settings: Settings
-  readonly options: {
-    readonly approver?: string
-    readonly reason?: string
-    readonly confirm?: number
-    readonly resume?: string
-  }
-  readonly tool: Pick<OpenTool, 'places' | 'withoutUser'>
+  readonly options: ActOptions
+  readonly tool: OpenTool
   readonly what: 'redrive' | 'purge'
 }
 
@@ -25,7 +24,8 @@ export async function approve(
   { settings, options, tool, what }: Asking,
 ): Promise<Approval> {
   const scope = [...new Set(plan.groups.map(({ place }) => place))]
-  refuseApplication(settings, tool, { scope, terminal })
+  const application = await applicationUsers(settings, tool, scope)
+  refuseApplication({ ...settings, application }, tool, { scope, terminal })
   for (const place of tool.withoutUser.filter((name) => scope.includes(name))) {
     terminal.err(
       `${plain(place)} has no broker user: the database user, who writes the audit log, is checked instead`,
@@ -41,21 +41,39 @@ export async function approve(
       `expected --approver and --reason, found no ${missing.join(' and no ')}: they are written down with each message`,
     )
   }
-  const typed =
-    options.confirm ??
-    Number(await terminal.ask(`Type ${String(plan.count)} to ${what} that many dead letters: `))
-  // A resumed command repeats its first count, of which only a part is left.
-  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) > plan.count
-  if (typed !== plan.count && !isRemainder) {
+  const { upTo: count = plan.count } = options
+  if (count < plan.count) {
     throw new UsageError(
-      `expected ${String(plan.count)} to be typed, or --confirm ${String(plan.count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,
+      `expected --up-to of at least the ${String(plan.count)} planned dead letters, found ${String(count)}: raise it, or lower --limit`,
+    )
+  }
+  const many = options.upTo === undefined ? 'that many' : 'up to that many'
+  const typed =
+    options.confirm ?? Number(await terminal.ask(`Type ${String(count)} to ${what} ${many} dead letters: `))
+  // A resumed command repeats its first count, of which only a part is left.
+  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) > count
+  if (typed !== count && !isRemainder) {
+    throw new UsageError(
+      `expected ${String(count)} to be typed, or --confirm ${String(count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,
     )
   }
   return { approver, reason, scope, expiresAt: new Date(Date.now() + 3_600_000) }
 }
 
+/** The users of `--application`. For inbox and outbox, they default to the database users of the running instances. */
+async function applicationUsers(
+  { application = [] }: Settings,
+  { operations }: OpenTool,
+  scope: readonly string[],
+): Promise<readonly string[]> {
+  if (application.length > 0) return application
+  if (operations === undefined || scope.some((place) => place !== 'inbox' && place !== 'outbox'))
+    throw new UsageError(noApplication)
+  return (await operations.workers()).instances.flatMap(({ user }) => user ?? [])
+}
+
 /**
- * Rejects the application's own user, or a missing `--application`, and prints the SQL that creates a separate role.
+ * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
   { application = [], schema = postgresStorageDefaults.schema }: Settings,
@@ -79,7 +97,7 @@ grant usage, select on all sequences in schema ${quoted} to litebus_admin;
 grant execute on all functions in schema ${quoted} to litebus_admin;`)
   throw new UsageError(
     used === undefined
-      ? 'expected the user of the application, found none: pass --application USER, so that nobody redrives with its rights'
+      ? `${noApplication}; no running instance reports it`
       : `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect as an admin, see the SQL above`,
   )
 }

@@ -1,0 +1,116 @@
+import { listingDefaults, maxLimit, type DeadLetter, type DeadLetterOverview } from '@litebus/redrive'
+import type { Settings } from '../settings.ts'
+import { plain, json as toJson, type Terminal } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import { filterOf, spellingsOf, type LetterOptions } from './options.ts'
+import { groupTable, letterTable, tellErrors } from './tables.ts'
+import { openTool } from './tool.ts'
+
+/** Prints dead letters grouped by cause. */
+export async function groups(
+  settings: Settings,
+  terminal: Terminal,
+  { json, ...options }: LetterOptions & { readonly json: boolean },
+): Promise<void> {
+  await using tool = await openTool(settings, terminal)
+  const overview = await tool.redrive.groups(filterOf(options, terminal))
+  if (json) {
+    terminal.out(toJson(overview))
+    assertRead(overview)
+    return
+  }
+  for (const note of overview.notes) terminal.err(plain(note))
+  if (overview.groups.length > 0) terminal.out(groupTable(overview.groups, terminal))
+  else if (overview.unread.length === 0) terminal.out(noneOf(options))
+  tellErrors(overview.groups, terminal)
+  for (const place of overview.cutOff) {
+    const total = overview.totals?.[place]
+    const inAll = total === undefined ? '' : ` (the broker reports ${String(total)})`
+    const advice = options.limit === maxLimit ? 'redrive or purge these to see the others' : 'raise --limit'
+    terminal.err(`${plain(place)} has more dead letters than were read${inAll}: ${advice}`)
+  }
+  assertRead(overview)
+}
+
+/** The text for an empty result. It distinguishes "no match for the filter" from "no dead letters at all". */
+function noneOf(options: LetterOptions): string {
+  const isNarrowed = Object.keys(options).some((name) => name !== 'limit' && name !== 'place')
+  return isNarrowed ? 'No dead letters match the filter.' : 'No dead letters.'
+}
+
+/** Throws if a place could not be read, so that it is not mistaken for an empty one. */
+function assertRead({ unread }: Pick<DeadLetterOverview, 'unread'>): void {
+  if (unread.length === 0) return
+  throw new Error(`expected to read all places, found that these could not be read: ${unread.join(', ')}`)
+}
+
+/** Prints one row per dead letter. */
+export async function list(
+  settings: Settings,
+  terminal: Terminal,
+  { json, ...options }: LetterOptions & { readonly json: boolean },
+): Promise<void> {
+  await using tool = await openTool(settings, terminal)
+  const letters = await tool.redrive.list(filterOf(options, terminal))
+  if (json) terminal.out(toJson(letters))
+  else terminal.out(letters.length === 0 ? noneOf(options) : letterTable(letters, terminal))
+  if (letters.length === (options.limit ?? listingDefaults.limit)) {
+    const advice = letters.length < maxLimit ? 'raise --limit' : 'use filters'
+    terminal.err(`These are the first ${String(letters.length)}: ${advice} for more`)
+  }
+}
+
+/** The command-line options of `show`. */
+export interface ShowOptions {
+  readonly headers?: boolean
+  readonly limit?: number
+}
+
+type Shown = DeadLetter & { readonly headers?: Readonly<Record<string, string>> | undefined }
+
+/** Prints the dead letters with an id, or else with that sender's id, without their payloads. */
+export async function show(
+  settings: Settings,
+  terminal: Terminal,
+  {
+    json,
+    messageId,
+    headers = false,
+    ...limit
+  }: ShowOptions & { readonly json: boolean; readonly messageId: string },
+): Promise<void> {
+  await using tool = await openTool(settings, terminal)
+  const { redrive, operations } = tool
+  const ids = spellingsOf(messageId)
+  let letters = await redrive.list({ messageIds: ids, ...limit })
+  if (letters.length === 0 && operations !== undefined)
+    letters = await redrive.list({ sourceIds: ids, places: ['inbox'], ...limit })
+  if (letters.length === 0) {
+    throw new UsageError(
+      `expected the id of a dead letter, found none with ${plain(messageId)}: see litebus dead-letters list, or litebus find for messages in any state`,
+    )
+  }
+  const shown: Shown[] = []
+  for (const letter of letters) {
+    const { place } = letter
+    const isStored = place === 'inbox' || place === 'outbox'
+    if (headers && !isStored)
+      terminal.err(`--headers does not apply to ${plain(place)}, which is on a broker`)
+    const payload = headers && isStored ? await operations?.payload(place, letter.messageId) : undefined
+    shown.push({ ...letter, headers: payload?.headers })
+  }
+  terminal.out(json ? toJson(shown) : shown.map(detailsOf).join('\n\n'))
+}
+
+function detailsOf({ failure, failures = [], headers = {}, ...fields }: Shown): string {
+  const line = (name: string, value: string): string => `${name.padEnd(14)} ${plain(value)}`.trimEnd()
+  return [
+    ...Object.entries({ ...fields, ...failure }).map(([name, value]) =>
+      line(name, value instanceof Date ? value.toISOString() : String(value)),
+    ),
+    ...Object.entries(headers).map(([name, value]) => line('header', `${name}: ${value}`)),
+    ...failures.map(({ attempt, at, category, code, text = '' }) =>
+      line(`attempt ${String(attempt)}`, `${at.toISOString()}  ${category}  ${code}  ${text}`),
+    ),
+  ].join('\n')
+}

@@ -1,0 +1,87 @@
+import { isUuid } from '@litebus/core/adapter'
+import type { DeadLetterFilter } from '@litebus/redrive'
+import { plain, type Terminal } from '../terminal.ts'
+import { dateOf } from '../times.ts'
+import { UsageError } from '../usage-error.ts'
+
+/** The command-line options that select dead letters. */
+export interface LetterOptions {
+  readonly group?: readonly string[]
+  readonly handlerGroup?: readonly string[]
+  readonly error?: readonly string[]
+  readonly key?: readonly string[]
+  readonly place?: readonly string[]
+  readonly contract?: readonly string[]
+  readonly tenant?: readonly string[]
+  readonly message?: readonly string[]
+  readonly offsets?: readonly string[]
+  readonly from?: string
+  readonly before?: string
+  readonly limit?: number
+}
+
+/** The command-line options of `redrive` and `purge`. */
+export interface ActOptions extends LetterOptions {
+  readonly target?: string
+  readonly resume?: string
+  readonly rate?: number
+  readonly maxFailures?: number
+  readonly maxRedrives?: number
+  readonly watch?: number
+  readonly stages?: boolean
+  readonly dryRun?: boolean
+  readonly approver?: string
+  readonly reason?: string
+  readonly confirm?: number
+  readonly upTo?: number
+}
+
+/** Converts the options to a filter, and prints how their times were read. */
+export function filterOf(
+  {
+    handlerGroup,
+    error,
+    key,
+    group,
+    place,
+    contract,
+    tenant,
+    message,
+    offsets,
+    from,
+    before,
+    limit,
+  }: LetterOptions,
+  terminal: Terminal,
+): DeadLetterFilter & { readonly limit?: number } {
+  const timeOf = (option: string, text: string): Date => {
+    const date = dateOf(option, text)
+    if (!text.endsWith('Z')) terminal.err(`${option} ${plain(text)} means ${date.toISOString()}`)
+    return date
+  }
+  return {
+    ...(handlerGroup === undefined ? {} : { handlerGroups: handlerGroup }),
+    ...(error === undefined ? {} : { errors: error }),
+    ...(key === undefined ? {} : { orderingKeys: key }),
+    ...(group === undefined ? {} : { groups: group }),
+    ...(place === undefined ? {} : { places: place }),
+    ...(contract === undefined ? {} : { contracts: contract }),
+    ...(tenant === undefined ? {} : { tenants: tenant }),
+    ...(message === undefined ? {} : { messageIds: message.flatMap(spellingsOf) }),
+    ...(offsets === undefined ? {} : { offsets: offsets.map(rangeOf) }),
+    ...(from === undefined ? {} : { from: timeOf('--from', from) }),
+    ...(before === undefined ? {} : { before: timeOf('--before', before) }),
+    ...(limit === undefined ? {} : { limit }),
+  }
+}
+
+function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number] {
+  const [partition, from, to] = /^(\d+):(\d+)-(\d+)$/u.exec(text)?.slice(1).map(Number) ?? []
+  if (partition !== undefined && from !== undefined && to !== undefined) return { partition, from, to }
+  throw new UsageError(`expected --offsets as partition:first-last, such as 0:100-250, found ${plain(text)}`)
+}
+
+/** Stores write UUIDs in lower case; brokers keep an id as it was sent. */
+export function spellingsOf(id: string): readonly string[] {
+  return isUuid(id.toLowerCase()) ? [...new Set([id, id.toLowerCase()])] : [id]
+}

@@ -1,0 +1,73 @@
+import { maxLimit, type RedrivePlan } from '@litebus/redrive'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import type { Settings } from '../settings.ts'
+import { plain, json as toJson, type Terminal } from '../terminal.ts'
+import type { ActOptions } from './options.ts'
+import { groupTable, tellErrors } from './tables.ts'
+import type { OpenTool } from './tool.ts'
+
+/**
+ * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
+ */
+export function coversAll({ cutOff, refusedCount, request }: RedrivePlan, terminal: Terminal): boolean {
+  const orRaise = request.limit === maxLimit ? '' : ', or raise --limit'
+  for (const place of cutOff)
+    terminal.err(
+      `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it for you`,
+    )
+  return cutOff.length === 0 && refusedCount === 0
+}
+
+/** Prints a plan. Returns true if the command ends there: it is a dry run, or there is nothing to do. */
+export function isOnlyPlan(
+  plan: RedrivePlan,
+  terminal: Terminal,
+  {
+    json,
+    none,
+    dryRun = false,
+    confirm = 0,
+    resume,
+  }: ActOptions & { readonly json: boolean; readonly none: string },
+): boolean {
+  const isAll = dryRun || plan.count === 0
+  for (const note of plan.notes) terminal.err(plain(note))
+  if (!json) {
+    const withTargets = plan.request.forPurge !== true
+    terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal, { withTargets }))
+  } else if (isAll) terminal.out(toJson(plan))
+  tellErrors(plan.groups, terminal)
+  tellRefused(plan, terminal)
+  const foundNothing = plan.count + plan.refusedCount + plan.cutOff.length === 0
+  if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {
+    // Not an error, since a script may repeat a command that has finished.
+    terminal.err(
+      `Warning: expected ${String(confirm)} dead letters as confirmed, found none: check the filter, and repeat an option to give several values`,
+    )
+  }
+  return isAll
+}
+
+/** Prints the dead letters that the plan excludes, grouped by reason. */
+export function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Terminal): void {
+  for (const reason of new Set(refused.map((one) => one.reason))) {
+    const [first, ...others] = refused.filter((one) => one.reason === reason)
+    const who = plain(first?.letter.messageId ?? '')
+    terminal.err(
+      others.length === 0
+        ? `${who} stays: ${plain(reason)}`
+        : `${who} and ${String(others.length)} others stay: ${plain(reason)}`,
+    )
+  }
+  const untold = refusedCount - refused.length
+  if (untold > 0) terminal.err(`${String(untold)} more stay where they are`)
+}
+
+/** Prints which database and schema a plan is for. */
+export function tellDatabase(
+  { address }: OpenTool,
+  { schema = postgresStorageDefaults.schema }: Settings,
+  terminal: Terminal,
+): void {
+  if (address !== undefined) terminal.err(plain(`Database ${address}, schema ${schema}`))
+}

@@ -1,0 +1,39 @@
+import { requestDefaults, type GroupReport, type Redrive, type RedrivePlan } from '@litebus/redrive'
+import type { Terminal } from '../terminal.ts'
+import { tellRefused } from './plans.ts'
+
+/**
+ * Carries out a plan. While a place is cut off and `carryOut` returns true, plans the same request again, up to a total of
+ * `upTo` dead letters. Returns the last plan that applies.
+ */
+export async function inRounds(
+  first: RedrivePlan,
+  {
+    redrive,
+    terminal,
+    upTo = 0,
+  }: { readonly redrive: Redrive; readonly terminal: Terminal; readonly upTo: number | undefined },
+  carryOut: (plan: RedrivePlan) => Promise<boolean>,
+): Promise<RedrivePlan> {
+  const { request, redriveId } = first
+  let plan = first
+  let left = upTo - plan.count
+  while (plan.count > 0 && (await carryOut(plan)) && plan.cutOff.length > 0 && left >= 0) {
+    // With nothing left, this only finds out whether the place is empty now.
+    const limit = Math.max(1, Math.min(left, request.limit ?? requestDefaults.limit))
+    const next = await redrive.plan({ ...request, redriveId, limit })
+    if (next.count > left) break
+    left -= next.count
+    plan = next
+  }
+  if (plan !== first) tellRefused(plan, terminal)
+  return plan
+}
+
+/** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */
+export function addReport(earlier: GroupReport | undefined, last: GroupReport): GroupReport {
+  const sum = { ...last }
+  for (const name of ['chosen', 'moved', 'absorbed', 'completed', 'failedAgain'] as const)
+    sum[name] += earlier?.[name] ?? 0
+  return sum
+}

@@ -1,0 +1,104 @@
+import { defaultGroup } from '@litebus/core/internal'
+import type { DeadLetter, DeadLetterOverview, GroupReport, PlannedGroup } from '@litebus/redrive'
+import { ageOf, plain, table, type Column, type Terminal } from '../terminal.ts'
+
+/** One row per dead letter. */
+export function letterTable(letters: readonly DeadLetter[], terminal: Terminal): string {
+  return table(
+    letters,
+    [
+      { title: 'message', value: ({ messageId }) => messageId },
+      { title: 'place', value: ({ place }) => place },
+      { title: 'contract', value: ({ contract }) => contract },
+      ...handlerGroupColumn(letters),
+      { title: 'code', value: ({ failure }) => failure.code },
+      { title: 'attempts', value: ({ attempts }) => attempts },
+      { title: 'dead for', value: ({ deadSince }) => sinceOf(deadSince) },
+      { title: 'key', value: ({ orderingKey = '-' }) => orderingKey },
+      { title: 'error', value: ({ errorText = '' }) => errorText },
+    ],
+    terminal,
+  )
+}
+
+/** Prints the most frequent errors of each group that has several. */
+export function tellErrors(rows: DeadLetterOverview['groups'], terminal: Terminal): void {
+  for (const { groupId, count, errors } of rows) {
+    if (errors === undefined) continue
+    terminal.err(`${groupId} has several errors; select one with --error TEXT:`)
+    for (const error of errors)
+      terminal.err(`  ${String(error.count)} of ${String(count)}  ${plain(error.text)}`)
+  }
+}
+
+/** No column if all rows belong to the default group. */
+function handlerGroupColumn(
+  rows: readonly { readonly handlerGroup?: string }[],
+): readonly Column<{ readonly handlerGroup?: string }>[] {
+  if (rows.every(({ handlerGroup }) => handlerGroup === undefined)) return []
+  return [{ title: 'handler group', value: ({ handlerGroup = defaultGroup }) => handlerGroup }]
+}
+
+/** One row per cause. */
+export function groupTable(
+  rows: readonly (Omit<PlannedGroup, 'targets'> & { readonly targets?: readonly string[] })[],
+  terminal: Terminal,
+  { withTargets = false } = {},
+): string {
+  return table(
+    rows,
+    [
+      { title: 'group', value: ({ groupId }) => groupId },
+      { title: 'place', value: ({ place }) => place },
+      ...(rows.some(({ place, origin }) => origin !== place)
+        ? [{ title: 'origin', value: ({ origin }: { origin: string }) => origin }]
+        : []),
+      { title: 'contract', value: ({ contract }) => contract },
+      ...handlerGroupColumn(rows),
+      { title: 'category', value: ({ failure }) => failure.category },
+      { title: 'code', value: ({ failure }) => failure.code },
+      { title: 'count', value: ({ count }) => count },
+      { title: 'oldest', value: ({ oldest }) => sinceOf(oldest) },
+      { title: 'newest', value: ({ newest }) => sinceOf(newest) },
+      { title: 'attempts', value: ({ attempts }) => attempts },
+      { title: 'redriven', value: ({ redrives }) => redrives },
+      ...(withTargets
+        ? [
+            {
+              title: 'goes to',
+              value: ({ targets = [] }: { targets?: readonly string[] }) => targets.join(', '),
+            },
+          ]
+        : []),
+      { title: 'error', value: ({ errorText = '' }) => errorText },
+    ],
+    terminal,
+  )
+}
+
+/** One row per redriven group. */
+export function reportTable(rows: readonly GroupReport[], terminal: Terminal): string {
+  return table(
+    rows,
+    [
+      { title: 'group', value: ({ groupId }) => groupId },
+      { title: 'of', value: ({ chosen }) => chosen },
+      { title: 'moved', value: ({ moved }) => moved },
+      { title: 'completed', value: ({ completed }) => completed },
+      { title: 'failed again', value: ({ failedAgain }) => failedAgain, isAlarm: true },
+      { title: 'done before', value: ({ absorbed }) => absorbed },
+      {
+        title: 'kept',
+        value: ({ kept }) =>
+          Object.entries(kept)
+            .map(([code, count]) => `${code} ${String(count)}`)
+            .join(', '),
+      },
+    ],
+    terminal,
+  )
+}
+
+function sinceOf(date: Date | undefined): string {
+  return date === undefined ? '-' : ageOf(Math.max(0, Date.now() - date.getTime()))
+}

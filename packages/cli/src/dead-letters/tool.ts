@@ -1,0 +1,98 @@
+import { silentLogger, type Logger, type Transport } from '@litebus/core'
+import { createOperations, type Operations } from '@litebus/operations'
+import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
+import type { PostgresStorage } from '@litebus/storage-postgres'
+import { sessionOf } from '../catalog.ts'
+import { openBrokers, openStorage } from '../connections.ts'
+import type { Settings } from '../settings.ts'
+import { plain, type Terminal } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+
+/** The redrive tool, opened on all configured places. */
+export interface OpenTool extends AsyncDisposable {
+  /** Whether a redrive has started and can therefore be resumed. */
+  readonly hasBegun: (redriveId: string) => Promise<boolean>
+  readonly redrive: Redrive
+  /** Undefined without a database. */
+  readonly operations: Operations | undefined
+  /** Host, port and name of the database; undefined if it could not be reached. */
+  readonly address: string | undefined
+  /** All configured places. */
+  readonly places: readonly Pick<DeadLetterPlace, 'name' | 'principal'>[]
+  /**
+   * Names of the places whose broker connection has no known user. The database user, who writes the audit log, is
+   * checked instead.
+   */
+  readonly withoutUser: readonly string[]
+}
+
+/** Opens all places. Queues can be read without a database, unless the command `changes` them. */
+export async function openTool(
+  settings: Settings,
+  terminal: Terminal,
+  { changes = false } = {},
+): Promise<OpenTool> {
+  const { queue = [], application = [], keepsReturned } = settings
+  const storage = openStorageIfNeeded(settings, changes)
+  const transports: Transport[] = []
+  const close = async (): Promise<void> => {
+    await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
+  }
+  try {
+    const { user, address } = (await sessionOf(settings.database ?? '')) ?? {}
+    const principal = user === undefined ? {} : { principal: user }
+    const places: DeadLetterPlace[] = []
+    const withoutUser: string[] = []
+    for (const broker of await openBrokers(settings, terminal)) {
+      const { transport } = broker
+      transports.push(transport)
+      const shared = {
+        ...(storage === undefined ? {} : { inbox: storage.inbox }),
+        ...(keepsReturned === undefined ? {} : { keepsReturned }),
+        ...(broker.user === undefined ? principal : { principal: broker.user }),
+      }
+      for (const source of queue) {
+        const name = `${broker.name}:${source}`
+        if (broker.user === undefined) withoutUser.push(name)
+        places.push(brokerPlace({ transport, source, name, ...shared }))
+      }
+    }
+    const logger: Logger = {
+      ...silentLogger,
+      warn: (line) => {
+        terminal.err(plain(line))
+      },
+    }
+    const credentials = application.length === 0 ? {} : { credentials: { application } }
+    const operations = storage && createOperations({ storage, places, logger, ...credentials })
+    const audit = storage?.redriveAudit ?? memoryAudit()
+    if (storage === undefined) {
+      const onKafka = settings.kafka === undefined ? '' : ', so redriven Kafka records may be listed'
+      terminal.err(`No database is set: inbox, outbox and the redrive audit are not read${onKafka}`)
+    }
+    return {
+      redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
+      operations,
+      address,
+      async hasBegun(redriveId) {
+        for await (const _ of audit.read({ redriveId })) return true
+        return false
+      },
+      places: [{ name: 'inbox', ...principal }, { name: 'outbox', ...principal }, ...places],
+      withoutUser,
+      [Symbol.asyncDispose]: close,
+    }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+function openStorageIfNeeded(settings: Settings, changes: boolean): PostgresStorage | undefined {
+  const { database, queue = [] } = settings
+  if (database !== undefined || queue.length === 0) return openStorage(settings)
+  if (!changes) return undefined
+  throw new UsageError(
+    'expected a database for the audit of this change, found none: pass --database postgres://user@host/name, and run litebus migrate once; --dry-run needs none',
+  )
+}

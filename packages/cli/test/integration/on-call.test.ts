@@ -1,0 +1,142 @@
+import { afterEach, beforeEach, expect, it } from '@jest/globals'
+import { uuidV7 } from '@litebus/core'
+import { Client } from 'pg'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { openDatabase, type Database } from '../arrange.ts'
+import { litebus, type Ran } from '../run-litebus.ts'
+
+let database: Database
+const reasons = ['--approver', 'ann', '--reason', 'fixed']
+const act = ['--application', 'billing', ...reasons]
+const request = { owner: 'w', limit: 9, leaseMs: 60_000, maxAttempts: 9 }
+const failure = { category: 'UNKNOWN', code: 'X' } as const
+const letters = (...args: readonly string[]): Promise<Ran> =>
+  litebus([...database.options, 'dead-letters', ...args])
+
+async function sql(text: string): Promise<readonly unknown[]> {
+  const client = new Client({
+    connectionString: database.url,
+    options: `-c search_path=${String(database.options[3])}`,
+  })
+  await client.connect()
+  return (await client.query({ text, rowMode: 'array' }).finally(() => client.end())).rows.flat()
+}
+
+beforeEach(async () => {
+  database = await openDatabase()
+})
+
+afterEach(async () => {
+  await database[Symbol.asyncDispose]()
+})
+
+it('counts and selects a cause that lies beyond the limit', async () => {
+  await database.park(3, 'OLD')
+  const [messageId] = await database.park(2, 'NEW')
+  const overview = JSON.parse((await letters('groups', '--json', '--limit', '1')).out) as {
+    readonly groups: readonly { readonly groupId: string }[]
+  }
+  expect(overview).toMatchObject({ groups: [{ count: 3 }, { count: 2 }], cutOff: [] })
+  const { out, err } = await letters(
+    'list',
+    '--json',
+    '--limit',
+    '1',
+    '--group',
+    overview.groups[1]?.groupId ?? '',
+  )
+  expect([JSON.parse(out), err]).toMatchObject([[{ messageId }], expect.stringContaining('the first 1')])
+})
+
+it('shows a blocked key, a pause, earlier failures, and headers only on request', async () => {
+  const { inbox, control } = database.storage
+  const id = uuidV7()
+  await inbox.append([
+    {
+      id,
+      contractName: 'a',
+      contractVersion: 1,
+      body: Buffer.from('{}'),
+      orderingKey: 'k',
+      headers: { user: 'ann\u001b[2J' },
+    },
+  ])
+  for (const kind of ['retry', 'deadLettered'] as const) {
+    const { envelopes } = await inbox.lease(request)
+    await inbox.settle(envelopes.map(({ lease }) => ({ kind, lease, delayMs: 0, ...failure, text: kind })))
+  }
+  const { out } = await letters('show', id)
+  expect(out).toMatch(/^attempt 1 .* retry\nattempt 2 .* deadLettered$/m)
+  expect(out).not.toContain('ann')
+  expect((await letters('show', id, '--headers')).out).toMatch(/^header +user: ann$/m)
+  await control?.record({ state: 'paused', group: 'mail', actor: 'ann', reason: 'outage' })
+  const status = await litebus([...database.options, 'status'])
+  expect(status.out).toMatch(/Handler group mail was paused by ann at .*: outage/)
+  expect(status.err).toContain('litebus blocked-keys')
+})
+
+it("takes the application's user from its running instances", async () => {
+  await database.park(1, 'X')
+  const purge = ['purge', ...reasons, '--confirm', '1']
+  expect((await letters(...purge)).err).toContain('no running instance reports it')
+  await database.storage.instances?.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
+  expect((await letters(...purge)).err).toContain('expected another user than the application')
+  await sql("update instance set role_name = 'billing'")
+  expect(await letters(...purge)).toMatchObject({ code: 0 })
+})
+
+it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(
+  'repeats a %s up to the confirmed total',
+  async (...command) => {
+    await database.park(10, 'X')
+    const upTo = async (total: string, confirmed: string): Promise<readonly number[]> => {
+      const { code } = await letters(
+        ...command,
+        ...act,
+        '--limit',
+        '2',
+        '--up-to',
+        total,
+        '--confirm',
+        confirmed,
+      )
+      return [code, (await database.storage.inbox.statusCounts()).parked]
+    }
+    expect(await upTo('5', '2')).toEqual([2, 10])
+    expect(await upTo('1', '1')).toEqual([2, 10])
+    expect(await upTo('5', '5')).toEqual([3, 5])
+    expect(await upTo('99', '99')).toEqual([0, 0])
+  },
+)
+
+it('audits which messages completed and which failed again', async () => {
+  const { inbox } = database.storage
+  await database.park(2, 'X')
+  const redriving = letters('redrive', ...act, '--confirm', '2')
+  for (const kind of ['succeeded', 'deadLettered'] as const) {
+    await eventually(
+      async () => {
+        const { envelopes } = await inbox.lease(request)
+        expect(envelopes).toHaveLength(1)
+        await inbox.settle(envelopes.map(({ lease }) => ({ kind, lease, ...failure })))
+      },
+      { expectation: 'a redriven message' },
+    )
+  }
+  await redriving
+  expect(await sql("select outcome from redrive where step = 'settled' order by id")).toEqual([
+    'COMPLETED',
+    'FAILED_AGAIN',
+  ])
+})
+
+it('completes the audit of a redrive that was killed in its last batch', async () => {
+  await database.park(1, 'X')
+  const redrive = ['redrive', ...act, '--confirm', '1', '--watch', '0']
+  await letters(...redrive)
+  const [id] = await sql("delete from redrive where step <> 'intended' returning redrive_id")
+  await letters(...redrive, '--resume', String(id), '--dry-run')
+  expect(await sql('select step from redrive')).toEqual(['intended'])
+  expect(await letters(...redrive, '--resume', String(id))).toMatchObject({ code: 0 })
+  expect(await sql("select outcome from redrive where step = 'settled'")).toEqual(['INFERRED'])
+})
