@@ -43,7 +43,7 @@ function handlerGroupColumn(
 export function groupTable(
   rows: readonly (Omit<PlannedGroup, 'targets'> & { readonly targets?: readonly string[] })[],
   terminal: Terminal,
-  { withTargets = false } = {},
+  { withTargets = false }: { readonly withTargets?: boolean } = {},
 ): string {
   return table(
     rows,

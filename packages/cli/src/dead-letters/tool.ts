@@ -30,7 +30,7 @@ export interface OpenTool extends AsyncDisposable {
 export async function openTool(
   settings: Settings,
   terminal: Terminal,
-  { changes = false } = {},
+  { changes = false }: { readonly changes?: boolean } = {},
 ): Promise<OpenTool> {
   const { queue = [], application = [], keepsReturned } = settings
   const storage = openStorageIfNeeded(settings, changes)

@@ -9,12 +9,23 @@ import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
 const pageSize = 2000
 
+/** Hash and merge joins would read all messages, and compiling these statements takes longer than running them. */
+const byLookup = { enable_hashjoin: 'off', enable_mergejoin: 'off', jit: 'off', work_mem: '32MB' }
+
+/** Walks the dead letters until a page is full. The planner underestimates the matches, and would sort all for each page. */
+const inOrder = { ...byLookup, enable_sort: 'off' }
+
 /** Creates the dead-letter search of one axis. */
 export function createDeadLetterReader(database: Database, axis: AxisNames): DeadLetterReader {
-  const select = (text: string, values: readonly unknown[]): Promise<readonly Row[]> =>
+  const select = (
+    text: string,
+    values: readonly unknown[],
+    settings: object = byLookup,
+  ): Promise<readonly Row[]> =>
     database.transaction('read dead letters', async (run) => {
-      // Compiling these statements takes longer than running them.
-      await run("select set_config('jit', 'off', true)", [])
+      await run('select set_config(key, value, true) from json_each_text($1::json)', [
+        JSON.stringify(settings),
+      ])
       return run(text, values)
     })
   return {
@@ -27,15 +38,19 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
       const { condition, values } = searchSql(search)
       const failures = history ? 'x.failures' : "jsonb_path_query_array(x.failures, '$[last]')"
       const cursor = `$${String(values.length + 1)}::bigint`
+      const isIndexed = (search.ids ?? search.sourceIds ?? search.orderingKeys) !== undefined
+      // `offset 0` keeps the dead letters on the outer side of the join.
+      const message = `select * from ${axis.message} m where m.seq = x.seq ${isIndexed ? '' : 'offset 0'}`
       let after = '0'
       for (let left = limit; left > 0; left -= pageSize) {
         const rows = await select(
           `select x.seq::text, 'parked', x.attempts::text, null, ${milliseconds('x.ended_at')},
             ${milliseconds('x.first_failure_at')}, ${failures}::text, ${messageColumns}, null, octet_length(m.body)::text
-          from ${axis.dead} x join ${axis.message} m on m.seq = x.seq
-          where ${condition} and x.seq > ${cursor} and m.seq > ${cursor}
+          from ${axis.dead} x cross join lateral (${message}) m
+          where ${condition} and x.seq > ${cursor}
           order by x.seq limit $${String(values.length + 2)}::integer`,
           [...values, after, Math.min(left, pageSize)],
+          isIndexed ? byLookup : inOrder,
         )
         for (const row of rows) yield Object.assign(recordOf(row), { bytes: Number(row.at(-1)) })
         if (rows.length < pageSize) return
