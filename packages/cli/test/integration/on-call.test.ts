@@ -19,7 +19,7 @@ async function sql(text: string): Promise<readonly unknown[]> {
     options: `-c search_path=${String(database.options[3])}`,
   })
   await client.connect()
-  return (await client.query({ text, rowMode: 'array' }).finally(() => client.end())).rows.flat()
+  return (await client.query<unknown[]>({ text, rowMode: 'array' }).finally(() => client.end())).rows.flat()
 }
 
 beforeEach(async () => {
