@@ -4,7 +4,7 @@ import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf } from './groups.ts'
 import type { History } from './history.ts'
 import type { Approval } from './guard.ts'
-import type { MoveResult, OpenPlace } from './place.ts'
+import type { Aftermath, MoveResult, OpenPlace } from './place.ts'
 
 /** Dependencies for moving a batch. */
 export interface BatchParts {
@@ -72,6 +72,22 @@ export async function purgeBatch(
   const results = new Map(letters.map((letter, slot) => [letter, answers[slot] ?? unanswered]))
   await writeResults({ went: 'settled', stayed: 'kept' }, letters, { results, write })
   return letters.map((letter, slot) => ({ letter, result: answers[slot] ?? unanswered }))
+}
+
+const outcomeCodes = { completed: 'COMPLETED', failedAgain: 'FAILED_AGAIN' } as const
+
+/** Records which of the moved messages of one place have completed or failed again. */
+export async function auditOutcomes(
+  letters: readonly DeadLetter[],
+  states: readonly Aftermath[],
+  { audit, redriveId }: BatchParts,
+): Promise<void> {
+  for (const [state, outcome] of Object.entries(outcomeCodes)) {
+    const ended = letters.filter((_, slot) => states[slot] === state)
+    if (ended[0] === undefined) continue
+    const messageIds = ended.map(({ messageId }) => messageId)
+    await audit.setOutcome?.({ redriveId, place: ended[0].place, messageIds }, outcome)
+  }
 }
 
 const unanswered: MoveResult = { kind: 'kept', failure: { category: 'UNKNOWN', code: 'UNANSWERED' } }

@@ -1,7 +1,7 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { RedrivePace } from './arguments.ts'
-import { moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
+import { auditOutcomes, moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
 import { KeyOrder } from './key-order.ts'
@@ -41,6 +41,8 @@ export interface StageParts extends BatchParts {
   readonly limiter: RateLimiter
   /** Throws when a batch may not be changed. */
   readonly guard: (letters: readonly DeadLetter[]) => void
+  /** Called if outcomes cannot be audited. The redrive continues, since its role may only be allowed to append. */
+  readonly onUnaudited: (error: unknown) => void
   /** Called after each batch. */
   readonly onProgress: (report: GroupReport) => void
 }
@@ -124,6 +126,7 @@ async function* redriveGroup(
     for (let start = 0; start < pending.length; start += lookAt) {
       const asked = pending.slice(start, start + lookAt)
       const states = await open.aftermath(asked, since, move)
+      await auditOutcomes(asked, states, parts).catch(parts.onUnaudited)
       asked.forEach((letter, slot) => {
         const state = states[slot] ?? 'untold'
         if (state === 'pending') waiting += 1

@@ -1,26 +1,21 @@
-import { ArgumentError, type Clock, type Logger } from '@litebus/core'
-import {
-  isolateLogger,
-  optional,
-  resolveOptions,
-  type OptionShape,
-  type RedriveAudit,
-} from '@litebus/core/adapter'
+import { ArgumentError } from '@litebus/core'
+import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import {
   checkRequest,
   checkShape,
   listingDefaults,
+  maxLimit,
   requestDefaults,
   resolvePace,
-  type RedrivePace,
   type RedriveRequest,
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
 import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
-import { assertAllowed, maxBatch, type Approval, type Credentials } from './guard.ts'
-import { countBegun, readHistory, type History } from './history.ts'
+import { assertAllowed, maxBatch, type Approval } from './guard.ts'
+import { readHistory, type History } from './history.ts'
+import { completeAudit, unfinishedRecords } from './interrupted.ts'
 import { countOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
 import {
@@ -30,88 +25,7 @@ import {
   type RedrivePlan,
   type RefusedLetter,
 } from './plan.ts'
-
-/** Options of {@link createRedrive}. */
-export interface RedriveOptions {
-  /** The places that store dead letters. */
-  readonly places: readonly DeadLetterPlace[]
-  /** Records each step. Any process that reads the same audit can resume a redrive. */
-  readonly audit: RedriveAudit
-  /**
-   * The application's users, which may read dead letters but not change them.
-   * @defaultValue nobody may change anything
-   */
-  readonly credentials?: Credentials
-  /**
-   * How long the audit is kept, in milliseconds: each redrive and purge deletes older records first. If a log such as
-   * Kafka retains dead letters for longer, redriven ones are listed again.
-   * @defaultValue 365 days
-   */
-  readonly auditRetentionMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
-  readonly logger?: Logger
-  /** The clock. @defaultValue the clock of the machine */
-  readonly clock?: Clock
-}
-
-/** What was found in all places. */
-export interface DeadLetterOverview {
-  /** The largest group first. */
-  readonly groups: readonly DeadLetterGroup[]
-  /** Names of places with more dead letters than were read. */
-  readonly cutOff: readonly string[]
-  /** Names of places that could not be read; the notes say why. */
-  readonly unread: readonly string[]
-  /** Notes for the operator, such as the side effects of reading. */
-  readonly notes: readonly string[]
-}
-
-/** How a plan is executed. */
-export interface ExecuteOptions extends RedrivePace {
-  /** The approval for this operation. */
-  readonly approval: Approval
-  /** Called after each batch with the progress of its group. */
-  readonly onProgress?: (report: GroupReport) => void
-}
-
-/** How the letters of a plan are deleted. */
-export interface PurgeOptions {
-  /** The approval for this operation. */
-  readonly approval: Approval
-  /** Called after each batch with the number deleted so far. */
-  readonly onProgress?: (purged: number) => void
-}
-
-/** What a redrive has done. */
-export interface RedriveReport {
-  /** Its id. */
-  readonly redriveId: string
-  /** The result for each group. */
-  readonly groups: readonly GroupReport[]
-}
-
-/** Dead letters of several places in one list. */
-export interface Redrive {
-  /** Groups by cause. */
-  groups(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<DeadLetterOverview>
-  /** Letters one by one, at most `limit` (default 100). */
-  list(filter?: DeadLetterFilter & { readonly limit?: number }): Promise<readonly DeadLetter[]>
-  /** Plans what a redrive would do; needs no approval. */
-  plan(request?: RedriveRequest): Promise<RedrivePlan>
-  /**
-   * Redrives the dead letters of a plan, each group in its own stages. Dead letters of one ordering key keep their order.
-   *
-   * @throws InvalidOperationError when the guard refuses a batch; earlier batches are complete, and a plan with the
-   * same id resumes the redrive.
-   */
-  execute(plan: RedrivePlan, options: ExecuteOptions): Promise<RedriveReport>
-  /**
-   * Deletes the dead letters of a plan.
-   *
-   * @throws InvalidOperationError as `execute` does.
-   */
-  purge(plan: RedrivePlan, options: PurgeOptions): Promise<number>
-}
+import type { Redrive, RedriveOptions } from './redrive-types.ts'
 
 const shape: OptionShape<RedriveOptions> = {
   places: 'list',
@@ -205,19 +119,40 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const cutOff: string[] = []
       const unread: string[] = []
       const notes: string[] = []
-      for (const place of meant(filter)) {
+      const totals = new Map<string, number>()
+      const read = async (place: DeadLetterPlace): Promise<void> => {
+        if (place.groups !== undefined) {
+          const counted = await place.groups(filter)
+          const redrives = await audit.countRedrives(
+            place.name,
+            counted.map(({ groupId }) => groupId),
+          )
+          for (const group of counted) groups.push({ ...group, redrives: redrives.get(group.groupId) ?? 0 })
+          return
+        }
         await within(place, { filter, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
+          if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
           if (place.trace !== undefined && open.letters.length > 0)
             notes.push(`${place.name}: ${place.trace}`)
-        }).catch((error: unknown) => {
+        })
+      }
+      for (const place of meant(filter)) {
+        await read(place).catch((error: unknown) => {
           unread.push(place.name)
           notes.push(`${place.name}: ${error instanceof Error ? error.message : String(error)}`)
         })
       }
-      return { groups: groups.sort((one, other) => other.count - one.count), cutOff, unread, notes }
+      groups.sort((one, other) => other.count - one.count || Number(one.oldest) - Number(other.oldest))
+      return {
+        groups,
+        cutOff,
+        unread,
+        notes,
+        ...(totals.size === 0 ? {} : { totals: Object.fromEntries(totals) }),
+      }
     },
     async list(filter = {}) {
       checkRequest(filter)
@@ -227,12 +162,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const found: DeadLetter[] = []
       for (const place of meant(filter)) {
         if (found.length >= limit) break
-        await within(place, { filter: wide, onlyLooks: true }, (open, history) => {
+        const request = place.canSearch === true ? { ...filter, limit: limit - found.length } : wide
+        await within(place, { filter: request, onlyLooks: true }, (open, history) => {
           const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
           if (open.hasMore && found.length < limit)
             logger.warn(
-              `only the first ${String(open.letters.length)} letters of ${place.name} were searched: raise the limit`,
+              `only the first ${String(open.letters.length)} letters of ${place.name} were searched${inAll(open)}${request.limit < maxLimit ? ': raise the limit' : ''}`,
             )
         })
       }
@@ -262,13 +198,15 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const old = selection.chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
           if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
           if (request.redriveId !== undefined) {
-            const begun = await countBegun(audit, { place: place.name, redriveId }, open.letters)
+            const here = new Set(open.letters.map(({ letterId }) => letterId))
+            const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
+            const begun = unfinished.filter(({ letterId }) => !here.has(letterId)).length
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
           }
           if (open.hasMore) {
             cutOff.push(place.name)
             notes.push(
-              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}`,
+              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}${inAll(open)}`,
             )
           }
         })
@@ -289,6 +227,19 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
       const reports: GroupReport[] = []
+      let hasWarned = false
+      const onUnaudited = (error: unknown): void => {
+        if (!hasWarned)
+          logger.warn('outcomes could not be added to the redrive audit', { error: String(error) })
+        hasWarned = true
+      }
+      for (const place of request.redriveId === undefined ? [] : meant(request)) {
+        const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
+        if (unfinished.length === 0) continue
+        await within(place, { filter: request, onlyLooks: true }, (open) =>
+          completeAudit(unfinished, { open, audit, clock }),
+        )
+      }
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
@@ -299,7 +250,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
-          const parts = { open, audit, history, approval, redriveId, target, clock }
+          const parts = { open, audit, history, approval, redriveId, target, clock, onUnaudited }
           reports.push(...(await redriveGroups(approved, { ...parts, pace, limiter, guard, onProgress })))
         })
       }
@@ -328,6 +279,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
       return purged
     },
   }
+}
+
+function inAll({ total }: OpenPlace): string {
+  return total === undefined ? '' : ` (the broker reports ${String(total)})`
 }
 
 const nearRetention =

@@ -118,6 +118,8 @@ export const postgresBinding = (
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    unblockedAge: true,
+    deadLetterSearch: true,
   },
   async open(scope) {
     const { schema, storage, open, ...rest } = await openSchema(scope, accessOf())

@@ -2,11 +2,13 @@ import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts
 import { administrationCases } from './cases/administration.ts'
 import { administrationInputCases } from './cases/administration-input.ts'
 import { appendCases } from './cases/append.ts'
+import { blockedAgeCases } from './cases/blocked-age.ts'
 import { byteLimitCases } from './cases/byte-limit.ts'
 import { callersTransactionCases } from './cases/callers-transaction.ts'
 import { checkerCases } from './cases/checker.ts'
 import { clockSkewCases } from './cases/clock-skew.ts'
 import { completionCases } from './cases/completion.ts'
+import { deadLetterSearchCases } from './cases/dead-letter-search.ts'
 import { dedupCases } from './cases/dedup.ts'
 import { fairTenantCases } from './cases/fair-tenants.ts'
 import { fencingCases } from './cases/fencing.ts'
@@ -47,6 +49,8 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...unawaitedWriteCases,
     ...administrationCases,
     ...administrationInputCases,
+    ...deadLetterSearchCases,
+    ...blockedAgeCases,
     ...goingOnCases,
     ...workSignalCases,
     ...clockSkewCases,

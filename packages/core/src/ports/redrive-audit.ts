@@ -32,7 +32,10 @@ export interface RedriveRecord {
   readonly target?: string
   /** The step that it reached. */
   readonly step: RedriveStep
-  /** For `kept`, the code of the reason. */
+  /**
+   * For `kept`, the code of the reason. For `settled`: `COMPLETED` or `FAILED_AGAIN` if the redrive saw that, `ABSORBED`
+   * if the receiver had already handled the message, or `INFERRED` if a resumed redrive found it removed.
+   */
   readonly outcome?: string
 }
 
@@ -50,6 +53,8 @@ export interface RedriveAuditFilter {
 export interface RedriveAudit {
   /** Resolves when all entries are durable. */
   append(records: readonly RedriveRecord[]): Promise<void>
+  /** Sets the outcome of the matching `settled` entries that have none. @defaultValue they stay without one */
+  setOutcome?(filter: Required<RedriveAuditFilter>, outcome: string): Promise<void>
   /** Entries in the order in which they were written. */
   read(filter: RedriveAuditFilter): AsyncIterable<RedriveRecord>
   /** For each group, the number of redrives that settled its dead letters in `place`. A missing group means 0. */

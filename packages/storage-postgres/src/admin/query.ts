@@ -15,6 +15,11 @@ import { filterSql, isLeased, where } from './filter-sql.ts'
 export const milliseconds = (expression: string): string =>
   `(date_part('epoch', ${expression}) * 1000)::bigint::text`
 
+/** The last of {@link recordColumns}, which come from the message `m`. */
+export const messageColumns: string = `(m.body is null)::text,
+  m.id::text, ${milliseconds('m.created_at')}, m.tenant, m.contract_name, m.contract_version::text, m.ordering_key,
+  m.idempotency_key, m.metadata, m.trace, null`
+
 /** The columns that {@link recordOf} reads, except the body, which is the last. */
 export const recordColumns: string = `m.seq::text,
   case when q.seq is not null then case when ${isLeased} then 'leased'
@@ -26,9 +31,7 @@ export const recordColumns: string = `m.seq::text,
   ${milliseconds('coalesce(d.ended_at, x.ended_at)')},
   ${milliseconds('coalesce(q.first_failure_at, x.first_failure_at)')},
   coalesce(q.failures, x.failures)::text,
-  (m.body is null)::text,
-  m.id::text, ${milliseconds('m.created_at')}, m.tenant, m.contract_name, m.contract_version::text, m.ordering_key,
-  m.idempotency_key, m.metadata, m.trace, null`
+  ${messageColumns}`
 
 /** One page by sequence. */
 export async function query(
@@ -84,9 +87,14 @@ function failuresOf(text: string | null | undefined): readonly FailureRecord[] {
   const records = JSON.parse(text) as readonly { n: number; c: string; k: string; t: number; m?: string }[]
   return records.map(({ n, c, k, t, m }) => ({
     attempt: n,
-    category: failureCategories.find((category) => category === c) ?? 'UNKNOWN',
+    category: categoryOf(c),
     code: k,
     at: new Date(t),
     ...(m === undefined ? undefined : { text: m }),
   }))
+}
+
+/** Reads a stored failure category, which a newer version may have written. */
+export function categoryOf(stored: string): FailureRecord['category'] {
+  return failureCategories.find((category) => category === stored) ?? 'UNKNOWN'
 }
