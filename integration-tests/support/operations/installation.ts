@@ -8,10 +8,10 @@ import { litebus } from '../../../packages/cli/test/run-litebus.ts'
 import { eventually, postgres } from '../services/index.ts'
 
 export const job = defineContract<string>({ name: 'job', version: 1 })
-export const schema = 'litebus_billing'
+const schema = 'litebus_billing'
 
 /** The grants that the manual gives for a role that only inspects. */
-export const readGrants = ['usage on', 'select on all tables in', 'select on all sequences in']
+export const readGrants = ['usage on', 'select on all tables in']
 /** Those for an application or operator. */
 export const writeGrants = [
   'usage on',

@@ -177,10 +177,15 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   const signals = { inbox: signalOf('inbox'), outbox: signalOf('outbox') }
   let checked = false
   const checkedServers = { inbox: '', outbox: '' }
-  const checkAll = async (run: Run): Promise<void> => {
+  let isMigrated = false
+  const checkVersion = async (run: Run): Promise<void> => {
     await refuseServer(run)
     const fault = versionFault(await readInstalled(run, names), expectedVersion, names)
     if (fault !== undefined) throw new StoreUnavailableError(fault)
+    isMigrated = true
+  }
+  const checkAll = async (run: Run): Promise<void> => {
+    await checkVersion(run)
     // On a read-only database `nextval` raises an error that closes the connection, which might otherwise stay attached
     // to a replaced server for as long as it is used.
     const [row] = await run(
@@ -286,8 +291,11 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     }),
   }
   shareAbsence(pool, [...Object.values(stores), schema])
-  const migrated = (): Promise<void> =>
-    ready((text, values) => housekeeping.database.read('read the schema', text, values))
+  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
+  const migrated = async (): Promise<void> => {
+    if (!isMigrated)
+      await checkVersion((text, values) => housekeeping.database.read('read the schema', text, values))
+  }
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
     const own = isPlaced ? storage : openStorage({ ...resolved, pool, schema: ownNames.schemaName }, true)
@@ -321,6 +329,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       names,
       lateCalls: lateCalls.inbox,
       ready,
+      migrated,
       append: (run, messages) =>
         append(ownContext({ axis: names.inbox, checkedServers }, run, messages), messages),
       wake: () => {
@@ -331,7 +340,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     instances: createInstanceRegistry(housekeeping.database, names),
     control: createControlLog(housekeeping.database, names, migrated),
     operations: createOperationsStore(database, names, migrated),
-    redriveAudit: createRedriveAudit(maintenance, names, ready),
+    redriveAudit: createRedriveAudit(maintenance, names, migrated),
     schema,
     close,
     [Symbol.asyncDispose]: close,

@@ -19,7 +19,10 @@ async function ageSucceeded(billing: Installation, options = {}) {
 
 it('finds nothing on a healthy system, with read permission only', async () => {
   await using billing = await openInstallation()
-  const [application, reader] = [await billing.createRole(writeGrants), await billing.createRole(readGrants)]
+  const [application, reader] = [
+    await billing.createRole(writeGrants),
+    await billing.createRole([...readGrants, 'select on all sequences in']),
+  ]
   const options = { ...fromQueue(), migrate: false, worker: { retention: { retentionMs: 30 * 86_400_000 } } }
   await billing.start(options, application.url)
   await ageSucceeded(billing, { ...options, ...fromQueue() })

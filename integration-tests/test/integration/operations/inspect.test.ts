@@ -53,6 +53,15 @@ it('leads a reader from an order to the dead letter that blocks it, and shows th
     new RegExp(`blocks its ordering key.*\nwaits for +${first.id}\n.*\ntenant +a b`),
   )
   expect((await cli('show', first.id, '--json')).out).not.toContain('card')
+  for (const command of [
+    'status',
+    'workers',
+    'timers',
+    'schedules',
+    'dead-letters groups',
+    'dead-letters list',
+  ])
+    expect([command, (await cli(...command.split(' '))).code]).toEqual([command, 0])
   expect((await cli('pause', '--reason', 'x')).code).toBe(1)
 
   isFixed = true

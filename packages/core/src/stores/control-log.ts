@@ -8,7 +8,7 @@ export function pauseOf(pauses: readonly ControlChange[], group: string): Contro
   return pauses.find((pause) => pause.group === group) ?? pauses.find((pause) => pause.group === undefined)
 }
 
-/** Implements the methods of a {@link ControlStore} on a log of changes. */
+/** Implements the methods of a `ControlStore` on a log of changes. */
 export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): ControlLog {
   return {
     ...log,

@@ -1,6 +1,6 @@
 import type { RedriveAudit, RedriveRecord, RedriveStep } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
-import type { Database, Row, Run } from '../database/database.ts'
+import type { Database, Row } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 
 const pageSize = 1000
@@ -23,13 +23,12 @@ const columns = [
 export function createRedriveAudit(
   database: Database,
   { redrive }: Names,
-  ready: (run: Run) => Promise<void>,
+  migrated: () => Promise<void>,
 ): RedriveAudit {
   const doing = 'record a redrive'
-  const readSchema: Run = (text, values) => database.read('read the schema', text, values)
   return {
     async append(records) {
-      await ready(readSchema)
+      await migrated()
       const valuesOf = (read: (record: RedriveRecord) => string | undefined): string =>
         textArray(records.map((record) => read(record) ?? null))
       await database.run(
@@ -52,7 +51,7 @@ export function createRedriveAudit(
       )
     },
     async setOutcome({ redriveId, place, messageIds }, outcome) {
-      await ready(readSchema)
+      await migrated()
       // `is true` keeps the planner off the index by redrive, whose statistics do not know the current one.
       await database.run(
         doing,
@@ -62,7 +61,7 @@ export function createRedriveAudit(
       )
     },
     async *read({ redriveId, place, messageIds }) {
-      await ready(readSchema)
+      await migrated()
       const values: unknown[] = []
       const conditions = ['true']
       const add = (condition: string, value: unknown): void => {
@@ -89,7 +88,7 @@ export function createRedriveAudit(
       }
     },
     async countRedrives(place, groupIds) {
-      await ready(readSchema)
+      await migrated()
       const rows = await database.read(
         'count redrives',
         `select group_id, count(distinct redrive_id)::text from ${redrive}
@@ -100,7 +99,7 @@ export function createRedriveAudit(
       return new Map(rows.map(([groupId, count]) => [String(groupId), Number(count)]))
     },
     async forget(before) {
-      await ready(readSchema)
+      await migrated()
       let forgotten = 0
       for (;;) {
         // Ids follow write order, so the oldest rows come first, apart from clock skew between writers.

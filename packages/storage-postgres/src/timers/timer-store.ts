@@ -12,6 +12,8 @@ interface TimerParts {
   readonly names: Names
   readonly lateCalls: LateCalls
   readonly ready: (run: Run) => Promise<void>
+  /** The part of `ready` that a read needs. */
+  readonly migrated: () => Promise<void>
   /** Appends to the inbox in a transaction of the store. */
   readonly append: (run: Run, messages: readonly NewMessage[]) => Promise<unknown>
   /** Wakes the processors of this process. */
@@ -31,6 +33,7 @@ export function createTimerStore({
   names,
   lateCalls,
   ready,
+  migrated,
   append,
   wake,
 }: TimerParts): TimerStore<PostgresTransaction> {
@@ -106,7 +109,7 @@ export function createTimerStore({
     cancel: async ({ key, contractName, tenantId = '' }, transaction) =>
       (await change(cancelSql, [key, contractName, tenantId], transaction)) as CancelOutcome,
     async state() {
-      await ready(read)
+      await migrated()
       const [[now, next, schedules] = []] = await read(
         `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where fired_at is null),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,

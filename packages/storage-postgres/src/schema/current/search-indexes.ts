@@ -4,7 +4,7 @@ import { literal, type AxisNames } from '../names.ts'
 export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
 
 /** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
-export const searchIndexName = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
+export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
 
 /** A migration blocks writes while it builds an index, so it leaves larger tables to `create index concurrently`. */
 const largestTableBytes = 64 * 1024 * 1024
