@@ -142,6 +142,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       visibleState() !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling',
   })
   const unpersisted: HeldWork[] = []
+  const releasesQueued = (): boolean => stopping.signal.aborted || operatorPause.isOn
   const runner = createRunner({
     ...options,
     classifier: options.classifier,
@@ -152,6 +153,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     leaseCalls,
     settler,
     metrics,
+    releasesQueued,
     onDeadLetters,
     onKeptAlive: (messageId, { category, code }) => {
       errorLog.keptAlive(code)
@@ -186,7 +188,6 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
-  const releasesQueued = (): boolean => stopping.signal.aborted || operatorPause.isOn
   const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operatorPause.isKnown) await operatorPause.read()

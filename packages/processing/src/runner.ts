@@ -47,6 +47,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly clock: Clock
   /** Measurements. */
   readonly metrics: ProcessorMetrics
+  /** Whether queued rows must be released instead of started. */
+  readonly releasesQueued: () => boolean
   /** Error callback; never throws. */
   readonly onError: (error: unknown, context: ErrorContext) => void
   /** Called for dead-lettered messages. */
@@ -268,7 +270,7 @@ export function createRunner(options: RunnerOptions): Runner {
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         options.errorLog.report('a batch, now retried in smaller ones,', outcome.error)
       queue.putFirst(splitBatch(batch, queue))
-      if (first.stopping.aborted) releaseQueued()
+      if (options.releasesQueued()) releaseQueued()
     }
     pump()
   }
