@@ -70,6 +70,14 @@ it('a pause lets the running handler finish, and releases prefetched messages wi
   expect(started).toEqual(['a1', 'b1', 'c1'])
 })
 
+it('says so if no instance has confirmed a pause', async () => {
+  await using billing = await openInstallation()
+  expect(await billing.cli('pause', '--reason', 'x')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('No running instance'),
+  })
+})
+
 it.each([
   [['pause', 'mial', '--reason', 'x'], 'expected a handler group of this service (default), found mial'],
   [['pause', '', '--reason', 'x'], 'not blank'],

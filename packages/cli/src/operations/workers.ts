@@ -50,7 +50,12 @@ export async function pause(invocation: Invocation): Promise<boolean> {
   if (options.reason === undefined)
     throw new UsageError('expected --reason, found none: it tells other operators when they can resume')
   await operations.pause({ group, actor: actorOf(invocation), reason: options.reason })
-  return (await confirm(invocation)).isConfirmed
+  const { groups, isConfirmed } = await confirm(invocation)
+  if (groups.every(({ instances }) => instances === 0))
+    invocation.terminal.err(
+      'No running instance has these handlers. The pause applies when one starts; earlier releases and standalone processors without control ignore it.',
+    )
+  return isConfirmed
 }
 
 /** Resumes the service or a group, and returns whether all its handlers run again. */
