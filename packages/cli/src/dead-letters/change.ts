@@ -5,6 +5,7 @@ import {
   type RedrivePlan,
   type RedriveReport,
 } from '@litebus/redrive'
+import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -53,9 +54,10 @@ export async function redrive(
     terminal.err(
       `Each stage waits up to ${String(watchMs / 1000)} s for its messages to complete or fail again (--watch)`,
     )
-  let hasMoved = false
+  let movedInAll = 0
   const groups = new Map<string, GroupReport>()
   const carryOut = async (round: RedrivePlan): Promise<boolean> => {
+    const movedByGroup = new Map<string, number>()
     const done = await tool.redrive.execute(round, {
       approval,
       watchMs,
@@ -63,7 +65,8 @@ export async function redrive(
       ...(maxFailures === undefined ? {} : { maxFailures }),
       ...(stages === false ? { stages: [] } : {}),
       onProgress: ({ groupId, moved, chosen }) => {
-        hasMoved ||= moved > 0
+        movedInAll += moved - (movedByGroup.get(groupId) ?? 0)
+        movedByGroup.set(groupId, moved)
         if (terminal.isInteractive) terminal.err(`${groupId}  ${String(moved)} of ${String(chosen)}`)
       },
     })
@@ -72,15 +75,24 @@ export async function redrive(
   }
   const last = await inRounds(plan, { redrive: tool.redrive, terminal, upTo: options.upTo }, carryOut).catch(
     (error: unknown) => {
-      if (!hasMoved) throw error
-      terminal.err(plain(error instanceof Error ? error.message : String(error)))
-      return undefined
+      tellInterrupted(error, terminal, { count: movedInAll, verb: 'moved' })
     },
   )
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
   return tellResult(report, last, terminal)
+}
+
+/** Prints an error that followed a change. Rethrows any other, whose exit code may say that nothing was changed. */
+function tellInterrupted(
+  error: unknown,
+  terminal: Terminal,
+  { count, verb }: { readonly count: number; readonly verb: 'moved' | 'deleted' },
+): void {
+  if (count === 0) throw error
+  terminal.err(masked(plain(error instanceof Error ? error.message : String(error))))
+  terminal.err(`Before this error, at least ${String(count)} dead letters were ${verb}`)
 }
 
 /** Prints what is left to do after a redrive. Returns whether nothing is. */
@@ -122,15 +134,18 @@ export async function purge(
     plan,
     { redrive: tool.redrive, terminal, upTo: options.upTo },
     async (round) => {
+      const earlier = purged
       const onProgress = (count: number): void => {
-        if (terminal.isInteractive) terminal.err(`${String(purged + count)} of ${String(planned)}`)
+        purged = earlier + count
+        if (terminal.isInteractive) terminal.err(`${String(purged)} of ${String(planned)}`)
       }
       planned += round.count
-      const count = await tool.redrive.purge(round, { approval, onProgress })
-      purged += count
-      return purged === planned
+      return (await tool.redrive.purge(round, { approval, onProgress })) === round.count
     },
-  )
+  ).catch((error: unknown) => {
+    tellInterrupted(error, terminal, { count: purged, verb: 'deleted' })
+  })
+  if (last === undefined) return false
   terminal.out(json ? toJson({ purged }) : `${String(purged)} dead letters deleted.`)
   return coversAll(last, terminal) && purged === planned
 }

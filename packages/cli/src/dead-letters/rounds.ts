@@ -21,13 +21,19 @@ export async function inRounds(
   while (plan.count > 0 && (await carryOut(plan)) && plan.cutOff.length > 0 && left >= 0) {
     // With nothing left, this only finds out whether the place is empty now.
     const limit = Math.max(1, Math.min(left, request.limit ?? requestDefaults.limit))
-    const next = await redrive.plan({ ...request, redriveId, limit })
+    const next = inPlacesOf(first, await redrive.plan({ ...request, redriveId, limit }))
     if (next.count > left) break
     left -= next.count
     plan = next
   }
   if (plan !== first) tellRefused(plan, terminal)
   return plan
+}
+
+/** The approval covers only the places of the first plan, while dead letters may since have arrived in others. */
+function inPlacesOf(first: RedrivePlan, plan: RedrivePlan): RedrivePlan {
+  const groups = plan.groups.filter(({ place }) => first.groups.some((group) => group.place === place))
+  return { ...plan, groups, count: groups.reduce((sum, { count }) => sum + count, 0) }
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */

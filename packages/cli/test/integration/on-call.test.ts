@@ -8,6 +8,7 @@ import { litebus, type Ran } from '../run-litebus.ts'
 let database: Database
 const reasons = ['--approver', 'ann', '--reason', 'fixed']
 const act = ['--application', 'billing', ...reasons]
+const changes = [['redrive', '--watch', '0', '--no-stages'], ['purge']]
 const request = { owner: 'w', limit: 9, leaseMs: 60_000, maxAttempts: 9 }
 const failure = { category: 'UNKNOWN', code: 'X' } as const
 const letters = (...args: readonly string[]): Promise<Ran> =>
@@ -21,6 +22,14 @@ async function sql(text: string): Promise<readonly unknown[]> {
   await client.connect()
   return (await client.query<unknown[]>({ text, rowMode: 'array' }).finally(() => client.end())).rows.flat()
 }
+
+/** Runs a statement whenever dead letters leave the inbox. */
+const afterEachBatch = (statement: string): Promise<unknown> =>
+  sql(`do $do$ begin
+    create function meanwhile() returns trigger language plpgsql set search_path from current
+      as $$ begin ${statement}; return null; end $$;
+    create trigger meanwhile after delete on inbox_dead for each row execute function meanwhile();
+  end $do$`)
 
 beforeEach(async () => {
   database = await openDatabase()
@@ -85,29 +94,57 @@ it("takes the application's user from its running instances", async () => {
   expect(await letters(...purge)).toMatchObject({ code: 0 })
 })
 
-it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(
-  'repeats a %s up to the confirmed total',
-  async (...command) => {
-    await database.park(10, 'X')
-    const upTo = async (total: string, confirmed: string): Promise<readonly number[]> => {
-      const { code } = await letters(
-        ...command,
-        ...act,
-        '--limit',
-        '2',
-        '--up-to',
-        total,
-        '--confirm',
-        confirmed,
-      )
-      return [code, (await database.storage.inbox.statusCounts()).parked]
-    }
-    expect(await upTo('5', '2')).toEqual([2, 10])
-    expect(await upTo('1', '1')).toEqual([2, 10])
-    expect(await upTo('5', '5')).toEqual([3, 5])
-    expect(await upTo('99', '99')).toEqual([0, 0])
-  },
-)
+it.each(changes)('repeats a %s up to the confirmed total', async (...command) => {
+  await database.park(10, 'X')
+  const upTo = async (total: string, confirmed: string): Promise<readonly number[]> => {
+    const { code } = await letters(
+      ...command,
+      ...act,
+      '--limit',
+      '2',
+      '--up-to',
+      total,
+      '--confirm',
+      confirmed,
+    )
+    return [code, (await database.storage.inbox.statusCounts()).parked]
+  }
+  expect(await upTo('5', '2')).toEqual([2, 10])
+  expect(await upTo('1', '1')).toEqual([2, 10])
+  expect(await upTo('5', '5')).toEqual([3, 5])
+  expect(await upTo('99', '99')).toEqual([0, 0])
+})
+
+it.each(changes)('reports what a %s has changed when a later round is refused', async (...command) => {
+  await database.park(4, 'X')
+  await database.storage.instances?.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
+  await sql("update instance set role_name = 'billing'")
+  await afterEachBatch('delete from instance')
+  const { code, err } = await letters(
+    ...command,
+    ...reasons,
+    '--limit',
+    '2',
+    '--up-to',
+    '9',
+    '--confirm',
+    '9',
+  )
+  expect([code, err]).toEqual([3, expect.stringMatching(/Before this error, at least 2 dead letters were/)])
+})
+
+it.each(changes)('keeps the later rounds of a %s to the approved places', async (...command) => {
+  const { inbox, outbox } = database.storage
+  await database.park(6, 'X')
+  await outbox.append([{ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') }])
+  const { envelopes } = await outbox.lease(request)
+  await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, ...failure })))
+  await sql("update outbox_dead set ended_at = '2000-01-01'")
+  await afterEachBatch('update outbox_dead set ended_at = now()')
+  const rounds = ['--limit', '2', '--up-to', '9', '--confirm', '9']
+  const { code } = await letters(...command, ...act, '--from', '2001-01-01', ...rounds)
+  expect([code, (await inbox.statusCounts()).parked, (await outbox.statusCounts()).parked]).toEqual([0, 0, 1])
+})
 
 it('audits which messages completed and which failed again', async () => {
   const { inbox } = database.storage
