@@ -3,16 +3,12 @@ import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@lite
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
+import { instanceUsers } from './workers.ts'
 
 /** The users that the redrive guard compares. */
 interface Users {
   readonly principal?: string | undefined
   readonly application: readonly string[]
-}
-
-/** The application's users: those of the options, or else those of the running buses. */
-export async function applicationUsers({ credentials, store }: Context): Promise<readonly string[]> {
-  return credentials?.application ?? [...new Set((await store.instances()).flatMap(({ user }) => user ?? []))]
 }
 
 /** Creates the redrive of a storage. It looks up the users for the guard before each change. */
@@ -32,17 +28,17 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
   }
   const readUsers = async (): Promise<Users> => ({
     principal: (await store.user?.()) ?? context.principal,
-    application: await applicationUsers(context),
+    application: credentials?.application ?? (await instanceUsers(context)),
   })
   const openToChange = async ({ groups }: RedrivePlan): Promise<Redrive> => {
     const onBroker = groups.filter(({ place }) => places.some(({ name }) => name === place))
     if (onBroker.length > 0 && credentials === undefined)
       throw new InvalidOperationError(
-        "expected the application's broker user, found none: set credentials.application. Nothing was changed",
+        "expected the application's broker user, found none: set credentials.application. Nothing of this plan was changed",
       )
     const users = await readUsers()
     const refusal = onBroker.length < groups.length ? refusalOf(users) : undefined
-    if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+    if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing of this plan was changed`)
     return open(users)
   }
   return {

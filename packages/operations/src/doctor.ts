@@ -1,16 +1,17 @@
 import { readRetention, type Finding, type LiveInstance } from '@litebus/core/adapter'
+import { pauseOf } from '@litebus/core/internal'
 import { axes } from './arguments.ts'
-import { applicationUsers } from './dead-letters.ts'
 import type { Context } from './options.ts'
-import { isServedBy } from './workers.ts'
+import { instanceUsers, isServedBy } from './workers.ts'
 
 const dayMs = 86_400_000
 
 /** Runs all checks, and returns the errors before the warnings. */
 export async function runDoctor(context: Context): Promise<readonly Finding[]> {
-  const { store } = context
+  const { store, credentials } = context
   // If the instances cannot be read, `diagnose` finds out why.
-  const findings = [...((await store.diagnose?.(await applicationUsers(context).catch(() => []))) ?? [])]
+  const users = [...(credentials?.application ?? []), ...(await instanceUsers(context).catch(() => []))]
+  const findings = [...((await store.diagnose?.(users)) ?? [])]
   try {
     const instances = await store.instances()
     findings.push(
@@ -46,14 +47,17 @@ function reportedBy(instances: readonly LiveInstance[]): readonly Finding[] {
 }
 
 async function checkWorkers(
-  { store, storage }: Context,
+  { store, storage, control }: Context,
   instances: readonly LiveInstance[],
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = []
   for (const axis of axes) {
     const backlogs = await store.backlogs(axis)
     const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
-    const needed = [...subscriptions, ...backlogs.filter(({ due }) => due > 0)].map(({ group }) => group)
+    const pauses = axis === 'inbox' ? await control.pauses() : []
+    // A paused processor neither leases nor waits for work, so its backlog says nothing about it.
+    const waiting = backlogs.filter(({ group, due }) => due > 0 && pauseOf(pauses, group) === undefined)
+    const needed = [...subscriptions, ...waiting].map(({ group }) => group)
     for (const group of new Set(needed)) {
       const { due = 0, hasProcessor = false } = backlogs.find((backlog) => backlog.group === group) ?? {}
       if (hasProcessor || instances.some((instance) => isServedBy(instance, axis, group))) continue

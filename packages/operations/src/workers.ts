@@ -10,6 +10,11 @@ export function isServedBy({ groups = [], sends }: ServiceInstance, axis: Axis, 
   return axis === 'inbox' ? groups.includes(group) : sends.length > 0
 }
 
+/** The database users of the running buses. */
+export async function instanceUsers({ store }: Context): Promise<readonly string[]> {
+  return [...new Set((await store.instances()).flatMap(({ user }) => user ?? []))]
+}
+
 /** Lists the instances, and every group of which the storage has a trace. */
 export async function listWorkers({ store, control, storage }: Context): Promise<Workers> {
   const instances = await store.instances()

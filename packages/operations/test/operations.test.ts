@@ -54,6 +54,17 @@ it('gives each unfinished message its reason', async () => {
   for (const [code, id] of expected) expect((await operations.message('inbox', id))?.reason?.code).toBe(code)
 })
 
+it('does not report the idle worker of a paused group as missing', async () => {
+  const { storage, operations, add } = arrange()
+  await storage.instances.announce(
+    { id: uuidV7(), groups: ['mail'], handles: [], sources: [], sends: [] },
+    60_000,
+  )
+  await add()
+  await operations.pause({ actor: 'on-call', reason: 'outage' })
+  expect(await operations.doctor()).toMatchObject([{ problem: expect.stringContaining('paused') }])
+})
+
 it('returns body and headers only from payload()', async () => {
   const { operations, add } = arrange()
   const id = await add({ headers: { token: 'hidden' } })

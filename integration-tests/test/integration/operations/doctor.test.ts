@@ -75,6 +75,18 @@ it('says which checks a missing schema or read permission has prevented', async 
   )
 })
 
+it('checks the roles of running instances besides --application, and reports a misspelt role', async () => {
+  await using billing = await openInstallation()
+  expect((await billing.cli('doctor', '--application', 'biling')).out).toContain(
+    'No database role is named biling',
+  )
+  const { name, url } = await billing.createRole(writeGrants)
+  await billing.start({ migrate: false }, url)
+  await billing.sql(`revoke delete on inbox_done from ${name}`)
+  const { out } = await billing.cli('doctor', '--application', 'broker-user')
+  expect(out.split('\n\n')).toEqual([expect.stringContaining(`Role ${name} lacks delete`)])
+})
+
 it('prints SQL that restores missing permissions and search indexes', async () => {
   await using billing = await openInstallation()
   const { name, url } = await billing.createRole(writeGrants)

@@ -52,7 +52,7 @@ export function addOperationsCommands(
   audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
   audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
   add('doctor', 'check schema, permissions, pooler, workers, retention and queues', doctor).addOption(
-    several('--application <user>', 'database user to check, by default those of the running instances'),
+    several('--application <user>', 'database user to check, besides those of the running instances'),
   )
 }
 

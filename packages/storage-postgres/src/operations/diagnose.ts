@@ -31,6 +31,7 @@ export async function diagnose(
   return [
     ...drift,
     ...(await checkSearchIndexes(read, names)),
+    ...(await checkRoleNames(read, applicationUsers)),
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),
     ...(await checkAutovacuum(read)),
   ]
@@ -55,6 +56,23 @@ async function checkSearchIndexes(read: Run, { schema, inbox, outbox }: Names): 
       remedy: ['Run these statements one by one. They do not block the application.', ...statements].join(
         '\n',
       ),
+    },
+  ]
+}
+
+/** One existing role is enough, since the other users may be those of a broker. */
+async function checkRoleNames(read: Run, users: readonly string[]): Promise<readonly Finding[]> {
+  if (users.length === 0) return []
+  const roles = await read('select rolname::text from pg_catalog.pg_roles where rolname = any ($1::text[])', [
+    [...users],
+  ])
+  if (roles.length > 0) return []
+  return [
+    {
+      check: 'permissions',
+      severity: 'warning',
+      problem: `No database role is named ${users.join(' or ')}, so the application's permissions were not checked.`,
+      remedy: "Name the application's role in --application or credentials.application.",
     },
   ]
 }
