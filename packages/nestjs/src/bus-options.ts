@@ -1,17 +1,19 @@
 import type { BusOptions } from '@litebus/bus'
 import { defineBatchHandler, defineHandler, type AnyMessageHandler } from '@litebus/core'
+import { isolateLogger } from '@litebus/core/adapter'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
 import type { HandlerMethod } from './discovery.ts'
 import { nestLogger } from './logger.ts'
-import { handleInHost, joinHost } from './transaction-host.ts'
-import type { LiteBusModuleOptions, TransactionHostLike } from './types.ts'
+import { createHandleInHost, joinHost, type HandleInHost } from './transaction-host.ts'
+import type { LiteBusModuleOptions } from './types.ts'
 
 /** Adds the decorated methods to the options of the module. */
 export function busOptionsOf(
   module: LiteBusModuleOptions,
   methods: readonly HandlerMethod[],
 ): BusOptions<unknown> {
-  const { transactionHost: host = false, ...options } = module
+  const { transactionHost: host = false, logger = nestLogger(), ...options } = module
+  const handleInHost = host === false ? undefined : createHandleInHost(host, isolateLogger(logger))
   const scope = createAttemptScope()
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
@@ -19,9 +21,9 @@ export function busOptionsOf(
       groups.set(classGroup.name, { ...classGroup.options, ...groups.get(classGroup.name) })
   return {
     ...options,
-    logger: options.logger ?? nestLogger(),
+    logger,
     groups: Object.fromEntries(groups),
-    handlers: methods.map((method) => handlerOf(method, scope, host)).concat(options.handlers ?? []),
+    handlers: methods.map((method) => handlerOf(method, scope, handleInHost)).concat(options.handlers ?? []),
     schedules: methods.flatMap(({ schedule }) => schedule ?? []).concat(options.schedules ?? []),
     sendMiddleware: [...(host === false ? [] : [joinHost(host)]), scope.middleware].concat(
       options.sendMiddleware ?? [],
@@ -32,7 +34,7 @@ export function busOptionsOf(
 function handlerOf(
   { options, isBatch, call }: HandlerMethod,
   scope: AttemptScope,
-  host: TransactionHostLike | false,
+  handleInHost: HandleInHost | undefined,
 ): AnyMessageHandler {
   if (isBatch)
     return defineBatchHandler({
@@ -43,10 +45,10 @@ function handlerOf(
     ...options,
     handle: (message, context) => scope.run({ from: context }, () => call(message, context)),
   })
-  if (host === false || options.transactional !== true) return handler
+  if (handleInHost === undefined || options.transactional !== true) return handler
   return defineHandler({
     ...handler,
     transactional: false,
-    handle: (message, context) => handleInHost(host, context, () => handler.handle(message, context)),
+    handle: (message, context) => handleInHost(context, () => handler.handle(message, context)),
   })
 }

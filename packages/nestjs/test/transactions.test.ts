@@ -1,5 +1,12 @@
 import { expect, it, jest } from '@jest/globals'
-import { postpone, reject, retry, type HandlerResult } from '@litebus/core'
+import {
+  postpone,
+  reject,
+  retry,
+  silentLogger,
+  StoreUnavailableError,
+  type HandlerResult,
+} from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { Inject, type Provider } from '@nestjs/common'
 import { Test } from '@nestjs/testing'
@@ -46,7 +53,7 @@ function application(providers: Provider[], { options = {}, isForeign = false } 
     }),
   ]
   const builder = Test.createTestingModule({ imports, providers })
-  return { builder, start: () => start(withTestBus(builder, { storage })) }
+  return { builder, storage, start: () => start(withTestBus(builder, { storage })) }
 }
 
 class Billing {
@@ -102,6 +109,37 @@ it('has completed the message when the answer to the commit is lost', async () =
   expect(await bus.deadLetters()).toEqual([])
 })
 
+it('uses no attempt while the host cannot open a transaction, and says so once', async () => {
+  const warn = jest.fn()
+  const { builder, storage } = application([Billing])
+  await using app = await start(withTestBus(builder, { storage, logger: { ...silentLogger, warn } }))
+  const open = jest.spyOn(app.get<TransactionHostLike>(TransactionHost), 'withTransaction')
+  open.mockRejectedValue(new Error('the pool is exhausted'))
+  const bus = getTestBus(app)
+  await bus.deliver(placed, { id: '7' })
+  await bus.deliver(placed, { id: '8' })
+  const waiting = { state: 'awaiting', attempts: 0 }
+  expect((await storage.inbox.query({})).records).toMatchObject([waiting, waiting])
+  expect(warn.mock.calls).toMatchObject([[expect.stringContaining('could not open'), { error: 'Error' }]])
+})
+
+it('does not start a handler that gets its transaction during the shutdown', async () => {
+  const { builder, storage } = application([Billing])
+  await using app = await start(builder)
+  const bus = app.get(LiteBusService).unwrap()
+  const host = app.get<TransactionHostLike>(TransactionHost)
+  const open = host.withTransaction.bind(host)
+  const stopped = new Promise((resolve) => {
+    jest.spyOn(host, 'withTransaction').mockImplementationOnce((work) => {
+      resolve(bus.stopHandlers())
+      return open(work)
+    })
+  })
+  const { id } = await bus.send(placed, { id: '7' })
+  await stopped
+  expect(await storage.inbox.get(id)).toMatchObject({ state: 'awaiting', attempts: 0 })
+})
+
 it('runs a test bus in memory beside the transactions of a database', async () => {
   const { builder } = application([Billing], { isForeign: true, options: { requireTransaction: true } })
   await using app = await start(withTestBus(builder))
@@ -130,4 +168,24 @@ it('refuses to ignore a TransactionHost unless it is told to', async () => {
 
 it('refuses a storage for another library', async () => {
   await expect(application([], { isForeign: true }).start()).rejects.toThrow("wrap it in your ORM's adapter")
+})
+
+it.each([
+  [
+    'refuses a host on another database',
+    (transaction: unknown) => transaction !== undefined,
+    /same database/,
+  ],
+  ['starts while the database is unavailable', () => true, /started/],
+  ['starts when the database has just returned', jest.fn(() => false).mockReturnValueOnce(true), /started/],
+])('%s', async (_, fails, outcome) => {
+  const timers = {
+    cancel: (_timer: unknown, transaction: unknown) =>
+      fails(transaction)
+        ? Promise.reject(new StoreUnavailableError('no table'))
+        : Promise.resolve('notFound'),
+  }
+  const { builder } = application([], { options: { storage: { ...memoryStorage(), timers } } })
+  const running = start(builder).then((app) => app.close())
+  expect(await running.then(() => 'started', String)).toMatch(outcome)
 })
