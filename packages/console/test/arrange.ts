@@ -79,7 +79,7 @@ export async function startService() {
       const receipts = await Promise.all(
         Array.from({ length: count }, () => bus.send(order, { card: 'secret' }, options)),
       )
-      await openConsole({ storage }).shows('', `Dead letters ${String(expected)} `)
+      await openConsole({ storage }).shows('', `Dead letters ${expected.toLocaleString('en-US')} `)
       return receipts.map(({ id }) => id)
     },
     async [Symbol.asyncDispose]() {

@@ -61,6 +61,18 @@ describe('a redrive', () => {
     expect(await text('?page=audit')).toContain('Nobody has')
   })
 
+  it('is refused if dead letters beyond its limit have replaced planned ones', async () => {
+    await using service = await arrange(0)
+    const { inbox } = service.storage
+    const ids = await service.park(10_001)
+    // The plan then has the newest dead letter, so its time limit excludes none.
+    await inbox.requeue({ ids: ids.slice(0, 1), states: ['parked'] }, { limit: 1 })
+    await service.one.shows('', 'Dead letters 10,001 ')
+    const url = await service.one.action(plan)
+    await inbox.purge({ ids: ids.slice(5000, 5001), states: ['parked'] }, { limit: 1 })
+    expect((await service.one.post(url, approval(10_000))).status).toBe(409)
+  })
+
   it("is refused to the application's user", async () => {
     await using service = await arrange(1)
     const { text, post } = openConsole({ storage: service.storage, principal: 'billing' })

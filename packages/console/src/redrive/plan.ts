@@ -4,12 +4,12 @@ import { paceDefaults, type RedrivePlan } from '@litebus/redrive'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { causeTable } from '../pages/dead-letters.ts'
-import { actionForm, card, facts, notice, reasonField, table, urlOf } from '../ui/components.ts'
+import { actionForm, card, facts, notice, reasonField, table, urlOf, type Query } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink, searchLink } from '../ui/messages.ts'
 import type { View, Visit } from '../visit.ts'
-import { filterOf, findAudited, selectionOf } from './selection.ts'
+import { filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
 
 /** Shows what a redrive would do, with the form that approves it. */
 export async function planPage(visit: Visit): Promise<View> {
@@ -48,18 +48,20 @@ export async function planPage(visit: Visit): Promise<View> {
             Why: ({ reason }) => reason,
           }),
         ),
-      plan.count > 0 && approvalCard(plan, visit),
+      plan.count > 0 && (await approvalCard(plan, visit)),
     ],
   }
 }
 
-function approvalCard(plan: RedrivePlan, visit: Visit): Content {
+async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
   const seen = [
     ...plan.groups.map(({ newest }) => newest),
     ...plan.refused.map(({ letter }) => letter.deadSince),
   ]
   // Excludes later dead letters, which would otherwise outdate every plan during an incident.
   const before = String(Math.max(...seen.map(Number)) + 1)
+  const selection = { ...selectionOf(visit), before }
+  const digest = await digestOf(plan, selection, visit)
   const { stages, ratePerSecond } = paceDefaults
   return card(
     'Approve',
@@ -68,7 +70,7 @@ function approvalCard(plan: RedrivePlan, visit: Visit): Content {
       `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
     ),
     actionForm(
-      urlOf('redrive', { ...selectionOf(visit), before, id: plan.redriveId, digest: digestOf(plan) }),
+      urlOf('redrive', { ...selection, id: plan.redriveId, digest }),
       `Redrive ${counted(plan.count, 'dead letter')}`,
       reasonField(visit),
       tag(
@@ -80,8 +82,12 @@ function approvalCard(plan: RedrivePlan, visit: Visit): Content {
   )
 }
 
-function digestOf({ groups }: RedrivePlan): string {
-  const counts = groups.map(({ groupId, count }) => `${groupId}:${String(count)}`)
+/** Includes the counts of all matches: beyond the size limit of a plan, others replace dead letters that are gone. */
+async function digestOf(plan: RedrivePlan, selection: Query, visit: Visit): Promise<string> {
+  const matches = await readCauses(visit, filterOf(selection))
+  const counts = [...plan.groups, ...matches.groups].map(
+    ({ groupId, count }) => `${groupId}:${String(count)}`,
+  )
   return createHash('sha256').update(counts.sort().join()).digest('hex').slice(0, 16)
 }
 
@@ -95,10 +101,11 @@ export async function approveRedrive(visit: Visit, form: URLSearchParams): Promi
   if (refusal !== undefined) throw new HttpError(403, refusal)
   const selection = { ...selectionOf(visit), before }
   const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), redriveId: id }))
+  const isUnchanged = (await digestOf(plan, selection, visit)) === digest
   const url = urlOf('progress', { ...selectionOf(visit), id })
   // A repeated submit, perhaps to another replica, leads to the redrive that the first one started.
   if (runs.get(id) !== undefined || (await findAudited(visit, id)) !== undefined) return url
-  if (digestOf(plan) !== digest) {
+  if (!isUnchanged) {
     throw new HttpError(
       409,
       'The dead letters have changed since this plan. Nothing was redriven; reload the page for a new plan.',
