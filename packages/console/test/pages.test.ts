@@ -48,6 +48,15 @@ describe('pages', () => {
     expect(await text('?page=workers')).toMatch(/Pause the service….*first Resume…/u)
   })
 
+  it('say so if a pause of the service cannot be read', async () => {
+    await using service = await startService()
+    const inbox = { ...service.storage.inbox, statusCounts: () => Promise.reject(new Error('too slow')) }
+    const { post, text } = openConsole({ storage: { ...service.storage, inbox } })
+    await post('?page=pause&group=default', { reason: 'first' })
+    await post('?page=pause', { reason: 'second' })
+    expect(await text('?page=workers')).toMatch(/could not be read.*too slow.*first Resume…/u)
+  })
+
   it.each([
     ['?page=constructor', 404],
     ['?page=message&axis=inbox&id=7', 404],

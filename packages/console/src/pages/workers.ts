@@ -1,5 +1,5 @@
 import type { GroupStatus } from '@litebus/operations'
-import { actionLink, badge, card, detail, relativeTime, table, urlOf } from '../ui/components.ts'
+import { actionLink, badge, card, detail, relativeTime, table, unavailable, urlOf } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
@@ -8,20 +8,13 @@ import { pauseNotice } from './pause.ts'
 export async function workersPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
   const { instances, groups } = await read(operations.workers())
-  // A group's own pause hides that of the service. The overview has all pauses, but is slower.
-  const pauses = groups.every(({ pause }) => pause?.group !== undefined)
-    ? await read(operations.overview()).then(
-        (overview) => overview.pauses,
-        () => [],
-      )
-    : groups.flatMap(({ pause }) => pause ?? [])
-  const servicePause = pauses.find(({ group }) => group === undefined)
+  const servicePause = await readServicePause(groups, visit)
   return {
     heading: 'Workers',
     refreshMs,
-    tools: servicePause === undefined && actionLink(visit, urlOf('pause'), 'Pause the service…'),
+    tools: !servicePause.isPaused && actionLink(visit, urlOf('pause'), 'Pause the service…'),
     content: [
-      servicePause && pauseNotice(servicePause, visit),
+      servicePause.notice,
       card(
         'Handler groups',
         table(groups, 'No handler groups.', {
@@ -49,6 +42,22 @@ export async function workersPage(visit: Visit): Promise<View> {
         }),
       ),
     ],
+  }
+}
+
+async function readServicePause(
+  groups: readonly GroupStatus[],
+  visit: Visit,
+): Promise<{ isPaused: boolean; notice: Content }> {
+  try {
+    // A group's own pause hides that of the service. The overview has all pauses, but is slower.
+    const pauses = groups.every(({ pause }) => pause?.group !== undefined)
+      ? (await visit.read(visit.operations.overview())).pauses
+      : groups.flatMap(({ pause }) => pause ?? [])
+    const pause = pauses.find(({ group }) => group === undefined)
+    return { isPaused: pause !== undefined, notice: pause && pauseNotice(pause, visit) }
+  } catch (error) {
+    return { isPaused: false, notice: unavailable('The pause state of the service', error) }
   }
 }
 
