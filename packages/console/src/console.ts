@@ -2,7 +2,6 @@ import { OptionsError } from '@litebus/core'
 import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { withTimeout } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
-import { memoryAudit } from '@litebus/redrive'
 import { authenticate, requirePermission } from './http/access.ts'
 import { HttpError, messageOf, statusOf } from './http/errors.ts'
 import { readForm } from './http/form.ts'
@@ -50,12 +49,10 @@ export function createConsole<Context = unknown>(
   })
   if (checks.faults.length > 0) throw new OptionsError('console', checks.faults)
   const { authorize, title, origins = [], ...shared } = resolved
-  const { clock, storage } = shared
-  // Each redrive has its own operations API, and all of them must write to the audit that the pages read.
-  if (storage.redriveAudit === undefined) shared.storage = { ...storage, redriveAudit: memoryAudit() }
+  const { clock } = shared
   const logger = isolateLogger(shared.logger)
   const operations = createOperations(shared)
-  const runs = createRuns({ ...shared, logger })
+  const runs = createRuns({ deadLetters: operations.deadLetters, clock, logger })
   const onLate = (): Error =>
     new Error(
       `expected the storage to answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,

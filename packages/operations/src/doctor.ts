@@ -89,6 +89,8 @@ async function checkRetention(
   { store }: Context,
   instances: readonly LiveInstance[],
 ): Promise<readonly Finding[]> {
+  // Only a running instance reports the configured time.
+  if (instances.length === 0) return []
   const expectedMs = Math.max(
     readRetention().retentionMs,
     ...instances.map(({ retentionMs = 0 }) => retentionMs),

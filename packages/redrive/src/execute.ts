@@ -39,6 +39,8 @@ export interface StageParts extends BatchParts {
   readonly pace: Required<RedrivePace>
   /** Shared by all groups: the limit is that of the whole redrive. */
   readonly limiter: RateLimiter
+  /** Ends the redrive between two batches. */
+  readonly signal: AbortSignal | undefined
   /** Throws when a batch may not be changed. */
   readonly guard: (letters: readonly DeadLetter[]) => void
   /** Called if outcomes cannot be audited. The redrive continues, since its role may only be allowed to append. */
@@ -158,6 +160,7 @@ async function* redriveGroup(
     ])
     const batch = [...ready].slice(0, Math.min(most, loaded ?? most))
     await limiter.take(batch.length)
+    parts.signal?.throwIfAborted()
     guard(batch)
     const fresh: DeadLetter[] = []
     for (const one of await moveBatch(batch, parts)) {
@@ -200,6 +203,7 @@ async function* redriveGroup(
     }
     const deadlineMs = clock.monotonic() + pace.watchMs
     while (pending.length > 0 && failed() === undefined && clock.monotonic() < deadlineMs) {
+      parts.signal?.throwIfAborted()
       await sleep(clock, pollMs)
       await watch()
     }

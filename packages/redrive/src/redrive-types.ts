@@ -49,6 +49,8 @@ export interface DeadLetterOverview {
 export interface ExecuteOptions extends RedrivePace {
   /** The approval for this operation. */
   readonly approval: Approval
+  /** Ends the redrive after its current batch. `execute` then rejects with the signal's reason. */
+  readonly signal?: AbortSignal
   /** Called after each batch with the progress of its group. */
   readonly onProgress?: (report: GroupReport) => void
 }

@@ -222,7 +222,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
         notes,
       }
     },
-    async execute({ redriveId, request, groups }, { approval, onProgress = () => undefined, ...given }) {
+    async execute(
+      { redriveId, request, groups },
+      { approval, signal, onProgress = () => undefined, ...given },
+    ) {
       const pace = resolvePace(given)
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
@@ -250,7 +253,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
-          const parts = { open, audit, history, approval, redriveId, target, clock, onUnaudited }
+          const parts = { open, audit, history, approval, redriveId, target, clock, signal, onUnaudited }
           reports.push(...(await redriveGroups(approved, { ...parts, pace, limiter, guard, onProgress })))
         })
       }

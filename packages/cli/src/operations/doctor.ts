@@ -9,6 +9,6 @@ export async function doctor({ operations, terminal, json }: Invocation): Promis
   )
   terminal.out(json ? toJson({ findings }) : paragraphs.join('\n\n') || 'No problems found.')
   if (!json && findings.length === 0 && (await operations.overview()).instances === 0)
-    terminal.err('No instance is running, so the pooler and the queues were not checked.')
+    terminal.err('No instance is running, so the pooler, retention and queues were not checked.')
   return findings.length === 0
 }

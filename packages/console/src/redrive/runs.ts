@@ -1,7 +1,6 @@
 import type { Clock, Logger } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/internal'
-import { createOperations, type OperationsOptions } from '@litebus/operations'
-import type { GroupReport, RedrivePlan } from '@litebus/redrive'
+import type { GroupReport, Redrive, RedrivePlan } from '@litebus/redrive'
 import { HttpError, messageOf } from '../http/errors.ts'
 
 /** An approved redrive. */
@@ -37,7 +36,11 @@ const maxRemembered = 50
 const approvalMs = 3_600_000
 const stopTimeoutMs = 10_000
 
-type RunOptions = OperationsOptions & { readonly clock: Clock; readonly logger: Logger }
+interface RunOptions {
+  readonly deadLetters: Redrive
+  readonly clock: Clock
+  readonly logger: Logger
+}
 
 export function createRuns(options: RunOptions): Runs {
   const runs = new Map<string, Run>()
@@ -64,7 +67,7 @@ export function createRuns(options: RunOptions): Runs {
 
 function startRun(request: RunRequest, options: RunOptions): Run {
   const { plan, actor, reason } = request
-  const { clock, logger } = options
+  const { deadLetters, clock, logger } = options
   const stopping = new AbortController()
   const expiresAt = new Date(clock.now() + approvalMs)
   const approval = { approver: actor, reason, scope: plan.groups.map(({ place }) => place), expiresAt }
@@ -73,8 +76,6 @@ function startRun(request: RunRequest, options: RunOptions): Run {
     reports: new Map(),
     isRunning: true,
     async stop(why) {
-      // The guard refuses the next batch of an expired approval, and the signal ends a wait between stages.
-      expiresAt.setTime(0)
       stopping.abort(why)
       await withTimeoutOr(finished, { clock, limitMs: stopTimeoutMs }, undefined)
     },
@@ -84,11 +85,10 @@ function startRun(request: RunRequest, options: RunOptions): Run {
   }
   async function execute(): Promise<void> {
     try {
-      const { deadLetters } = createOperations({ ...options, clock: interruptible(clock, stopping.signal) })
-      const { groups } = await deadLetters.execute(plan, { approval, onProgress })
+      const { groups } = await deadLetters.execute(plan, { approval, onProgress, signal: stopping.signal })
       groups.forEach(onProgress)
     } catch (error) {
-      run.interruption = messageOf(stopping.signal.reason ?? error)
+      run.interruption = messageOf(error)
     }
     run.isRunning = false
     const because = problemsOf(run).join('; ')
@@ -103,16 +103,4 @@ function startRun(request: RunRequest, options: RunOptions): Run {
 export function problemsOf({ interruption, reports }: Run): readonly string[] {
   const problems = [interruption, ...[...reports.values()].map(({ stoppedBecause }) => stoppedBecause)]
   return [...new Set(problems)].filter((problem) => problem !== undefined)
-}
-
-/** A clock that refuses to begin a wait once the signal has aborted. */
-function interruptible(clock: Clock, signal: AbortSignal): Clock {
-  return {
-    now: () => clock.now(),
-    monotonic: () => clock.monotonic(),
-    schedule(delayMs, callback) {
-      signal.throwIfAborted()
-      return clock.schedule(delayMs, callback)
-    },
-  }
 }
