@@ -184,11 +184,16 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
   let draining: Promise<unknown> = Promise.resolve()
-  let prepared: Host | undefined
+  const preparation = createHost({
+    parts: parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)),
+    clock,
+    shutdownBudgetMs,
+    logger: silentLogger,
+  })
   const stop = async (): Promise<BusStopReport> => {
     const report = await host.stop()
     // A host that was never started stops no parts.
-    if (report.parts.length === 0) await prepared?.stop()
+    if (report.parts.length === 0) await preparation.stop()
     return state.left === undefined ? report : Object.assign(report, { left: state.left })
   }
 
@@ -216,11 +221,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       await drained
       return countBacklog(storage)
     },
-    async prepare() {
-      const first = parts.filter(({ name }) => name === 'storage' || name === 'schema')
-      prepared ??= createHost({ parts: first, clock, shutdownBudgetMs, logger: silentLogger })
-      await prepared.start()
-    },
+    prepare: () => preparation.start(),
     async stopHandlers() {
       const budgetMs = shutdownBudgetMs * stopShares.worker
       const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }

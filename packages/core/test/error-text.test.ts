@@ -22,7 +22,7 @@ describe('the stored error text', () => {
     ['not prefixed with an overlong code', coded('x'.repeat(100)), 'no'],
     ['without the legacy number of a DOMException', new DOMException('late', 'TimeoutError'), 'late'],
     ['a text that was thrown', 'out of stock', 'out of stock'],
-    ['undefined for a value without a message', { code: 5 }, undefined],
+    ['undefined for a value without a message', Object.freeze({ code: 5 }), undefined],
     ['undefined for an empty message', new Error(''), undefined],
     ['undefined for undefined', undefined, undefined],
     ['free of lone surrogates and NUL, which databases reject', new Error('a\uD800b\0c'), 'a\uFFFDb\uFFFDc'],

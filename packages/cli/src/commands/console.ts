@@ -9,7 +9,7 @@ import { UsageError } from '../usage-error.ts'
 
 interface ConsoleFlags {
   readonly port?: number
-  readonly actor?: string
+  readonly approver?: string
   readonly payloads?: boolean
   readonly readOnly?: boolean
 }
@@ -27,7 +27,7 @@ export function addConsoleCommand(
     .command('console')
     .description('serve the web console on 127.0.0.1 until interrupted')
     .addOption(atLeast(0, '--port <n>', 'port, a free one by default'))
-    .option('--actor <name>', 'your name for the audit, $USER by default')
+    .option('--approver <name>', 'your name for the audit, $USER by default')
     .option('--payloads', 'show message bodies and headers')
     .option('--read-only', 'allow no redrive, pause or resume')
     .addOption(
@@ -47,9 +47,9 @@ async function serve(
   json: boolean,
 ): Promise<void> {
   const { port, payloads = false, readOnly = false } = flags
-  const actor = flags.actor ?? terminal.env['USER'] ?? (readOnly ? 'viewer' : undefined)
+  const actor = flags.approver ?? terminal.env['USER'] ?? (readOnly ? 'viewer' : undefined)
   if (actor === undefined)
-    throw new UsageError('expected your name for the audit, found none: pass --actor NAME, or --read-only')
+    throw new UsageError('expected your name for the audit, found none: pass --approver NAME, or --read-only')
   const permissions: Permission[] = ['view']
   if (payloads) permissions.push('payloads')
   if (!readOnly) permissions.push('act')
