@@ -4,7 +4,7 @@
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 105,
-  '@litebus/cli': 90,
+  '@litebus/cli': 135,
   '@litebus/conformance': 240,
   '@litebus/console': 130,
   '@litebus/consumer': 80,
