@@ -1,6 +1,7 @@
 import { storeConformance } from '@litebus/conformance'
 import { appendFaults } from './broken/append-faults.ts'
 import { damaged } from './broken/broken-store.ts'
+import { deadLetterFaults } from './broken/dead-letter-faults.ts'
 import { describeFaults } from './broken/describe-faults.ts'
 import { goingOnFaults } from './broken/going-on-faults.ts'
 import { groupFaults } from './broken/group-faults.ts'
@@ -11,7 +12,15 @@ import { memoryBinding } from './memory-fixture.ts'
 
 describeFaults({
   subject: 'store',
-  faults: [...appendFaults, ...leaseFaults, ...laneFaults, ...otherFaults, ...goingOnFaults, ...groupFaults],
+  faults: [
+    ...appendFaults,
+    ...leaseFaults,
+    ...laneFaults,
+    ...otherFaults,
+    ...goingOnFaults,
+    ...groupFaults,
+    ...deadLetterFaults,
+  ],
   lacks: ['separateClock', 'earlyTakeover'],
   sound: storeConformance(memoryBinding),
   broken: (fault) =>
