@@ -27,7 +27,7 @@ export interface GroupReport {
 }
 
 /** The approved dead letters of one group. */
-interface ApprovedGroup {
+export interface ApprovedGroup {
   readonly groupId: string
   readonly letters: readonly DeadLetter[]
   /** Number of planned dead letters of the group that no longer exist. */

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { ErrorCount } from '@litebus/core/adapter'
 import { countErrors, defaultGroup, errorContains } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
@@ -44,7 +44,15 @@ export function groupIdOf({
   // The default group adds nothing, so that ids in existing audits stay valid.
   const scope = handlerGroup === undefined ? [] : [handlerGroup]
   const cause = JSON.stringify([place, origin, contract, failure.category, failure.code, ...scope])
-  return createHash('sha256').update(cause).digest('hex').slice(0, 8)
+  return hash('sha256', cause).slice(0, 8)
+}
+
+/** The dead letters of one group, in the order of their place. */
+type Members = [DeadLetter, ...DeadLetter[]]
+
+/** Splits dead letters by group id. */
+export function splitByGroup(letters: Iterable<DeadLetter>): ReadonlyMap<string, Members> {
+  return Map.groupBy(letters, groupIdOf) as Map<string, Members>
 }
 
 /** Groups letters, the largest group first. `redrivesOf` tells how often a group was redriven. */
@@ -52,37 +60,31 @@ export function groupLetters(
   letters: Iterable<DeadLetter>,
   redrivesOf: (groupId: string) => number,
 ): readonly DeadLetterGroup[] {
-  const groups = new Map<string, DeadLetterGroup>()
-  const texts = new Map<string, string[]>()
-  for (const letter of letters) {
-    const groupId = groupIdOf(letter)
-    const { place, origin, contract, failure, handlerGroup, errorText } = letter
-    const known = groups.get(groupId) ?? {
-      groupId,
-      place,
-      origin,
-      contract,
-      failure,
-      ...(handlerGroup === undefined ? {} : { handlerGroup }),
-      count: 0,
-      attempts: 0,
-      redrives: redrivesOf(groupId),
-    }
-    const oldest = earlier(known.oldest, letter.deadSince)
-    const newest = later(known.newest, letter.deadSince)
-    if (!texts.has(groupId)) texts.set(groupId, [])
-    if (errorText !== undefined) texts.get(groupId)?.push(errorText)
-    groups.set(groupId, {
-      ...known,
-      count: known.count + 1,
-      attempts: Math.max(known.attempts, letter.attempts),
-      ...(oldest === undefined ? {} : { oldest }),
-      ...(newest === undefined ? {} : { newest }),
-    })
-  }
-  return [...groups.values()]
-    .map((group) => ({ ...group, ...errorsOf(countErrors(texts.get(group.groupId) ?? [])) }))
+  return [...splitByGroup(letters)]
+    .map(([groupId, members]) => summarize(members, redrivesOf(groupId)))
     .sort((one, other) => other.count - one.count)
+}
+
+/** Describes the group of the given dead letters. */
+export function summarize(members: Members, redrives: number): DeadLetterGroup {
+  const { place, origin, contract, failure, handlerGroup } = members[0]
+  const times = members.flatMap(({ deadSince }) => deadSince ?? [])
+  return {
+    groupId: groupIdOf(members[0]),
+    place,
+    origin,
+    contract,
+    failure,
+    ...(handlerGroup === undefined ? {} : { handlerGroup }),
+    count: members.length,
+    attempts: members.reduce((most, { attempts }) => Math.max(most, attempts), 0),
+    redrives,
+    ...(times.length > 0 && {
+      oldest: times.reduce((one, other) => (other < one ? other : one)),
+      newest: times.reduce((one, other) => (other > one ? other : one)),
+    }),
+    ...errorsOf(countErrors(members.flatMap(({ errorText }) => errorText ?? []))),
+  }
 }
 
 /** Number of error texts that a group reports. */
@@ -93,14 +95,6 @@ export function errorsOf(counted: readonly ErrorCount[]): Pick<DeadLetterGroup, 
   if (counted[0] === undefined) return {}
   const errors = counted.slice(0, maxErrors).map(({ text, count }) => ({ text, count }))
   return { errorText: counted[0].sample, ...(errors.length > 1 ? { errors } : {}) }
-}
-
-function earlier(one: Date | undefined, other: Date | undefined): Date | undefined {
-  return one === undefined || (other !== undefined && other < one) ? other : one
-}
-
-function later(one: Date | undefined, other: Date | undefined): Date | undefined {
-  return one === undefined || (other !== undefined && other > one) ? other : one
 }
 
 function matchesDetails(

@@ -1,6 +1,6 @@
 import { requestDefaults, type RedriveRequest } from './arguments.ts'
 import type { DeadLetter } from './dead-letter.ts'
-import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
+import { isMeant, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
 import type { OpenPlace } from './place.ts'
 
@@ -88,14 +88,8 @@ export function plannedGroups(
   open: Pick<OpenPlace, 'targetOf'>,
   { history, target }: { readonly history: History; readonly target?: string | undefined },
 ): readonly PlannedGroup[] {
-  const targets = new Map<string, Set<string>>()
-  for (const letter of chosen) {
-    const groupId = groupIdOf(letter)
-    const known = targets.get(groupId) ?? new Set()
-    targets.set(groupId, known.add(open.targetOf(letter, target) ?? ''))
-  }
-  return groupLetters(chosen, (groupId) => history.redrivesOfGroup(groupId)).map((group) => ({
-    ...group,
-    targets: [...(targets.get(group.groupId) ?? [])].sort(),
+  return [...splitByGroup(chosen)].map(([groupId, members]) => ({
+    ...summarize(members, history.redrivesOfGroup(groupId)),
+    targets: [...new Set(members.map((letter) => open.targetOf(letter, target) ?? ''))].sort(),
   }))
 }

@@ -11,8 +11,8 @@ import {
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
-import { groupIdOf, groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
+import { createRateLimiter, redriveGroups, type ApprovedGroup, type GroupReport } from './execute.ts'
+import { groupLetters, isMeant, splitByGroup, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
@@ -246,10 +246,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const approved = inOrder(groups.filter((group) => group.place === place.name)).map((group) => {
-            const letters = approvedOf(chosen, group)
-            return { groupId: group.groupId, letters, missing: group.count - letters.length }
-          })
+          const approved = approvedOf(chosen, inOrder(groups.filter((group) => group.place === place.name)))
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
@@ -266,7 +263,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const letters = groups.flatMap((group) => approvedOf(chosen, group))
+          const letters = approvedOf(chosen, groups).flatMap((group) => group.letters)
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
             // Reclaim before the guard, since reclaiming may take long.
@@ -300,9 +297,16 @@ const becomeText =
 const isNotHere =
   'dead letters that this redrive had started are missing: they were moved, or will reappear when the visibility timeout or lock of the interrupted process expires'
 
-/** Limits a group to its approved count, even if more dead letters have arrived since. */
-function approvedOf(chosen: readonly DeadLetter[], { groupId, count }: PlannedGroup): readonly DeadLetter[] {
-  return chosen.filter((letter) => groupIdOf(letter) === groupId).slice(0, count)
+/** Limits each group to its approved count, even if more dead letters have arrived since. */
+function approvedOf(
+  chosen: readonly DeadLetter[],
+  groups: readonly PlannedGroup[],
+): readonly ApprovedGroup[] {
+  const members = splitByGroup(chosen)
+  return groups.map(({ groupId, count }) => {
+    const letters = members.get(groupId)?.slice(0, count) ?? []
+    return { groupId, letters, missing: count - letters.length }
+  })
 }
 
 /** Puts `KEY_PARKED` groups last: their messages were parked only because an earlier one of their key was. */
