@@ -2,7 +2,7 @@ import { isStorableText, isUuid, type DeadLetterSearch } from '@litebus/core/ada
 import { storedGroup } from '../database/group-name.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import { indexedId, mentions } from '../schema/current/search-indexes.ts'
-import { lastError, normalized } from './error-text-sql.ts'
+import { lastError } from './error-text-sql.ts'
 import { where } from './filter-sql.ts'
 
 /** Adds a parameter, and returns its placeholder. */
@@ -14,12 +14,24 @@ const sourceId = String.raw`substring(m.metadata from $re$"sourceId":("(?:[^"\\]
 /** Rounded as in the records, so that the time of a record selects it. */
 const endedMs = "(date_part('epoch', x.ended_at) * 1000)::bigint"
 
-/** Builds the condition of a search on a dead letter `x` and its message `m`. */
-export function searchSql(search: DeadLetterSearch): {
+/**
+ * A search as SQL on a dead letter `x` and its message `m`. A row matches if `condition` holds, and either `isCertain`
+ * or `hasError`. These are separate because normalizing is slow, and a count does it only after it has grouped the rows.
+ */
+export interface SearchSql {
+  /** True for all matches, and for rows whose error text only resembles a wanted one. */
   readonly condition: string
+  /** True if the error text need not be normalized to decide. */
+  readonly isCertain: string
+  /** Tests a normalized error text. */
+  readonly hasError: (text: string) => string
   readonly values: readonly unknown[]
-} {
-  const { ids, sourceIds, contracts, tenants, groups, orderingKeys, causes, errors, from, before } = search
+}
+
+/** Translates a search. */
+export function searchSql(search: DeadLetterSearch): SearchSql {
+  const { ids, sourceIds, contracts, tenants, groups, orderingKeys, causes, from, before } = search
+  const errors = search.errors?.filter((part) => part !== '' && isStorableText(part))
   const values: unknown[] = []
   const bind: Bind = (value, type) => `$${String(values.push(value))}::${type}`
   const among = (column: string, texts: readonly string[]): string =>
@@ -46,12 +58,15 @@ export function searchSql(search: DeadLetterSearch): {
           ]),
         ),
       ),
-    errors &&
-      anyOf(errors.filter((part) => part !== '' && isStorableText(part)).map((part) => hasError(part, bind))),
+    errors && `${lastError} like any (${bind(errors.map(likePattern), 'text[]')})`,
     from && `${endedMs} >= ${bind(from.getTime(), 'bigint')}`,
     before && `${endedMs} < ${bind(before.getTime(), 'bigint')}`,
   ]
-  return { condition: where(conditions.filter((condition) => condition !== undefined)), values }
+  const parts = errors?.map((part) => bind(part, 'text'))
+  const hasError = (text: string): string =>
+    parts === undefined ? 'true' : anyOf(parts.map((part) => `strpos(${text}, ${part}) > 0`))
+  const condition = where(conditions.filter((one) => one !== undefined))
+  return { condition, isCertain: hasError(lastError), hasError, values }
 }
 
 function anyOf(conditions: readonly string[]): string {
@@ -64,11 +79,6 @@ function hasSourceId(id: string, bind: Bind): string {
   return `${mentions('m.metadata', 'sourceId')} and ${indexedId('m.metadata', 'sourceId')} = ${indexed} and ${sourceId} = ${quoted}`
 }
 
-function hasError(part: string, bind: Bind): string {
-  const text = bind(part, 'text')
-  const isLiteral = `strpos(${lastError}, ${text}) > 0`
-  if (!part.includes('*')) return isLiteral
-  // Normalizing is slow, so LIKE first excludes the texts that cannot match.
-  const pattern = `%${part.replaceAll(/[%_\\]/gu, '\\$&').replaceAll('*', '%')}%`
-  return `case when ${lastError} like ${bind(pattern, 'text')} then ${isLiteral} or strpos(${normalized(lastError)}, ${text}) > 0 end`
+function likePattern(part: string): string {
+  return `%${part.replaceAll(/[%_\\]/gu, '\\$&').replaceAll('*', '%')}%`
 }

@@ -3,7 +3,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { searchSql } from './dead-letter-filter.ts'
+import { searchSql, type SearchSql } from './dead-letter-filter.ts'
 import { lastError, normalized, withoutLongIds } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
@@ -30,12 +30,11 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
     })
   return {
     async count(search, { maxErrors }) {
-      const { condition, values } = searchSql(search)
-      const text = countSql(axis, condition, `$${String(values.length + 1)}::integer`)
-      return (await select(text, [...values, maxErrors])).map(countOf)
+      const sql = searchSql(search)
+      return (await select(countSql(axis, sql), [...sql.values, maxErrors])).map(countOf)
     },
     async *read(search, { limit, history }) {
-      const { condition, values } = searchSql(search)
+      const { condition, isCertain, hasError, values } = searchSql(search)
       const failures = history ? 'x.failures' : "jsonb_path_query_array(x.failures, '$[last]')"
       const cursor = `$${String(values.length + 1)}::bigint`
       const isIndexed = (search.ids ?? search.sourceIds ?? search.orderingKeys) !== undefined
@@ -47,7 +46,7 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
           `select x.seq::text, 'parked', x.attempts::text, null, ${milliseconds('x.ended_at')},
             ${milliseconds('x.first_failure_at')}, ${failures}::text, ${messageColumns}, null, octet_length(m.body)::text
           from ${axis.dead} x cross join lateral (${message}) m
-          where ${condition} and x.seq > ${cursor}
+          where ${condition} and (${isCertain} or ${hasError(normalized(lastError))}) and x.seq > ${cursor}
           order by x.seq limit $${String(values.length + 2)}::integer`,
           [...values, after, Math.min(left, pageSize)],
           isIndexed ? byLookup : inOrder,
@@ -61,17 +60,23 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
 }
 
 /** Aggregates in three steps: by roughly masked text, by normalized text, and by cause. */
-function countSql({ dead, message }: AxisNames, condition: string, maxErrors: string): string {
+function countSql(
+  { dead, message }: AxisNames,
+  { condition, isCertain, hasError, values }: SearchSql,
+): string {
+  const maxErrors = `$${String(values.length + 1)}::integer`
   const cause = 'contract_name, group_name, category, code'
-  return `with rough as (
+  // `materialized` keeps the planner from applying the filter of the second step to every dead letter.
+  return `with rough as materialized (
       select m.contract_name, ${groupIn('m.metadata')} as group_name, x.category, x.code,
-        case when ${maxErrors} > 0 then ${withoutLongIds(lastError)} end as error, count(*) as n,
+        case when ${maxErrors} > 0 or not ${isCertain} then ${withoutLongIds(lastError)} end as error,
+        ${isCertain} as is_certain, count(*) as n,
         max(x.attempts) as attempts, min(x.ended_at) as oldest, max(x.ended_at) as newest, min(x.seq) as first
-      from ${dead} x join ${message} m on m.seq = x.seq where ${condition} group by 1, 2, 3, 4, 5
+      from ${dead} x join ${message} m on m.seq = x.seq where ${condition} group by 1, 2, 3, 4, 5, 6
     ), exact as (
       select ${cause}, ${normalized('error')} as error, sum(n) as n,
         max(attempts) as attempts, min(oldest) as oldest, max(newest) as newest, min(first) as first
-      from rough group by 1, 2, 3, 4, 5
+      from rough where is_certain or ${hasError(normalized('error'))} group by 1, 2, 3, 4, 5
     ), ranked as (
       select *, row_number() over (partition by ${cause} order by error is null, n desc, first) as rank from exact
     )

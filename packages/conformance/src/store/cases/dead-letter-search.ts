@@ -133,6 +133,8 @@ export const deadLetterSearchCases: readonly StoreCase[] = [
         [{ causes: [] }],
         [{ errors: ['12 is', 'one'] }, first, second],
         [{ errors: ['order * is'] }, second],
+        [{ errors: ['order * is', 'one is'] }, first, second],
+        [{ errors: ['order * late'] }],
         [{ errors: ['', '%', '_*', '\0'] }],
         [{ from: endedAt }, second],
         [{ before: endedAt }, first],
