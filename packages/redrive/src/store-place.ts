@@ -59,7 +59,6 @@ function openStore(
     settle: (letters) => Promise.resolve(letters.map(() => done)),
     purge: (letters) => change(store, letters, 'purge'),
     async aftermath(letters, since) {
-      // Do not query messages that await their first attempt, since the query would load their bodies too.
       const found = new Map<string, Aftermath>()
       const ids = letters.map(({ messageId }) => messageId)
       const states = ['succeeded', 'parked', 'retryScheduled'] as const

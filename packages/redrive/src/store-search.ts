@@ -70,7 +70,7 @@ function scanning(store: Pick<MessageStore<never>, 'query'>, location: Location)
       const ids = filter.messageIds?.filter(isUuid)
       const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
       const letters: DeadLetter[] = []
-      for await (const record of readRecords(store, parked)) {
+      for await (const record of readRecords(store, parked, { withBodies: true })) {
         const letter = letterOf(
           { ...record, bytes: record.message.body.byteLength },
           location,

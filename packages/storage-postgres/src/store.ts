@@ -184,7 +184,11 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
-    query: async (messageQuery) => query(maintenance, axis, readMessageQuery(messageQuery)),
+    query: async (messageQuery, queryOptions) =>
+      query(maintenance, axis, {
+        ...readMessageQuery(messageQuery),
+        skipBodies: queryOptions?.skipBodies === true,
+      }),
     deadLetters: createDeadLetterReader(maintenance, axis),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))

@@ -148,11 +148,11 @@ export interface MessageAdministration {
    */
   get(id: string): Promise<MessageRecord | undefined>
   /**
-   * One page of messages.
+   * One page of messages. With `skipBodies`, the store may leave their bodies empty.
    *
    * @throws ArgumentError for an invalid filter, limit or cursor.
    */
-  query(query: MessageQuery): Promise<MessagePage>
+  query(query: MessageQuery, options?: { readonly skipBodies?: boolean }): Promise<MessagePage>
   /** Counts and searches dead letters in the store. @defaultValue tools read them with `query`, up to a limit */
   readonly deadLetters?: DeadLetterReader
   /**

@@ -37,13 +37,14 @@ export const recordColumns: string = `m.seq::text,
 export async function query(
   database: Database,
   axis: AxisNames,
-  { filter, limit, after }: ResolvedMessageQuery,
+  { filter, limit, after, skipBodies = false }: ResolvedMessageQuery & { readonly skipBodies?: boolean },
 ): Promise<MessagePage> {
   const { joins, conditions, values } = filterSql(axis, filter)
   const all = [...conditions, `m.seq > $${String(values.length + 1)}::bigint`]
+  const body = skipBodies ? 'null' : "encode(m.body, 'base64')"
   const rows = await database.read(
     'query messages',
-    `select ${recordColumns}, encode(m.body, 'base64') from ${joins} where ${where(all)} order by m.seq limit ${String(limit + 1)}`,
+    `select ${recordColumns}, ${body} from ${joins} where ${where(all)} order by m.seq limit ${String(limit + 1)}`,
     [...values, after],
   )
   const page = rows.slice(0, limit)
