@@ -33,20 +33,19 @@ export function createStoreSearch(
 function searching(reader: DeadLetterReader, location: Location): StoreSearch {
   /** The causes of the last count, by group id. An id is a hash, which the store cannot search for. */
   let knownCauses: ReadonlyMap<string, DeadLetterCause> = new Map()
-  const remember = (counts: readonly DeadLetterCount[]): typeof knownCauses => {
+  const remember = (counts: readonly DeadLetterCount[]): void => {
     knownCauses = new Map(counts.map((count) => [groupOf(count, location).groupId, count]))
-    return knownCauses
   }
+  const isKnown = (groupId: string): boolean => knownCauses.has(groupId)
   const causesOf = async (groupIds: readonly string[]): Promise<readonly DeadLetterCause[]> => {
-    const causes = groupIds.every((id) => knownCauses.has(id))
-      ? knownCauses
-      : remember(await reader.count({}, { maxErrors: 0 }))
-    return groupIds.flatMap((id) => causes.get(id) ?? [])
+    if (!groupIds.every(isKnown)) remember(await reader.count({}, { maxErrors: 0 }))
+    return groupIds.flatMap((id) => knownCauses.get(id) ?? [])
   }
   return {
     async groups(filter) {
-      const counts = await reader.count(searchOf(filter), { maxErrors })
-      remember(counts)
+      const causes = filter.groups?.every(isKnown) === true ? await causesOf(filter.groups) : undefined
+      const counts = await reader.count({ ...searchOf(filter), causes }, { maxErrors })
+      if (causes === undefined) remember(counts)
       return counts
         .map((count) => groupOf(count, location))
         .filter(({ groupId }) => filter.groups?.includes(groupId) ?? true)
