@@ -10,9 +10,9 @@ export function normalized(text: string): string {
 }
 
 /**
- * Masks ids that are too long to be status codes, which does not change the result of {@link normalized}. It is many
+ * Masks most ids, but no status codes, and so does not change the result of {@link normalized}. It is several
  * times faster, and leaves few distinct texts to normalize.
  */
 export function withoutLongIds(text: string): string {
-  return String.raw`regexp_replace(${text}, $re$[\w-]*(?:\d[\w-]{3}|[\w-]{3}\d)[\w-]*$re$, '*', 'g')`
+  return String.raw`regexp_replace(${text}, $re$[\w-]*\d[\w-]{3,}$re$, '*', 'g')`
 }
