@@ -4,7 +4,7 @@ import type { Database, Row } from '../database/database.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { searchSql, type SearchSql } from './dead-letter-filter.ts'
-import { lastError, normalized, withoutLongIds } from './error-text-sql.ts'
+import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
 const pageSize = 2000
@@ -69,7 +69,7 @@ function countSql(
   // `materialized` keeps the planner from applying the filter of the second step to every dead letter.
   return `with rough as materialized (
       select m.contract_name, ${groupIn('m.metadata')} as group_name, x.category, x.code,
-        case when ${maxErrors} > 0 or not ${isCertain} then ${withoutLongIds(lastError)} end as error,
+        case when ${maxErrors} > 0 or not ${isCertain} then ${roughlyMasked(lastError)} end as error,
         ${isCertain} as is_certain, count(*) as n,
         max(x.attempts) as attempts, min(x.ended_at) as oldest, max(x.ended_at) as newest, min(x.seq) as first
       from ${dead} x join ${message} m on m.seq = x.seq where ${condition} group by 1, 2, 3, 4, 5, 6

@@ -10,9 +10,12 @@ export function normalized(text: string): string {
 }
 
 /**
- * Masks most ids, but no status codes, and so does not change the result of {@link normalized}. It is several
- * times faster, and leaves few distinct texts to normalize.
+ * Masks most ids and numbers, but nothing that could be a status code, and so does not change the result of
+ * {@link normalized}. Without capture groups it is several times faster, and it leaves few distinct texts to normalize.
  */
-export function withoutLongIds(text: string): string {
-  return String.raw`regexp_replace(${text}, $re$[\w-]*\d[\w-]{3,}$re$, '*', 'g')`
+export function roughlyMasked(text: string): string {
+  // A status code has three digits and follows a space.
+  const masked = String.raw`regexp_replace(${text}, $re$[\w-]*\d[\w-]{3,}|(?<![\w -])[\w-]*\d[\w-]*$re$, '*', 'g')`
+  // Before that space is a colon, or the last letter of a keyword of `statusCodePattern`.
+  return String.raw`regexp_replace(${masked}, $re$(?<![:depsDEPS]) \d[\w-]*$re$, ' *', 'g')`
 }
