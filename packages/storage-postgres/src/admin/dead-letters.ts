@@ -1,6 +1,7 @@
 import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
+import { readWith } from '../database/read-with.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { searchSql, type SearchSql } from './dead-letter-filter.ts'
@@ -9,25 +10,16 @@ import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
 const pageSize = 2000
 
-/** Hash and merge joins would read all messages, and compiling these statements takes longer than running them. */
-const byLookup = { enable_hashjoin: 'off', enable_mergejoin: 'off', jit: 'off', work_mem: '32MB' }
+/** Hash and merge joins would read all messages. */
+const byLookup = { enable_hashjoin: 'off', enable_mergejoin: 'off', work_mem: '32MB' }
 
 /** Walks the dead letters until a page is full. The planner underestimates the matches, and would sort all for each page. */
 const inOrder = { ...byLookup, enable_sort: 'off' }
 
 /** Creates the dead-letter search of one axis. */
 export function createDeadLetterReader(database: Database, axis: AxisNames): DeadLetterReader {
-  const select = (
-    text: string,
-    values: readonly unknown[],
-    settings: object = byLookup,
-  ): Promise<readonly Row[]> =>
-    database.transaction('read dead letters', async (run) => {
-      await run('select set_config(key, value, true) from json_each_text($1::json)', [
-        JSON.stringify(settings),
-      ])
-      return run(text, values)
-    })
+  const select = readWith(database, 'read dead letters', byLookup)
+  const walk = readWith(database, 'read dead letters', inOrder)
   return {
     async count(search, { maxErrors }) {
       const sql = searchSql(search)
@@ -42,14 +34,13 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
       const message = `select * from ${axis.message} m where m.seq = x.seq ${isIndexed ? '' : 'offset 0'}`
       let after = '0'
       for (let left = limit; left > 0; left -= pageSize) {
-        const rows = await select(
+        const rows = await (isIndexed ? select : walk)(
           `select x.seq::text, 'parked', x.attempts::text, null, ${milliseconds('x.ended_at')},
             ${milliseconds('x.first_failure_at')}, ${failures}::text, ${messageColumns}, null, octet_length(m.body)::text
           from ${axis.dead} x cross join lateral (${message}) m
           where ${condition} and (${isCertain} or ${hasError(normalized(lastError))}) and x.seq > ${cursor}
           order by x.seq limit $${String(values.length + 2)}::integer`,
           [...values, after, Math.min(left, pageSize)],
-          isIndexed ? byLookup : inOrder,
         )
         for (const row of rows) yield Object.assign(recordOf(row), { bytes: Number(row.at(-1)) })
         if (rows.length < pageSize) return

@@ -1,6 +1,7 @@
 import type { RedriveAudit, RedriveRecord, RedriveStep } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database, Row } from '../database/database.ts'
+import { readWith } from '../database/read-with.ts'
 import type { Names } from '../schema/names.ts'
 
 const pageSize = 1000
@@ -19,13 +20,21 @@ const columns = [
   'reason',
 ] as const
 
-/** Builds the audit of redrives in the schema of a storage. */
+/**
+ * Builds the audit of redrives in the schema of a storage. The table statistics rarely know the current redrive, so the
+ * planner expects few rows for it and its place. The statements leave it no plan that reads all of them per page or batch.
+ */
 export function createRedriveAudit(
   database: Database,
   { redrive }: Names,
   migrated: () => Promise<void>,
 ): RedriveAudit {
   const doing = 'record a redrive'
+  const readPage = readWith(database, 'read redrives', { enable_sort: 'off' })
+  /** Finds the records of each message by one index lookup, which `offset 0` keeps from becoming a join. */
+  const ofMessages = (place: string, messageIds: string): string =>
+    `id = any (array(select found.id from unnest(${messageIds}::text[]) asked (id), lateral (
+      select id from ${redrive} where place = ${place}::text and message_id = asked.id offset 0) found))`
   return {
     async append(records) {
       await migrated()
@@ -52,10 +61,10 @@ export function createRedriveAudit(
     },
     async setOutcome({ redriveId, place, messageIds }, outcome) {
       await migrated()
-      // `is true` keeps the planner off the index by redrive, whose statistics do not know the current one.
+      // `is true` keeps the planner off the index by redrive.
       await database.run(
         doing,
-        `update ${redrive} set outcome = $4::text where place = $2::text and message_id = any ($3::text[])
+        `update ${redrive} set outcome = $4::text where ${ofMessages('$2', '$3')}
           and (redrive_id = $1::text and step = 'settled' and outcome is null) is true`,
         [redriveId, place, textArray(messageIds), outcome],
       )
@@ -64,19 +73,16 @@ export function createRedriveAudit(
       await migrated()
       const values: unknown[] = []
       const conditions = ['true']
-      const add = (condition: string, value: unknown): void => {
-        if (value === undefined) return
-        values.push(value)
-        conditions.push(condition.replace('?', `$${String(values.length)}`))
-      }
-      // Add only the given conditions, so that an index can serve the query.
-      add('redrive_id = ?::text', redriveId)
-      add('place = ?::text', place)
-      add('message_id = any (?::text[])', messageIds === undefined ? undefined : textArray(messageIds))
+      const bind = (value: string): string => `$${String(values.push(value))}`
+      if (redriveId !== undefined) conditions.push(`redrive_id = ${bind(redriveId)}::text`)
+      if (place !== undefined && messageIds !== undefined)
+        conditions.push(ofMessages(bind(place), bind(textArray(messageIds))))
+      else if (place !== undefined) conditions.push(`place = ${bind(place)}::text`)
+      else if (messageIds !== undefined)
+        conditions.push(`message_id = any (${bind(textArray(messageIds))}::text[])`)
       let after = '0'
       for (;;) {
-        const rows = await database.read(
-          'read redrives',
+        const rows = await readPage(
           `select r.id::text, (date_part('epoch', at) * 1000)::bigint::text, ${columns.join(', ')} from ${redrive} r
           where ${conditions.join(' and ')} and r.id > $${String(values.length + 1)}::bigint
           order by r.id limit ${String(pageSize)}`,

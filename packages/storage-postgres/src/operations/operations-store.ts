@@ -7,6 +7,7 @@ import {
 import { defaultGroup } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
+import { readWith } from '../database/read-with.ts'
 import type { Names } from '../schema/names.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
@@ -20,12 +21,7 @@ export function createOperationsStore(
 ): OperationsStore {
   const read: Run = async (text, values) => {
     await migrated()
-    // A transaction has a timeout on the server, so an abandoned query does not keep running.
-    return database.transaction('inspect the storage', async (run) => {
-      // Compiling would take longer than these queries do.
-      await run('set local jit = off', [])
-      return run(text, values)
-    })
+    return readWith(database, 'inspect the storage')(text, values)
   }
   return {
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),

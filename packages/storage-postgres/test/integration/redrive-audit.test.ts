@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import type { RedriveRecord } from '@litebus/core/adapter'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
@@ -85,4 +85,53 @@ it('deletes only old records', async () => {
   await storage.redriveAudit.append([...old, young])
   expect(await storage.redriveAudit.forget(new Date(1_000_000))).toBe(5200)
   expect(await all(storage.redriveAudit.read({}))).toEqual([young])
+})
+
+describe.each([0, 3000])('with table statistics from %i earlier records', (earlier) => {
+  const own = freshSchema()
+  const table = `"${own}".redrive`
+  const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
+  const counted = postgresStorage({ pool, schema: own, listen: false })
+  const audit = counted.redriveAudit
+  const current = { redriveId: 'r2', place: 'inbox' }
+  const records = Array.from({ length: 20_000 }, (_, index) => record(index, current))
+  const messageIds = records.slice(0, 1000).map(({ messageId }) => messageId)
+
+  beforeAll(async () => {
+    await counted.schema.migrate()
+    await pool.query(`alter table ${table} set (autovacuum_enabled = off)`)
+    await audit.append(Array.from({ length: earlier }, (_, index) => record(index)))
+    await pool.query(`analyze ${table}`)
+    await audit.append(records)
+  })
+  afterAll(async () => {
+    await counted.close()
+    await pool.end()
+    await dropSchema(own)
+  })
+
+  async function rowsRead() {
+    await pool.query('select pg_stat_force_next_flush()')
+    const { rows } = await pool.query<{ read: string }>(
+      'select idx_tup_fetch + seq_tup_read as read from pg_stat_user_tables where relid = $1::regclass',
+      [table],
+    )
+    return Number(rows[0]?.read)
+  }
+
+  it.each([
+    ['reading a redrive', records.length, () => all(audit.read(current))],
+    ['reading some messages', messageIds.length, () => all(audit.read({ place: 'inbox', messageIds }))],
+    [
+      'setting outcomes',
+      messageIds.length,
+      () => audit.setOutcome?.({ ...current, messageIds }, 'COMPLETED'),
+    ],
+  ])('%s visits rows in proportion to its result', async (_, wanted, work) => {
+    const before = await rowsRead()
+    await work()
+    const visited = (await rowsRead()) - before
+    expect(visited).toBeGreaterThanOrEqual(wanted)
+    expect(visited).toBeLessThan(4 * wanted)
+  })
 })
