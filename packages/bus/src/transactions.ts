@@ -1,5 +1,5 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError } from '@litebus/core'
+import { createCallScope } from '@litebus/core/internal'
 import type { BusStorage, OutgoingMessage } from './bus-options.ts'
 
 /** The transactions that a bus opens. */
@@ -14,25 +14,17 @@ export interface BusTransactions<TTransaction> {
 export function createTransactions<TTransaction>(
   storage: BusStorage<TTransaction>,
 ): BusTransactions<TTransaction> {
-  const current = new AsyncLocalStorage<{ transaction?: TTransaction }>()
+  const current = createCallScope<TTransaction>()
   return {
     async run(work) {
       if (storage.transaction === undefined)
         throw new InvalidOperationError(
           'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
         )
-      return storage.transaction(async (transaction) => {
-        const scope: { transaction?: TTransaction } = { transaction }
-        try {
-          return await current.run(scope, work, transaction)
-        } finally {
-          // Timers and connections that the work has created keep its context.
-          delete scope.transaction
-        }
-      })
+      return storage.transaction((transaction) => current.run(transaction, () => work(transaction)))
     },
     join(outgoing) {
-      const transaction = current.getStore()?.transaction
+      const transaction = current.get()
       return transaction === undefined
         ? outgoing
         : { ...outgoing, options: { transaction, ...outgoing.options } }

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import type { OperationsOptions } from '@litebus/operations'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -134,6 +135,11 @@ export function decoded(text: string): string {
   } catch {
     return text
   }
+}
+
+/** The `credentials` option of the operations API. Without it, the API uses the users of the running instances. */
+export function credentialsOf({ application = [] }: Settings): Pick<OperationsOptions, 'credentials'> {
+  return application.length === 0 ? {} : { credentials: { application } }
 }
 
 /** The user in a connection URL, decoded as clients decode it: the credentials check must see the user that logs in. */

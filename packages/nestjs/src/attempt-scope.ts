@@ -1,6 +1,6 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
 import type { SendMiddleware } from '@litebus/bus'
 import type { HandlerResult, HandlerReturn, TransactionalWriteOptions } from '@litebus/core'
+import { createCallScope } from '@litebus/core/internal'
 
 type SendDefaults = Pick<TransactionalWriteOptions<unknown>, 'from' | 'transaction'>
 
@@ -13,17 +13,9 @@ export interface AttemptScope {
 
 /** Creates the scope of one bus. */
 export function createAttemptScope(): AttemptScope {
-  const current = new AsyncLocalStorage<{ defaults?: SendDefaults }>()
+  const current = createCallScope<SendDefaults>()
   return {
-    async run(defaults, handle) {
-      const attempt: { defaults?: SendDefaults } = { defaults }
-      try {
-        return (await current.run(attempt, handle)) as HandlerResult
-      } finally {
-        // Timers and connections that the handler has created keep its context.
-        delete attempt.defaults
-      }
-    },
-    middleware: ({ options }, next) => next({ ...current.getStore()?.defaults, ...options }),
+    run: (defaults, handle) => current.run(defaults, handle) as Promise<HandlerResult>,
+    middleware: ({ options }, next) => next({ ...current.get(), ...options }),
   }
 }

@@ -3,7 +3,7 @@ import type { Permission } from '@litebus/console'
 import type { Command } from 'commander'
 import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
-import type { Settings } from '../settings.ts'
+import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -57,7 +57,6 @@ async function serve(
   await using storage = openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
   await storage.control?.pauses()
-  const { application = [] } = settings
   const { serveConsole } = await import('@litebus/console')
   await using server = await serveConsole({
     storage,
@@ -65,7 +64,7 @@ async function serve(
     port,
     actor,
     permissions,
-    ...(application.length > 0 && { credentials: { application } }),
+    ...credentialsOf(settings),
   })
   const interrupted = untilInterrupted()
   terminal.out(json ? JSON.stringify({ url: server.url }) : server.url)

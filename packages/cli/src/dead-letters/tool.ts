@@ -4,7 +4,7 @@ import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Red
 import type { PostgresStorage } from '@litebus/storage-postgres'
 import { sessionOf } from '../catalog.ts'
 import { openBrokers, openStorage } from '../connections.ts'
-import type { Settings } from '../settings.ts'
+import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -32,7 +32,7 @@ export async function openTool(
   terminal: Terminal,
   { changes = false }: { readonly changes?: boolean } = {},
 ): Promise<OpenTool> {
-  const { queue = [], application = [], keepsReturned } = settings
+  const { queue = [], keepsReturned } = settings
   const storage = openStorageIfNeeded(settings, changes)
   const transports: Transport[] = []
   const close = async (): Promise<void> => {
@@ -63,8 +63,7 @@ export async function openTool(
         terminal.err(plain(line))
       },
     }
-    const credentials = application.length === 0 ? {} : { credentials: { application } }
-    const operations = storage && createOperations({ storage, places, logger, ...credentials })
+    const operations = storage && createOperations({ storage, places, logger, ...credentialsOf(settings) })
     const audit = storage?.redriveAudit ?? memoryAudit()
     if (storage === undefined) {
       const onKafka = settings.kafka === undefined ? '' : ', so redriven Kafka records may be listed'

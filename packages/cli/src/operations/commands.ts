@@ -3,7 +3,7 @@ import { createOperations } from '@litebus/operations'
 import type { Command } from 'commander'
 import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
-import type { Settings } from '../settings.ts'
+import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
 import { doctor } from './doctor.ts'
 import type { Invocation } from './invocation.ts'
@@ -35,9 +35,7 @@ export function addOperationsCommands(
       >()
       return withSettings(application === undefined ? {} : { application }, async (settings, json) => {
         await using storage = openStorage(settings)
-        const users = settings.application ?? []
-        const credentials = users.length === 0 ? {} : { credentials: { application: users } }
-        const operations = createOperations({ storage, logger: silentLogger, ...credentials })
+        const operations = createOperations({ storage, logger: silentLogger, ...credentialsOf(settings) })
         return await action({ operations, terminal, json, options, argument: command.args[0] })
       })
     })
