@@ -1,7 +1,8 @@
-import { isStorableText, isUuid, type DeadLetterSearch } from '@litebus/core/adapter'
+import { failureCategories, isStorableText, isUuid, type DeadLetterSearch } from '@litebus/core/adapter'
 import { storedGroup } from '../database/group-name.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import { indexedId, mentions } from '../schema/current/search-indexes.ts'
+import { literal } from '../schema/names.ts'
 import { lastError } from './error-text-sql.ts'
 import { where } from './filter-sql.ts'
 
@@ -10,6 +11,9 @@ type Bind = (value: unknown, type: string) => string
 
 /** The sender's id as a JSON string. The pattern is anchored at the end of the metadata, so that no header matches. */
 const sourceId = String.raw`substring(m.metadata from $re$"sourceId":("(?:[^"\\]|\\.)*")(?:,"contentType":"(?:[^"\\]|\\.)*")?}$$re$)`
+
+/** SQL for `categoryOf`. */
+export const knownCategory: string = `case when x.category in (${failureCategories.map(literal).join(', ')}) then x.category else 'UNKNOWN' end`
 
 /** Rounded as in the records, so that the time of a record selects it. */
 const endedMs = "(date_part('epoch', x.ended_at) * 1000)::bigint"
@@ -53,7 +57,7 @@ export function searchSql(search: DeadLetterSearch): SearchSql {
           where([
             among('m.contract_name', [contractName]),
             hasGroup([group]),
-            among('x.category', [category]),
+            among(knownCategory, [category]),
             among('x.code', [code]),
           ]),
         ),

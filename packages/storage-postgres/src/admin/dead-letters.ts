@@ -1,10 +1,10 @@
 import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
-import { readWith } from '../database/read-with.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import { groupIn } from '../schema/current/group-parts.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { searchSql, type SearchSql } from './dead-letter-filter.ts'
+import { knownCategory, searchSql, type SearchSql } from './dead-letter-filter.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
@@ -18,8 +18,8 @@ const inOrder = { ...byLookup, enable_sort: 'off' }
 
 /** Creates the dead-letter search of one axis. */
 export function createDeadLetterReader(database: Database, axis: AxisNames): DeadLetterReader {
-  const select = readWith(database, 'read dead letters', byLookup)
-  const walk = readWith(database, 'read dead letters', inOrder)
+  const select = withPlannerSettings(database, 'read dead letters', byLookup)
+  const walk = withPlannerSettings(database, 'read dead letters', inOrder)
   return {
     async count(search, { maxErrors }) {
       const sql = searchSql(search)
@@ -59,7 +59,7 @@ function countSql(
   const cause = 'contract_name, group_name, category, code'
   // `materialized` keeps the planner from applying the filter of the second step to every dead letter.
   return `with rough as materialized (
-      select m.contract_name, ${groupIn('m.metadata')} as group_name, x.category, x.code,
+      select m.contract_name, ${groupIn('m.metadata')} as group_name, ${knownCategory} as category, x.code,
         case when ${maxErrors} > 0 or not ${isCertain} then ${roughlyMasked(lastError)} end as error,
         ${isCertain} as is_certain, count(*) as n,
         max(x.attempts) as attempts, min(x.ended_at) as oldest, max(x.ended_at) as newest, min(x.seq) as first

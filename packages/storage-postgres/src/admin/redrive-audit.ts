@@ -1,12 +1,13 @@
 import type { RedriveAudit, RedriveRecord, RedriveStep } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database, Row } from '../database/database.ts'
-import { readWith } from '../database/read-with.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { Names } from '../schema/names.ts'
 
 const pageSize = 1000
 /** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000
+const byIndex = { enable_seqscan: 'off', enable_sort: 'off' }
 const columns = [
   'redrive_id',
   'place',
@@ -22,7 +23,7 @@ const columns = [
 
 /**
  * Builds the audit of redrives in the schema of a storage. The table statistics rarely know the current redrive, so the
- * planner expects few rows for it and its place. The statements leave it no plan that reads all of them per page or batch.
+ * planner expects few rows for it and its place. Left to itself, it would read all of them per page or batch.
  */
 export function createRedriveAudit(
   database: Database,
@@ -30,7 +31,8 @@ export function createRedriveAudit(
   migrated: () => Promise<void>,
 ): RedriveAudit {
   const doing = 'record a redrive'
-  const readPage = readWith(database, 'read redrives', { enable_sort: 'off' })
+  const readPage = withPlannerSettings(database, 'read redrives', byIndex)
+  const update = withPlannerSettings(database, doing, byIndex)
   /** Finds the records of each message by one index lookup, which `offset 0` keeps from becoming a join. */
   const ofMessages = (place: string, messageIds: string): string =>
     `id = any (array(select found.id from unnest(${messageIds}::text[]) asked (id), lateral (
@@ -62,8 +64,7 @@ export function createRedriveAudit(
     async setOutcome({ redriveId, place, messageIds }, outcome) {
       await migrated()
       // `is true` keeps the planner off the index by redrive.
-      await database.run(
-        doing,
+      await update(
         `update ${redrive} set outcome = $4::text where ${ofMessages('$2', '$3')}
           and (redrive_id = $1::text and step = 'settled' and outcome is null) is true`,
         [redriveId, place, textArray(messageIds), outcome],

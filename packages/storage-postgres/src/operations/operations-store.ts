@@ -7,7 +7,7 @@ import {
 import { defaultGroup } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
-import { readWith } from '../database/read-with.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { Names } from '../schema/names.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
@@ -21,7 +21,7 @@ export function createOperationsStore(
 ): OperationsStore {
   const read: Run = async (text, values) => {
     await migrated()
-    return readWith(database, 'inspect the storage')(text, values)
+    return withPlannerSettings(database, 'inspect the storage')(text, values)
   }
   return {
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),

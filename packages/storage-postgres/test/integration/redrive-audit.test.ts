@@ -87,7 +87,11 @@ it('deletes only old records', async () => {
   expect(await all(storage.redriveAudit.read({}))).toEqual([young])
 })
 
-describe.each([0, 3000])('with table statistics from %i earlier records', (earlier) => {
+describe.each([
+  ['an empty table', []],
+  ['another place', Array.from({ length: 3000 }, (_, index) => record(index))],
+  ['two messages', Array.from({ length: 36 }, (_, index) => record(index % 2, { place: 'inbox' }))],
+])('with statistics from %s', (_name, earlier) => {
   const own = freshSchema()
   const table = `"${own}".redrive`
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
@@ -100,7 +104,7 @@ describe.each([0, 3000])('with table statistics from %i earlier records', (earli
   beforeAll(async () => {
     await counted.schema.migrate()
     await pool.query(`alter table ${table} set (autovacuum_enabled = off)`)
-    await audit.append(Array.from({ length: earlier }, (_, index) => record(index)))
+    await audit.append(earlier)
     await pool.query(`analyze ${table}`)
     await audit.append(records)
   })

@@ -4,7 +4,7 @@ import type { Database, Run } from './database.ts'
  * Runs an operator's query with planner settings. Its transaction has a timeout on the server, so an abandoned query
  * does not keep running. JIT is off, since compiling these queries takes longer than running them.
  */
-export function readWith(
+export function withPlannerSettings(
   database: Database,
   doing: string,
   settings: Readonly<Record<string, string>> = {},
