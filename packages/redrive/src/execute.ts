@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
+import type { ApprovedGroup } from './approved.ts'
 import type { RedrivePace } from './arguments.ts'
 import { auditOutcomes, moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
@@ -26,14 +27,6 @@ export interface GroupReport {
   readonly stoppedBecause?: string
 }
 
-/** The approved dead letters of one group. */
-export interface ApprovedGroup {
-  readonly groupId: string
-  readonly letters: readonly DeadLetter[]
-  /** Number of planned dead letters of the group that no longer exist. */
-  readonly missing: number
-}
-
 /** Dependencies for redriving the groups of one place. */
 export interface StageParts extends BatchParts {
   readonly pace: Required<RedrivePace>
@@ -51,17 +44,17 @@ export interface StageParts extends BatchParts {
 
 /** Limits the average messages per second, without a burst after a pause. */
 export interface RateLimiter {
-  /** Resolves when `count` messages may be sent. */
-  take(count: number): Promise<void>
+  /** Resolves when `count` messages may be sent, or the signal aborts. */
+  take(count: number, signal: AbortSignal | undefined): Promise<void>
 }
 
 /** Creates the rate limiter. */
 export function createRateLimiter(ratePerSecond: number, clock: Clock): RateLimiter {
   let nextMs = Number.NEGATIVE_INFINITY
   return {
-    async take(count) {
+    async take(count, signal) {
       const waitMs = nextMs - clock.monotonic()
-      if (waitMs > 0) await sleep(clock, waitMs)
+      if (waitMs > 0) await sleep(clock, waitMs, signal)
       nextMs = Math.max(nextMs, clock.monotonic()) + (count / ratePerSecond) * 1000
     },
   }
@@ -159,7 +152,7 @@ async function* redriveGroup(
       ...all.filter((letter) => order.isWaiting(letter) && !ready.has(letter)),
     ])
     const batch = [...ready].slice(0, Math.min(most, loaded ?? most))
-    await limiter.take(batch.length)
+    await limiter.take(batch.length, parts.signal)
     parts.signal?.throwIfAborted()
     guard(batch)
     const fresh: DeadLetter[] = []

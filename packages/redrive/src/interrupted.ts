@@ -5,7 +5,7 @@ import type { OpenPlace } from './place.ts'
 /** The outcome of a `settled` record that a resumed redrive wrote because the dead letter was no longer there. */
 export const inferred = 'INFERRED'
 
-/** The last record of each dead letter that a redrive has started but not finished. */
+/** The last record of each dead letter that a redrive has started, and that no redrive or purge has finished. */
 export async function unfinishedRecords(
   audit: RedriveAudit,
   redrive: { readonly place: string; readonly redriveId: string },
@@ -15,7 +15,14 @@ export async function unfinishedRecords(
     if (record.step === 'intended' || record.step === 'published') unfinished.set(record.letterId, record)
     else unfinished.delete(record.letterId)
   }
-  return [...unfinished.values()]
+  if (unfinished.size === 0) return []
+  const messageIds = [...unfinished.values()].map(({ messageId }) => messageId)
+  const settledSince = new Set<string>()
+  for await (const { redriveId, letterId, step } of audit.read({ place: redrive.place, messageIds })) {
+    if (redriveId === redrive.redriveId) settledSince.delete(letterId)
+    else if (step === 'settled') settledSince.add(letterId)
+  }
+  return [...unfinished.values()].filter(({ letterId }) => !settledSince.has(letterId))
 }
 
 /** Writes the `settled` records that are missing because a process ended between a move and its audit. */

@@ -6,7 +6,7 @@ export function memoryAudit(): RedriveAudit & { readonly records: readonly Redri
   return {
     records,
     append(added) {
-      records.push(...added)
+      for (const record of added) records.push(record)
       return Promise.resolve()
     },
     setOutcome(filter, outcome) {
@@ -31,7 +31,8 @@ export function memoryAudit(): RedriveAudit & { readonly records: readonly Redri
     forget(before) {
       const kept = records.filter(({ at }) => at >= before)
       const forgotten = records.length - kept.length
-      records.splice(0, records.length, ...kept)
+      records.length = 0
+      for (const record of kept) records.push(record)
       return Promise.resolve(forgotten)
     },
   }

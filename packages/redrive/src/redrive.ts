@@ -1,5 +1,6 @@
 import { ArgumentError } from '@litebus/core'
 import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { approvedGroups } from './approved.ts'
 import {
   checkRequest,
   checkShape,
@@ -11,20 +12,14 @@ import {
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { createRateLimiter, redriveGroups, type ApprovedGroup, type GroupReport } from './execute.ts'
-import { groupLetters, isMeant, splitByGroup, type DeadLetterGroup } from './groups.ts'
+import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
+import { groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
 import { countOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
-import {
-  plannedGroups,
-  selectLetters,
-  type PlannedGroup,
-  type RedrivePlan,
-  type RefusedLetter,
-} from './plan.ts'
+import { plannedGroups, selectLetters, type RedrivePlan, type RefusedLetter } from './plan.ts'
 import type { Redrive, RedriveOptions } from './redrive-types.ts'
 
 const shape: OptionShape<RedriveOptions> = {
@@ -222,10 +217,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
         notes,
       }
     },
-    async execute(
-      { redriveId, request, groups },
-      { approval, signal, onProgress = () => undefined, ...given },
-    ) {
+    async execute(plan, { approval, signal, onProgress = () => undefined, ...given }) {
+      const { redriveId, request, groups } = plan
       const pace = resolvePace(given)
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
@@ -246,7 +239,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const approved = approvedOf(chosen, inOrder(groups.filter((group) => group.place === place.name)))
+          const approved = approvedGroups(plan, place, chosen)
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
@@ -256,14 +249,15 @@ export function createRedrive(options: RedriveOptions): Redrive {
       }
       return { redriveId, groups: reports }
     },
-    async purge({ redriveId, request, groups }, given) {
+    async purge(plan, given) {
+      const { redriveId, request, groups } = plan
       checkShape(given, { approval: 'any?', onProgress: 'function?' })
       const { approval, onProgress } = given
       let purged = 0
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const letters = approvedOf(chosen, groups).flatMap((group) => group.letters)
+          const letters = approvedGroups(plan, place, chosen).flatMap((group) => group.letters)
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)
             // Reclaim before the guard, since reclaiming may take long.
@@ -296,21 +290,3 @@ const becomeText =
 
 const isNotHere =
   'dead letters that this redrive had started are missing: they were moved, or will reappear when the visibility timeout or lock of the interrupted process expires'
-
-/** Limits each group to its approved count, even if more dead letters have arrived since. */
-function approvedOf(
-  chosen: readonly DeadLetter[],
-  groups: readonly PlannedGroup[],
-): readonly ApprovedGroup[] {
-  const members = splitByGroup(chosen)
-  return groups.map(({ groupId, count }) => {
-    const letters = members.get(groupId)?.slice(0, count) ?? []
-    return { groupId, letters, missing: count - letters.length }
-  })
-}
-
-/** Puts `KEY_PARKED` groups last: their messages were parked only because an earlier one of their key was. */
-function inOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
-  const isBehind = ({ failure }: PlannedGroup): boolean => failure.code === 'KEY_PARKED'
-  return [...groups.filter((group) => !isBehind(group)), ...groups.filter(isBehind)]
-}

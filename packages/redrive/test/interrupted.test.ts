@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { brokerPlace } from '../src/index.ts'
+import { brokerPlace, storePlace } from '../src/index.ts'
 import { approval, bench, source, type Bench } from './arrange.ts'
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
@@ -65,4 +65,18 @@ it.each([
   expect(audit.records.filter(({ step }) => step === 'settled').map(({ outcome }) => outcome)).toEqual(
     outcomes,
   )
+})
+
+it('a resumed redrive does not claim a dead letter that was purged in the meantime', async () => {
+  const { inbox, parkRows, redrive, audit } = bench()
+  await parkRows(1, 'A')
+  const store = { ...inbox, requeue: () => Promise.reject(new Error('killed')) }
+  const failing = redrive({ places: [storePlace({ store, principal: 'operator' })] })
+  await expect(failing.execute(await failing.plan({ redriveId: 'r' }), fast)).rejects.toThrow('killed')
+  const tool = redrive()
+  await tool.purge(await tool.plan(), { approval: approval() })
+  const resumed = await tool.plan({ redriveId: 'r', places: ['inbox'] })
+  await tool.execute(resumed, fast)
+  expect(resumed.notes).toEqual([])
+  expect(audit.records.filter(({ redriveId }) => redriveId === 'r')).toMatchObject([{ step: 'intended' }])
 })

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { hopHeaders } from '@litebus/core/adapter'
 import { approval, bench, source } from './arrange.ts'
 
 it('is audited without a target, and does not count as a redrive', async () => {
@@ -31,4 +32,29 @@ it('reports its progress after each batch', async () => {
   const plan = await tool.plan({ places: ['inbox'], forPurge: true })
   await tool.purge(plan, { approval: approval(), onProgress: (purged) => told.push(purged) })
   expect(told).toEqual([100, 150])
+})
+
+it.each(['purge', 'execute'] as const)(
+  '%s leaves dead letters that have replaced the planned ones',
+  async (act) => {
+    const { park, redrive, ready } = bench()
+    await park(3)
+    const tool = redrive()
+    const outdated = await tool.plan()
+    await tool.purge(await tool.plan(), { approval: approval() })
+    await park(1, { [hopHeaders.lastFailureAt]: '2026-02-01T00:00:00.000Z' })
+    await tool[act](outdated, { approval: approval(), ...(act === 'execute' && { watchMs: 0 }) })
+    expect(ready(source)).toBe(1)
+  },
+)
+
+it('works with a memory audit of many records', async () => {
+  const { parkRows, redrive, audit } = bench()
+  await parkRows(2, 'A')
+  const tool = redrive()
+  const purgeOne = async () =>
+    tool.purge(await tool.plan({ places: ['inbox'], limit: 1 }), { approval: approval() })
+  await purgeOne()
+  while (audit.records.length < 200_000) await audit.append([...audit.records])
+  expect(await purgeOne()).toBe(1)
 })

@@ -3,7 +3,7 @@ import { manualClock } from '@litebus/conformance'
 import { silentLogger, uuidV7, type MessageStore } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createRedrive, memoryAudit, storePlace } from '../src/index.ts'
-import { credentials } from './arrange.ts'
+import { bench, credentials } from './arrange.ts'
 
 const count = 10_000
 const ratePerSecond = 500
@@ -64,3 +64,20 @@ it('keeps its rate over 10 000 dead letters, and audits each of them', async () 
     new Set(audit.records.filter(({ step }) => step === 'settled').map(({ letterId }) => letterId)).size,
   ).toBe(count)
 }, 60_000)
+
+it('does not wait for its rate limit once it is aborted', async () => {
+  const { parkRows, redrive } = bench()
+  await parkRows(2, 'A')
+  const tool = redrive({ clock: manualClock() })
+  const stopping = new AbortController()
+  const running = tool.execute(await tool.plan({ places: ['inbox'] }), {
+    approval: { approver: 'a', reason: 'b', scope: ['inbox'], expiresAt: new Date('2100-01-01') },
+    stages: [],
+    ratePerSecond: 0.01,
+    signal: stopping.signal,
+    onProgress: () => {
+      stopping.abort(new Error('stopped'))
+    },
+  })
+  await expect(running).rejects.toThrow('stopped')
+})

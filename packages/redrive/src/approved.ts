@@ -1,0 +1,34 @@
+import type { DeadLetter } from './dead-letter.ts'
+import { splitByGroup } from './groups.ts'
+import type { DeadLetterPlace } from './place.ts'
+import type { PlannedGroup, RedrivePlan } from './plan.ts'
+
+/** The approved dead letters of one group. */
+export interface ApprovedGroup {
+  readonly groupId: string
+  readonly letters: readonly DeadLetter[]
+  /** Number of planned dead letters of the group that no longer exist. */
+  readonly missing: number
+}
+
+/** Limits the dead letters that match now to those of a plan: no more per group than it counted, and no later ones. */
+export function approvedGroups(
+  { groups, cutOff }: RedrivePlan,
+  { name, canSearch = false }: DeadLetterPlace,
+  matching: readonly DeadLetter[],
+): readonly ApprovedGroup[] {
+  // If a queue is longer than the limit, each read may return another part of it.
+  const isRepeatable = canSearch || !cutOff.includes(name)
+  const members = splitByGroup(matching)
+  return inOrder(groups.filter(({ place }) => place === name)).map(({ groupId, count, newest }) => {
+    const isLater = ({ deadSince }: DeadLetter): boolean => isRepeatable && Number(deadSince) > Number(newest)
+    const letters = (members.get(groupId) ?? []).filter((letter) => !isLater(letter)).slice(0, count)
+    return { groupId, letters, missing: count - letters.length }
+  })
+}
+
+/** Puts `KEY_PARKED` groups last: their messages were parked only because an earlier one of their key was. */
+function inOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
+  const isBehind = ({ failure }: PlannedGroup): boolean => failure.code === 'KEY_PARKED'
+  return [...groups.filter((group) => !isBehind(group)), ...groups.filter(isBehind)]
+}
