@@ -4,7 +4,7 @@ import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { ActOptions } from './options.ts'
-import type { OpenTool } from './tool.ts'
+import { isStore, type OpenTool } from './tool.ts'
 
 const noApplication =
   'expected the user of the application, found none: pass --application USER, so that nobody redrives with its rights'
@@ -67,8 +67,7 @@ async function applicationUsers(
   scope: readonly string[],
 ): Promise<readonly string[]> {
   if (application.length > 0) return application
-  if (operations === undefined || scope.some((place) => place !== 'inbox' && place !== 'outbox'))
-    throw new UsageError(noApplication)
+  if (operations === undefined || !scope.every(isStore)) throw new UsageError(noApplication)
   return (await operations.workers()).instances.flatMap(({ user }) => user ?? [])
 }
 
@@ -83,7 +82,7 @@ function refuseApplication(
   const isMeant = places.filter(({ name }) => scope.includes(name))
   const used = isMeant.find(({ principal }) => principal !== undefined && application.includes(principal))
   if (application.length > 0 && used === undefined) return
-  if (used !== undefined && !['inbox', 'outbox', ...withoutUser].includes(used.name)) {
+  if (used !== undefined && !isStore(used.name) && !withoutUser.includes(used.name)) {
     throw new UsageError(
       `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
     )

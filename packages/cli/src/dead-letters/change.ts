@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 import { filterOf, type ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
-import { addReport, inRounds } from './rounds.ts'
+import { addReport, inRounds, lacksWorker } from './rounds.ts'
 import { reportTable } from './tables.ts'
 import { openTool } from './tool.ts'
 
@@ -26,7 +26,7 @@ export async function redrive(
   { json, ...options }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
-  const { target, resume, rate, maxFailures, maxRedrives, watch, stages } = options
+  const { target, resume, rate, maxFailures = paceDefaults.maxFailures, maxRedrives, watch, stages } = options
   if (resume !== undefined && !(await tool.hasBegun(resume))) {
     throw new UsageError(
       `expected --resume with the id of a redrive that has begun, found ${plain(resume)}: leave it out for a new one`,
@@ -56,13 +56,15 @@ export async function redrive(
     )
   let movedInAll = 0
   const groups = new Map<string, GroupReport>()
+  const failuresLeft = (): number =>
+    maxFailures - [...groups.values()].reduce((most, { failedAgain }) => Math.max(most, failedAgain), 0)
   const carryOut = async (round: RedrivePlan): Promise<boolean> => {
     const movedByGroup = new Map<string, number>()
     const done = await tool.redrive.execute(round, {
       approval,
       watchMs,
       ...(rate === undefined ? {} : { ratePerSecond: rate }),
-      ...(maxFailures === undefined ? {} : { maxFailures }),
+      maxFailures: failuresLeft(),
       ...(stages === false ? { stages: [] } : {}),
       onProgress: ({ groupId, moved, chosen }) => {
         movedInAll += moved - (movedByGroup.get(groupId) ?? 0)
@@ -71,7 +73,8 @@ export async function redrive(
       },
     })
     for (const group of done.groups) groups.set(group.groupId, addReport(groups.get(group.groupId), group))
-    return done.groups.every(({ chosen, moved, failedAgain }) => chosen === moved && failedAgain === 0)
+    if (stages !== false && watchMs > 0 && lacksWorker(round, done.groups)) return false
+    return failuresLeft() >= 0 && done.groups.every(({ chosen, moved }) => chosen === moved)
   }
   const last = await inRounds(plan, { redrive: tool.redrive, terminal, upTo: options.upTo }, carryOut).catch(
     (error: unknown) => {
@@ -105,6 +108,7 @@ function tellResult(report: RedriveReport, plan: RedrivePlan, terminal: Terminal
     terminal.err(
       `The outcome of ${String(unknown)} moved messages is unknown: check that their service handles them`,
     )
+  const isCovered = coversAll(plan, terminal)
   if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
     // A resumed redrive skips the messages that were dead-lettered again during it.
     terminal.err(
@@ -114,7 +118,7 @@ function tellResult(report: RedriveReport, plan: RedrivePlan, terminal: Terminal
   }
   const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
   if (!isDone) terminal.err(`To continue later, repeat this command with --resume ${report.redriveId}`)
-  return coversAll(plan, terminal) && isDone
+  return isCovered && isDone
 }
 
 /** Deletes dead letters. Returns whether all selected ones were deleted. */

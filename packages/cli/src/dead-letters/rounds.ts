@@ -1,6 +1,7 @@
 import { requestDefaults, type GroupReport, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import type { Terminal } from '../terminal.ts'
 import { tellRefused } from './plans.ts'
+import { isStore } from './tool.ts'
 
 /**
  * Carries out a plan. While a place is cut off and `carryOut` returns true, plans the same request again, up to a total of
@@ -16,12 +17,17 @@ export async function inRounds(
   carryOut: (plan: RedrivePlan) => Promise<boolean>,
 ): Promise<RedrivePlan> {
   const { request, redriveId } = first
+  const { limit = requestDefaults.limit } = request
+  const planNext = async (most: number): Promise<RedrivePlan> =>
+    inPlacesOf(first, await redrive.plan({ ...request, redriveId, limit: most }))
   let plan = first
   let left = upTo - plan.count
   while (plan.count > 0 && (await carryOut(plan)) && plan.cutOff.length > 0 && left >= 0) {
-    // With nothing left, this only finds out whether the place is empty now.
-    const limit = Math.max(1, Math.min(left, request.limit ?? requestDefaults.limit))
-    const next = inPlacesOf(first, await redrive.plan({ ...request, redriveId, limit }))
+    let next = await planNext(limit)
+    // Refused dead letters count towards the limit if they come first.
+    for (const lower of new Set([left + next.refusedCount, left])) {
+      if (next.count > left && left > 0) next = await planNext(Math.min(lower, limit))
+    }
     if (next.count > left) break
     left -= next.count
     plan = next
@@ -34,6 +40,14 @@ export async function inRounds(
 function inPlacesOf(first: RedrivePlan, plan: RedrivePlan): RedrivePlan {
   const groups = plan.groups.filter(({ place }) => first.groups.some((group) => group.place === place))
   return { ...plan, groups, count: groups.reduce((sum, { count }) => sum + count, 0) }
+}
+
+/** Whether a round has requeued a group of a store, and none of its messages has an outcome. Brokers may not report any. */
+export function lacksWorker({ groups }: RedrivePlan, reports: readonly GroupReport[]): boolean {
+  const stored = new Set(groups.filter(({ place }) => isStore(place)).map(({ groupId }) => groupId))
+  return reports.some(
+    ({ groupId, completed, failedAgain }) => stored.has(groupId) && completed + failedAgain === 0,
+  )
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */

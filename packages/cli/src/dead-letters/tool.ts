@@ -26,6 +26,11 @@ export interface OpenTool extends AsyncDisposable {
   readonly withoutUser: readonly string[]
 }
 
+/** Whether a place is the inbox or the outbox, and not a queue. */
+export function isStore(place: string): boolean {
+  return place === 'inbox' || place === 'outbox'
+}
+
 /** Opens all places. Queues can be read without a database, unless the command `changes` them. */
 export async function openTool(
   settings: Settings,

@@ -65,7 +65,9 @@ export async function show({ operations, terminal, json, argument = '' }: Invoca
       `expected a message with the id ${argument}, found none: to search by key, use litebus find`,
     )
   terminal.out(
-    json ? toJson({ items: found }) : found.map((details) => describe(details, terminal)).join('\n\n'),
+    json
+      ? toJson({ items: found, hasMore: next !== undefined })
+      : found.map((details) => describe(details, terminal)).join('\n\n'),
   )
   if (next !== undefined) terminal.err('More messages have this id: list them with litebus find')
 }

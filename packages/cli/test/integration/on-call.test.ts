@@ -31,6 +31,23 @@ const afterEachBatch = (statement: string): Promise<unknown> =>
     create trigger meanwhile after delete on inbox_dead for each row execute function meanwhile();
   end $do$`)
 
+const parked = async () => (await database.storage.inbox.statusCounts()).parked
+
+/** Gives each of the next redriven messages one outcome. */
+async function handleInTurn(...kinds: readonly ('succeeded' | 'deadLettered')[]): Promise<void> {
+  const { inbox } = database.storage
+  for (const kind of kinds) {
+    await eventually(
+      async () => {
+        const { envelopes } = await inbox.lease({ ...request, limit: 1 })
+        expect(envelopes).toHaveLength(1)
+        await inbox.settle(envelopes.map(({ lease }) => ({ kind, lease, ...failure })))
+      },
+      { expectation: 'a redriven message' },
+    )
+  }
+}
+
 beforeEach(async () => {
   database = await openDatabase()
 })
@@ -107,7 +124,7 @@ it.each(changes)('repeats a %s up to the confirmed total', async (...command) =>
       '--confirm',
       confirmed,
     )
-    return [code, (await database.storage.inbox.statusCounts()).parked]
+    return [code, await parked()]
   }
   expect(await upTo('5', '2')).toEqual([2, 10])
   expect(await upTo('1', '1')).toEqual([2, 10])
@@ -146,20 +163,43 @@ it.each(changes)('keeps the later rounds of a %s to the approved places', async 
   expect([code, (await inbox.statusCounts()).parked, (await outbox.statusCounts()).parked]).toEqual([0, 0, 1])
 })
 
+it('starts no further round if no message of a round was handled', async () => {
+  await database.park(3, 'X')
+  const rounds = ['--limit', '1', '--up-to', '3', '--confirm', '3']
+  const { code } = await letters('redrive', ...act, '--watch', '1', ...rounds)
+  expect([code, await parked()]).toEqual([3, 2])
+})
+
+it('applies --max-failures to all rounds together, and reaches past the messages that failed again', async () => {
+  await database.park(6, 'X')
+  const rounds = ['--limit', '2', '--up-to', '5', '--confirm', '5']
+  const redriving = letters('redrive', ...act, '--max-failures', '1', ...rounds)
+  await handleInTurn('deadLettered', 'succeeded', 'succeeded', 'succeeded', 'succeeded')
+  const { code, err } = await redriving
+  expect([code, await parked()]).toEqual([3, 2])
+  expect(err).toContain('has more dead letters than were read')
+})
+
+it('stops a later round when the failures of all rounds exceed --max-failures', async () => {
+  await database.park(9, 'X')
+  const rounds = ['--limit', '3', '--up-to', '9', '--confirm', '9']
+  const redriving = letters('redrive', ...act, '--json', '--max-failures', '1', ...rounds)
+  await handleInTurn('deadLettered', 'succeeded', 'succeeded', 'deadLettered')
+  expect(JSON.parse((await redriving).out)).toMatchObject({ groups: [{ moved: 4, failedAgain: 2 }] })
+})
+
+it('selects a failure category of a newer version as UNKNOWN', async () => {
+  await database.park(2, 'X')
+  await sql("update inbox_dead set category = 'NEWER' where seq = (select min(seq) from inbox_dead)")
+  const { groups } = JSON.parse((await letters('groups', '--json')).out) as { groups: [{ groupId: string }] }
+  expect(groups).toMatchObject([{ count: 2 }])
+  expect(JSON.parse((await letters('list', '--json', '--group', groups[0].groupId)).out)).toHaveLength(2)
+})
+
 it('audits which messages completed and which failed again', async () => {
-  const { inbox } = database.storage
   await database.park(2, 'X')
   const redriving = letters('redrive', ...act, '--confirm', '2')
-  for (const kind of ['succeeded', 'deadLettered'] as const) {
-    await eventually(
-      async () => {
-        const { envelopes } = await inbox.lease(request)
-        expect(envelopes).toHaveLength(1)
-        await inbox.settle(envelopes.map(({ lease }) => ({ kind, lease, ...failure })))
-      },
-      { expectation: 'a redriven message' },
-    )
-  }
+  await handleInTurn('succeeded', 'deadLettered')
   await redriving
   expect(await sql("select outcome from redrive where step = 'settled' order by id")).toEqual([
     'COMPLETED',
