@@ -1,9 +1,10 @@
 import { InvalidOperationError } from '@litebus/core'
+import { defaultGroup, pauseOf } from '@litebus/core/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
-import { instanceUsers } from './workers.ts'
+import { describePause, instanceUsers } from './workers.ts'
 
 /** The users that the redrive guard compares. */
 interface Users {
@@ -41,14 +42,33 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
     if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing of this plan was changed`)
     return open(users)
   }
+  const reading = open({ application: [] })
   return {
     deadLetters: {
-      ...open({ application: [] }),
+      ...reading,
+      async plan(request) {
+        const plan = await reading.plan(request)
+        return { ...plan, notes: [...plan.notes, ...(await pauseNotes(context, plan))] }
+      },
       execute: async (plan, options) => (await openToChange(plan)).execute(plan, options),
       purge: async (plan, options) => (await openToChange(plan)).purge(plan, options),
     },
     redriveRefusal: async () => refusalOf(await readUsers()),
   }
+}
+
+async function pauseNotes(
+  { control }: Context,
+  { groups, request }: RedrivePlan,
+): Promise<readonly string[]> {
+  const inInbox = groups.filter(({ place }) => place === 'inbox')
+  if (request.forPurge === true || inInbox.length === 0) return []
+  // A role that was created for an earlier schema may redrive, but cannot read the pauses.
+  const pauses = await control.pauses().catch(() => [])
+  const applying = new Set(
+    inInbox.flatMap(({ handlerGroup = defaultGroup }) => pauseOf(pauses, handlerGroup) ?? []),
+  )
+  return [...applying].map((pause) => `inbox: redriven messages will wait, because ${describePause(pause)}`)
 }
 
 function refusalOf({ principal, application }: Users): string | undefined {

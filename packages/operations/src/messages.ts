@@ -10,7 +10,7 @@ import { axes, readArguments } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import type { FindRequest, MessageDetails, Page, WaitReason } from './types.ts'
-import { isServedBy } from './workers.ts'
+import { describePause, isServedBy } from './workers.ts'
 
 const shownRedrives = 100
 
@@ -97,10 +97,7 @@ async function stoppedGroup(
   { axis, group, contractName }: MessageSummary,
 ): Promise<WaitReason | undefined> {
   const pause = axis === 'inbox' ? pauseOf(await control.pauses(), group) : undefined
-  if (pause !== undefined) {
-    const scope = pause.group === undefined ? 'the service' : `the handler group ${group}`
-    return { code: 'paused', text: `${pause.actor} has paused ${scope}: ${pause.reason}` }
-  }
+  if (pause !== undefined) return { code: 'paused', text: describePause(pause) }
   const serving = (await store.instances()).filter((instance) => isServedBy(instance, axis, group))
   if (serving.length === 0) {
     // Processors that were created without a bus are not registered.

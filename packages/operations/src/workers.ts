@@ -1,5 +1,5 @@
 import { ArgumentError } from '@litebus/core'
-import { definedOptions, type Axis, type ServiceInstance } from '@litebus/core/adapter'
+import { definedOptions, type Axis, type ControlChange, type ServiceInstance } from '@litebus/core/adapter'
 import { pauseOf } from '@litebus/core/internal'
 import { readArguments } from './arguments.ts'
 import type { Context } from './options.ts'
@@ -8,6 +8,11 @@ import type { GroupStatus, PauseRequest, Workers } from './types.ts'
 /** Whether an instance handles the messages of an inbox group, or publishes those of the outbox. */
 export function isServedBy({ groups = [], sends }: ServiceInstance, axis: Axis, group: string): boolean {
   return axis === 'inbox' ? groups.includes(group) : sends.length > 0
+}
+
+/** Says who has paused what, and why. */
+export function describePause({ actor, group, reason }: ControlChange): string {
+  return `${actor} has paused ${group === undefined ? 'the service' : `the handler group ${group}`}: ${reason}`
 }
 
 /** The database users of the running buses. */

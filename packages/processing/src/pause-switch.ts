@@ -35,10 +35,13 @@ export function createPauseSwitch(
       if (isOn === pause.isOn) return
       pause.isOn = isOn
       if (isOn)
-        logger.warn('an operator has paused the handlers: run litebus resume to continue', {
-          processor: name,
-          group,
-        })
+        logger.warn(
+          'an operator has paused the handlers: litebus status shows the pause, and litebus resume [group] ends it',
+          {
+            processor: name,
+            group,
+          },
+        )
       else logger.info('an operator has resumed the handlers', { processor: name, group })
       onChange()
     },

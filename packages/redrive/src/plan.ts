@@ -68,7 +68,7 @@ export function selectLetters(
     if (isBack) return 'it failed again after this redrive: start a new redrive for it'
     const redrives = history.redrivesOfMessage(letter.messageId, redriveId)
     return redrives >= maxRedrives
-      ? `it was redriven ${String(redrives)} times before: fix the cause, or raise maxRedrives`
+      ? `it was redriven ${String(redrives)} times before: fix the cause, then raise maxRedrives`
       : undefined
   }
   const chosen: DeadLetter[] = []

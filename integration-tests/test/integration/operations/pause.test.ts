@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { expect, it } from '@jest/globals'
-import { defineHandler } from '@litebus/core'
+import { defineHandler, reject } from '@litebus/core'
 import { job, openInstallation, until } from '../../../support/operations/installation.ts'
 
 it('a pause reaches three instances, survives their restart, and leaves other groups running', async () => {
@@ -17,6 +17,7 @@ it('a pause reaches three instances, survives their restart, and leaves other gr
     0,
     expect.stringMatching(/mail +3 +3 +on-call at .*provider is down/),
   ])
+  expect((await billing.cli('workers')).out.match(/default, mail +mail$/gm)).toHaveLength(3)
   await first[0].send(job, 'before', { orderingKey: 'k' })
   await Promise.all(first.map((bus) => bus.stop()))
 
@@ -25,9 +26,9 @@ it('a pause reaches three instances, survives their restart, and leaves other gr
   await until(() => seen.default.length === 2)
   for (const bus of second) await bus.drain()
   expect(seen.mail).toEqual([])
-  expect((await billing.cli('show', id)).out).toContain(
-    'on-call has paused the handler group mail: provider is down',
-  )
+  const shown = (await billing.cli('show', id)).out
+  expect(shown).toMatch(new RegExp(`^id +${id}`))
+  expect(shown).toContain('on-call has paused the handler group mail: provider is down')
   const listed = (await billing.cli('workers')).out.split('\n').filter((line) => line.startsWith(hostname()))
   expect(listed).toEqual(
     Array(3).fill(expect.stringMatching(`${String(process.pid)} +1.2.3 .*default, mail`)),
@@ -87,4 +88,21 @@ it.each([
   await billing.start()
   expect(await billing.cli(...args)).toMatchObject({ code: 2, err: expect.stringContaining(text) })
   expect(await billing.storage.control.pauses()).toEqual([])
+})
+
+it('warns in a redrive plan if the handlers of its messages are paused', async () => {
+  await using billing = await openInstallation()
+  const handlers = [
+    defineHandler({ contract: job, handle: () => reject({ code: 'NO_STOCK' }) }),
+    defineHandler({ contract: job, group: 'mail', handle: () => undefined }),
+  ]
+  const bus = await billing.start({ handlers })
+  await bus.send(job, 'a')
+  await bus.drain()
+  const notesOf = async (command: string) => (await billing.cli('dead-letters', command, '--dry-run')).err
+  await billing.cli('pause', 'mail', '--reason', 'provider is down', '--no-wait')
+  expect(await notesOf('redrive')).not.toContain('paused')
+  await billing.cli('pause', '--reason', 'bad release', '--no-wait')
+  expect(await notesOf('redrive')).toContain('on-call has paused the service: bad release')
+  expect(await notesOf('purge')).not.toContain('paused')
 })

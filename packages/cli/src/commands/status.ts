@@ -30,7 +30,7 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
       { title: '', value: ({ axis }) => axis },
       { title: 'waiting', value: ({ awaiting }) => awaiting },
       { title: 'running', value: ({ leased }) => leased },
-      { title: 'to be tried again', value: ({ retryScheduled }) => retryScheduled },
+      { title: 'retrying', value: ({ retryScheduled }) => retryScheduled },
       { title: 'dead letters', value: ({ parked }) => parked, isAlarm: true },
       { title: 'blocked keys', value: ({ keysBlocked }) => keysBlocked, isAlarm: true },
       {

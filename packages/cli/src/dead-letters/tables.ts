@@ -61,7 +61,7 @@ export function groupTable(
       { title: 'oldest', value: ({ oldest }) => sinceOf(oldest) },
       { title: 'newest', value: ({ newest }) => sinceOf(newest) },
       { title: 'attempts', value: ({ attempts }) => attempts },
-      { title: 'redriven', value: ({ redrives }) => redrives },
+      { title: 'group redrives', value: ({ redrives }) => redrives },
       ...(withTargets
         ? [
             {
@@ -82,7 +82,7 @@ export function reportTable(rows: readonly GroupReport[], terminal: Terminal): s
     rows,
     [
       { title: 'group', value: ({ groupId }) => groupId },
-      { title: 'of', value: ({ chosen }) => chosen },
+      { title: 'planned', value: ({ chosen }) => chosen },
       { title: 'moved', value: ({ moved }) => moved },
       { title: 'completed', value: ({ completed }) => completed },
       { title: 'failed again', value: ({ failedAgain }) => failedAgain, isAlarm: true },

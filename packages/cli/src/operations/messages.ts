@@ -52,11 +52,12 @@ export async function blockedKeys(invocation: Invocation): Promise<void> {
   })
 }
 
-/** Prints a message. A sender's id selects its row in each handler group. */
+/** Prints a message. A sender's id selects its row in each handler group; the row with that id comes first. */
 export async function show({ operations, terminal, json, argument = '' }: Invocation): Promise<void> {
   const { items, next } = await operations.find(argument, { by: ['id', 'sourceId'] })
   const found: MessageDetails[] = []
-  for (const { axis, id } of items) {
+  const rankOf = ({ id }: MessageSummary): number => (id === argument.trim().toLowerCase() ? 0 : 1)
+  for (const { axis, id } of items.toSorted((one, other) => rankOf(one) - rankOf(other))) {
     const details = await operations.message(axis, id)
     if (details !== undefined) found.push(details)
   }

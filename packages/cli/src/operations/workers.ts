@@ -18,6 +18,7 @@ const instanceColumns: readonly Column<LiveInstance>[] = [
   },
   { title: 'last seen', value: ({ seenAt }) => `${ageOf(Math.max(0, Date.now() - seenAt.getTime()))} ago` },
   { title: 'groups', value: ({ groups = [] }) => groups.join(', ') || '-' },
+  { title: 'paused', value: ({ pausedGroups = [] }) => pausedGroups.join(', ') || '-' },
 ]
 
 const groupColumns: readonly Column<GroupStatus>[] = [

@@ -99,7 +99,7 @@ export function causeTable(
       Count: ({ count }) => count,
       Oldest: ({ oldest }) => relativeTime(oldest, visit),
       Newest: ({ newest }) => relativeTime(newest, visit),
-      Redrives: ({ redrives }) => redrives,
+      'Redrives of this cause': ({ redrives }) => redrives,
       Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
     }),
     groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),

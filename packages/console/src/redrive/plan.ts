@@ -37,7 +37,7 @@ export async function planPage(visit: Visit): Promise<View> {
             Message: searchLink(message),
             Tenant: tenant || undefined,
           }),
-        causeTable(visit, plan.groups, { withActions: false }),
+        (plan.count > 0 || plan.refusedCount === 0) && causeTable(visit, plan.groups, { withActions: false }),
       ),
       plan.refusedCount > 0 &&
         card(
@@ -45,7 +45,8 @@ export async function planPage(visit: Visit): Promise<View> {
           table(plan.refused, '', {
             Message: ({ letter }) =>
               messageLink({ axis: letter.place, id: letter.messageId, contractName: letter.contract }),
-            Why: ({ reason }) => reason,
+            Why: ({ reason }) =>
+              reason.replace('raise maxRedrives', 'use the CLI with a higher --max-redrives'),
           }),
         ),
       plan.count > 0 && (await approvalCard(plan, visit)),
