@@ -26,10 +26,7 @@ export async function browse(
       new InvalidOperationError(`expected ${name} to be used read-only, found an attempt to change it`),
     )
   return {
-    letters: seen
-      .all()
-      .slice(0, limit)
-      .map(({ letter }) => letter),
+    letters: seen.first(limit),
     hasMore: seen.size > limit,
     seesReturns: false,
     targetOf,

@@ -2,6 +2,7 @@ import type { InboundMessage } from '@litebus/core'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { detached } from './detached.ts'
+import { restoreKeyOrder } from './key-order.ts'
 import { readDelivery } from './read-delivery.ts'
 import type { Spilled, SpillFile } from './spill-file.ts'
 
@@ -133,6 +134,15 @@ export class HeldLetters {
   /** All held dead letters, in order of first delivery. */
   all(): readonly HeldLetter[] {
     return [...this.#held.values()]
+  }
+
+  /** The first `limit` dead letters, in the order in which a redrive moves those of one key. */
+  first(limit: number): readonly DeadLetter[] {
+    return restoreKeyOrder(
+      this.all()
+        .slice(0, limit)
+        .map(({ letter }) => letter),
+    )
   }
 
   #idOf({ deliveryId, message }: Delivery, shared: string): string {

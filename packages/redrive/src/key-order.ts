@@ -5,6 +5,35 @@ function keyOf({ origin, handlerGroup, tenantId, orderingKey }: DeadLetter): str
   return orderingKey === undefined ? undefined : JSON.stringify([origin, handlerGroup, tenantId, orderingKey])
 }
 
+/**
+ * A message that fails again after a redrive returns to the end of its dead-letter queue. This moves it back ahead of
+ * the dead letters of its key that did not fail before it first did. All others keep their order.
+ */
+export function restoreKeyOrder(letters: readonly DeadLetter[]): readonly DeadLetter[] {
+  const ordered = new Map<string | undefined, Iterator<DeadLetter, undefined>>()
+  for (const [key, members] of Map.groupBy(letters, keyOf)) {
+    if (key !== undefined && members.some(hasReturned)) ordered.set(key, mergeReturned(members).values())
+  }
+  return letters.map((letter) => ordered.get(keyOf(letter))?.next().value ?? letter)
+}
+
+function hasReturned({ redriveId }: DeadLetter): boolean {
+  return redriveId !== undefined
+}
+
+function mergeReturned(members: readonly DeadLetter[]): readonly DeadLetter[] {
+  const times = new Map<DeadLetter, number>()
+  // Returned messages win ties and missing times, since a redrive starts with the earliest of a key.
+  for (const letter of members.filter(hasReturned)) times.set(letter, letter.firstFailureAt?.getTime() ?? 0)
+  let latest = 0
+  for (const letter of members.filter((one) => !hasReturned(one))) {
+    // The running maximum keeps these in queue order, even if clocks disagree.
+    latest = Math.max(latest, letter.firstFailureAt?.getTime() ?? Number.MAX_VALUE)
+    times.set(letter, latest)
+  }
+  return [...times].sort(([, one], [, other]) => one - other).map(([letter]) => letter)
+}
+
 /** Decides which dead letters may move next, so that those of one ordering key keep their order across groups. */
 export class KeyOrder {
   readonly #previous = new Map<DeadLetter, DeadLetter>()

@@ -84,10 +84,7 @@ export async function openBroker(
   const mayHideMore =
     showsOnlyHeads(transport, source) && held.all().some(({ letter }) => letter.orderingKey !== undefined)
   const hasMore = held.size > limit || !reading.isComplete || mayHideMore
-  const letters = held
-    .all()
-    .slice(0, limit)
-    .map(({ letter }) => letter)
+  const letters = held.first(limit)
   /**
    * Generated ids for copies of dead letters that have no id, to recognize them in an inbox or if they are
    * dead-lettered again.

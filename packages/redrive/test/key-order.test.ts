@@ -6,7 +6,10 @@ import { approval, bench, source } from './arrange.ts'
 
 const pace = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 
-/** Parks one dead letter per word, such as `a:X` for key `a` and code `X`. `sent` has the indexes of those published. */
+/**
+ * Parks one dead letter per word `key:code:second of its first failure:earlier redrive`, of which the last two parts
+ * are optional. `sent` has the indexes of those published.
+ */
 async function arrange(
   words: readonly string[],
   refused = -1,
@@ -14,8 +17,14 @@ async function arrange(
   const { park, redrive, transport } = bench()
   const ids: string[] = []
   for (const word of words) {
-    const [key = '', code = ''] = word.split(':')
-    ids.push(...(await park(1, { [wireHeaders.orderingKey]: key, [hopHeaders.failureCode]: code })))
+    const [key = '', code = '', second = '0', redriveId] = word.split(':')
+    const headers = {
+      [wireHeaders.orderingKey]: key,
+      [hopHeaders.failureCode]: code,
+      [hopHeaders.firstFailureAt]: `2026-01-02T03:04:0${second}.000Z`,
+      ...(redriveId !== undefined && { [hopHeaders.redriveId]: redriveId }),
+    }
+    ids.push(...(await park(1, headers)))
   }
   const sent: number[] = []
   const publish: Transport['publisher']['publish'] = (messages) => {
@@ -42,6 +51,24 @@ it.each([
     const ofKey = (index: number): boolean => words[index]?.[0] === key
     expect(sent.filter(ofKey)).toEqual([...words.keys()].filter(ofKey))
   }
+})
+
+it.each([
+  ['a:Y:2 a:Y:3 a:X:1:r', [2, 0, 1]],
+  ['a:X:1 a:X:3 a:X:2:r', [0, 2, 1]],
+  ['a:X:3 a:X:2:r a:X:1:s', [2, 1, 0]],
+  ['a:X:1 a:X:1:r a:X:1:r', [1, 2, 0]],
+  ['a:X:5 a:X:4 a:X:1:r', [2, 0, 1]],
+  ['b:X:2 a:X:1:r', [0, 1]],
+])('returns a message that failed again to its position in its key: %s', async (text, order) => {
+  const { tool, sent } = await arrange(text.split(' '))
+  await tool.execute(await tool.plan(), pace)
+  expect(sent).toEqual(order)
+})
+
+it('warns if a resumed redrive would overtake the message that failed again in it', async () => {
+  const { tool } = await arrange(['a:X:2', 'a:X:1:r'])
+  expect((await tool.plan({ redriveId: 'r' })).notes.join()).toContain('would overtake')
 })
 
 it('leaves the rest of a key behind a dead letter that stays, and moves other keys', async () => {
