@@ -15,13 +15,15 @@ interface Asking {
   readonly options: ActOptions
   readonly tool: OpenTool
   readonly what: 'redrive' | 'purge'
+  /** Dead letters that a resumed redrive has already moved. */
+  readonly movedBefore?: number
 }
 
 /** Requires a reason and the typed count of dead letters, so that nothing is redriven or purged by accident. */
 export async function approve(
   plan: RedrivePlan,
   terminal: Terminal,
-  { settings, options, tool, what }: Asking,
+  { settings, options, tool, what, movedBefore = 0 }: Asking,
 ): Promise<Approval> {
   const scope = [...new Set(plan.groups.map(({ place }) => place))]
   const application = await applicationUsers(settings, tool, scope)
@@ -42,16 +44,18 @@ export async function approve(
     )
   }
   const { upTo: count = plan.count } = options
-  if (count < plan.count) {
+  const total = movedBefore + plan.count
+  if (options.upTo !== undefined && count < total) {
+    const earlier = movedBefore === 0 ? '' : ` and the ${String(movedBefore)} already moved`
     throw new UsageError(
-      `expected --up-to of at least the ${String(plan.count)} planned dead letters, found ${String(count)}: raise it, or lower --limit`,
+      `expected --up-to of at least the ${String(plan.count)} planned dead letters${earlier}, found ${String(count)}: raise it, or lower --limit`,
     )
   }
   const many = options.upTo === undefined ? 'that many' : 'up to that many'
   const typed =
     options.confirm ?? Number(await terminal.ask(`Type ${String(count)} to ${what} ${many} dead letters: `))
   // A resumed command repeats its first count, of which only a part is left.
-  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) > count
+  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) >= Math.max(count, total)
   if (typed !== count && !isRemainder) {
     throw new UsageError(
       `expected ${String(count)} to be typed, or --confirm ${String(count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,

@@ -4,6 +4,7 @@ import {
   type GroupReport,
   type RedrivePlan,
   type RedriveReport,
+  type RedriveRequest,
 } from '@litebus/redrive'
 import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
@@ -12,7 +13,7 @@ import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 import { filterOf, type ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
-import { addReport, inRounds, lacksWorker } from './rounds.ts'
+import { addReport, inRounds, lacksWorker, planUpTo } from './rounds.ts'
 import { reportTable } from './tables.ts'
 import { openTool } from './tool.ts'
 
@@ -27,24 +28,30 @@ export async function redrive(
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
   const { target, resume, rate, maxFailures = paceDefaults.maxFailures, maxRedrives, watch, stages } = options
-  if (resume !== undefined && !(await tool.hasBegun(resume))) {
+  const movedBefore = resume === undefined ? 0 : await tool.movedBy(resume)
+  if (movedBefore === undefined) {
     throw new UsageError(
-      `expected --resume with the id of a redrive that has begun, found ${plain(resume)}: leave it out for a new one`,
+      `expected --resume with the id of a redrive that has begun, found ${plain(resume ?? '')}: leave it out for a new one`,
     )
   }
-  const plan = await tool.redrive.plan({
+  const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
+  const request = {
     ...filterOf(options, terminal),
     ...(target === undefined ? {} : { target }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
-  })
+  }
+  const planner = (asked: RedriveRequest): Promise<RedrivePlan> => tool.redrive.plan(asked)
+  const plan = await (movedBefore > 0 && upTo !== undefined
+    ? planUpTo(upTo, request, planner)
+    : planner(request))
   // The process may have been killed in its last batch, whose audit is then incomplete.
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
   if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
     return options.dryRun === true || coversAll(plan, terminal)
-  const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive' })
+  const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive', movedBefore })
   // Printed first, so that the operator has the id if the process is killed.
   terminal.err(
     `Redrive ${plan.redriveId}: if it ends early, repeat this command with --resume ${plan.redriveId}`,
@@ -76,7 +83,7 @@ export async function redrive(
     if (stages !== false && watchMs > 0 && lacksWorker(round, done.groups)) return false
     return failuresLeft() >= 0 && done.groups.every(({ chosen, moved }) => chosen === moved)
   }
-  const last = await inRounds(plan, { redrive: tool.redrive, terminal, upTo: options.upTo }, carryOut).catch(
+  const last = await inRounds(plan, { redrive: tool.redrive, terminal, upTo }, carryOut).catch(
     (error: unknown) => {
       tellInterrupted(error, terminal, { count: movedInAll, verb: 'moved' })
     },

@@ -1,4 +1,10 @@
-import { requestDefaults, type GroupReport, type Redrive, type RedrivePlan } from '@litebus/redrive'
+import {
+  requestDefaults,
+  type GroupReport,
+  type Redrive,
+  type RedrivePlan,
+  type RedriveRequest,
+} from '@litebus/redrive'
 import type { Terminal } from '../terminal.ts'
 import { tellRefused } from './plans.ts'
 import { isStore } from './tool.ts'
@@ -17,22 +23,32 @@ export async function inRounds(
   carryOut: (plan: RedrivePlan) => Promise<boolean>,
 ): Promise<RedrivePlan> {
   const { request, redriveId } = first
-  const { limit = requestDefaults.limit } = request
-  const planNext = async (most: number): Promise<RedrivePlan> =>
-    inPlacesOf(first, await redrive.plan({ ...request, redriveId, limit: most }))
+  const planner = async (asked: RedriveRequest): Promise<RedrivePlan> =>
+    inPlacesOf(first, await redrive.plan(asked))
   let plan = first
   let left = upTo - plan.count
   while (plan.count > 0 && (await carryOut(plan)) && plan.cutOff.length > 0 && left >= 0) {
-    let next = await planNext(limit)
-    // Refused dead letters count towards the limit if they come first.
-    for (const lower of new Set([left + next.refusedCount, left])) {
-      if (next.count > left && left > 0) next = await planNext(Math.min(lower, limit))
-    }
+    const next = await planUpTo(left, { ...request, redriveId }, planner)
     if (next.count > left) break
     left -= next.count
     plan = next
   }
   if (plan !== first) tellRefused(plan, terminal)
+  return plan
+}
+
+/** Lowers the limit if a plan has more than `most` dead letters. The result can still have more, since limits are per place. */
+export async function planUpTo(
+  most: number,
+  request: RedriveRequest,
+  planner: (request: RedriveRequest) => Promise<RedrivePlan>,
+): Promise<RedrivePlan> {
+  const { limit = requestDefaults.limit } = request
+  let plan = await planner(request)
+  // Refused dead letters count towards the limit if they come first.
+  for (const lower of new Set([most + plan.refusedCount, most])) {
+    if (plan.count > most && most > 0 && lower < limit) plan = await planner({ ...request, limit: lower })
+  }
   return plan
 }
 

@@ -10,8 +10,8 @@ import { UsageError } from '../usage-error.ts'
 
 /** The redrive tool, opened on all configured places. */
 export interface OpenTool extends AsyncDisposable {
-  /** Whether a redrive has started and can therefore be resumed. */
-  readonly hasBegun: (redriveId: string) => Promise<boolean>
+  /** How many dead letters a redrive has moved according to the audit; undefined if it has not begun. */
+  readonly movedBy: (redriveId: string) => Promise<number | undefined>
   readonly redrive: Redrive
   /** Undefined without a database. */
   readonly operations: Operations | undefined
@@ -78,9 +78,12 @@ export async function openTool(
       redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
       operations,
       address,
-      async hasBegun(redriveId) {
-        for await (const _ of audit.read({ redriveId })) return true
-        return false
+      async movedBy(redriveId) {
+        let moved: number | undefined
+        // The records of a purge have no target.
+        for await (const { step, target } of audit.read({ redriveId }))
+          if (target !== undefined) moved = (moved ?? 0) + Number(step === 'settled')
+        return moved
       },
       places: [{ name: 'inbox', ...principal }, { name: 'outbox', ...principal }, ...places],
       withoutUser,

@@ -217,3 +217,27 @@ it('completes the audit of a redrive that was killed in its last batch', async (
   expect(await letters(...redrive, '--resume', String(id))).toMatchObject({ code: 0 })
   expect(await sql("select outcome from redrive where step = 'settled'")).toEqual(['INFERRED'])
 })
+
+it('counts what a resumed redrive has already moved towards its confirmed total', async () => {
+  await database.park(9, 'X')
+  const redrive = (...args: readonly string[]) =>
+    letters('redrive', ...act, '--watch', '0', '--no-stages', ...args)
+  await redrive('--limit', '4', '--confirm', '4')
+  const [id] = await sql('select redrive_id from redrive')
+  const resume = async (...args: readonly string[]) => [
+    (await redrive('--resume', String(id), ...args)).code,
+    await parked(),
+  ]
+  expect(await resume('--confirm', '6')).toEqual([2, 5])
+  expect(await resume('--up-to', '6', '--confirm', '6')).toEqual([3, 3])
+  expect(await resume('--up-to', '6', '--confirm', '6')).toEqual([2, 3])
+  expect(await resume('--confirm', '9')).toEqual([0, 0])
+})
+
+it('does not resume a purge as a redrive', async () => {
+  await database.park(2, 'X')
+  await letters('purge', ...act, '--limit', '1', '--confirm', '1')
+  const [id] = await sql('select redrive_id from redrive')
+  const { code } = await letters('redrive', ...act, '--watch', '0', '--confirm', '1', '--resume', String(id))
+  expect([code, await parked()]).toEqual([2, 1])
+})
