@@ -1,4 +1,5 @@
 import {
+  attemptOf,
   headerBoundsHold,
   headerRuleOf,
   isOversize,
@@ -65,7 +66,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
         destination: onDiscard.deadLetter,
         failure,
         attempt: 1,
-        firstFailureAt: now,
+        firstFailureAt: firstFailureOf(delivery) ?? now,
         lastFailureAt: now,
         carries,
         sanitized: !headerBoundsHold(delivery.message.headers),
@@ -120,5 +121,14 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
       inARow = 0
       goOn()
     },
+  }
+}
+
+/** A redrive orders the dead letters of a key by this time. Malformed headers must not prevent the dead letter. */
+function firstFailureOf(delivery: Delivery): Date | undefined {
+  try {
+    return attemptOf(delivery).firstFailureAt
+  } catch {
+    return undefined
   }
 }

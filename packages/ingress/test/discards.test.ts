@@ -38,6 +38,19 @@ describe('onDiscard: deadLetter', () => {
     await subject.stop()
   })
 
+  it('keeps the time of the first failure of a redriven message, unless it is malformed', async () => {
+    const parts = bench()
+    const subject = parts.ingress({ onDiscard: { deadLetter: 'billing.dead' } })
+    const [earlier, now] = ['2001-02-03T04:05:06.000Z', new Date(parts.clock.now()).toISOString()]
+    for (const time of [earlier, 'soon'])
+      parts.put({ messageId: time, headers: { 'msg.first-failure-at': time } })
+    await subject.start()
+    await parts.clock.advance(1)
+    const times = parts.waiting('billing.dead').map(({ headers }) => headers['msg.first-failure-at'])
+    expect(times).toEqual([earlier, now])
+    await subject.stop()
+  })
+
   it('that is unreachable holds the delivery, and requeues it at the hold limit instead of discarding it', async () => {
     const parts = bench()
     parts.broker.deleteQueue('billing.dead')

@@ -6,8 +6,8 @@ function keyOf({ origin, handlerGroup, tenantId, orderingKey }: DeadLetter): str
 }
 
 /**
- * A message that fails again after a redrive returns to the end of its dead-letter queue. This moves it back ahead of
- * the dead letters of its key that did not fail before it first did. All others keep their order.
+ * A message that fails again after a redrive returns to the end of its dead-letter queue. This restores its position
+ * within its key by the time of its first failure. All other dead letters keep their order.
  */
 export function restoreKeyOrder(letters: readonly DeadLetter[]): readonly DeadLetter[] {
   const ordered = new Map<string | undefined, Iterator<DeadLetter, undefined>>()
@@ -23,13 +23,19 @@ function hasReturned({ redriveId }: DeadLetter): boolean {
 
 function mergeReturned(members: readonly DeadLetter[]): readonly DeadLetter[] {
   const times = new Map<DeadLetter, number>()
-  // Returned messages win ties and missing times, since a redrive starts with the earliest of a key.
-  for (const letter of members.filter(hasReturned)) times.set(letter, letter.firstFailureAt?.getTime() ?? 0)
-  let latest = 0
-  for (const letter of members.filter((one) => !hasReturned(one))) {
+  // Returned messages win ties, since a redrive starts with the earliest of a key.
+  let time = 0
+  for (const letter of members.filter(hasReturned)) {
+    time = letter.firstFailureAt?.getTime() ?? time
+    times.set(letter, time)
+  }
+  // They also go first if the others have no times, as when the broker dead-lettered them.
+  const others = members.filter((letter) => !hasReturned(letter))
+  time = others.some(({ firstFailureAt }) => firstFailureAt !== undefined) ? 0 : Number.MAX_VALUE
+  for (const letter of others) {
     // The running maximum keeps these in queue order, even if clocks disagree.
-    latest = Math.max(latest, letter.firstFailureAt?.getTime() ?? Number.MAX_VALUE)
-    times.set(letter, latest)
+    time = Math.max(time, letter.firstFailureAt?.getTime() ?? time)
+    times.set(letter, time)
   }
   return [...times].sort(([, one], [, other]) => one - other).map(([letter]) => letter)
 }

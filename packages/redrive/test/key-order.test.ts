@@ -59,6 +59,9 @@ it.each([
   ['a:X:3 a:X:2:r a:X:1:s', [2, 1, 0]],
   ['a:X:1 a:X:1:r a:X:1:r', [1, 2, 0]],
   ['a:X:5 a:X:4 a:X:1:r', [2, 0, 1]],
+  ['a:X:1:r a:X:unknown:r', [0, 1]],
+  ['a:X:unknown a:X:unknown:r', [1, 0]],
+  ['a:X:unknown a:X:1 a:X:2:r', [0, 1, 2]],
   ['b:X:2 a:X:1:r', [0, 1]],
 ])('returns a message that failed again to its position in its key: %s', async (text, order) => {
   const { tool, sent } = await arrange(text.split(' '))
