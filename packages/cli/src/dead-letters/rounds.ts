@@ -37,17 +37,21 @@ export async function inRounds(
   return plan
 }
 
-/** Lowers the limit if a plan has more than `most` dead letters. The result can still have more, since limits are per place. */
+/** Lowers the limit if a plan has more than `most` dead letters. Returns the larger plan if no lower limit fits. */
 export async function planUpTo(
   most: number,
   request: RedriveRequest,
   planner: (request: RedriveRequest) => Promise<RedrivePlan>,
 ): Promise<RedrivePlan> {
   const { limit = requestDefaults.limit } = request
-  let plan = await planner(request)
-  // Refused dead letters count towards the limit if they come first.
-  for (const lower of new Set([most + plan.refusedCount, most])) {
-    if (plan.count > most && most > 0 && lower < limit) plan = await planner({ ...request, limit: lower })
+  const plan = await planner(request)
+  if (plan.count <= most || most <= 0) return plan
+  const places = new Set(plan.groups.map(({ place }) => place)).size
+  // A limit applies per place, and includes the refused dead letters that come first.
+  for (const lower of new Set([most + plan.refusedCount, most, Math.floor(most / places)])) {
+    if (lower === 0 || lower >= limit) continue
+    const smaller = await planner({ ...request, limit: lower })
+    if (smaller.count > 0 && smaller.count <= most) return smaller
   }
   return plan
 }
@@ -58,12 +62,11 @@ function inPlacesOf(first: RedrivePlan, plan: RedrivePlan): RedrivePlan {
   return { ...plan, groups, count: groups.reduce((sum, { count }) => sum + count, 0) }
 }
 
-/** Whether a round has requeued a group of a store, and none of its messages has an outcome. Brokers may not report any. */
+/** Whether a round has requeued stored messages, and none of them has an outcome. Brokers may not report any. */
 export function lacksWorker({ groups }: RedrivePlan, reports: readonly GroupReport[]): boolean {
   const stored = new Set(groups.filter(({ place }) => isStore(place)).map(({ groupId }) => groupId))
-  return reports.some(
-    ({ groupId, completed, failedAgain }) => stored.has(groupId) && completed + failedAgain === 0,
-  )
+  const requeued = reports.filter(({ groupId }) => stored.has(groupId))
+  return requeued.length > 0 && requeued.every(({ completed, failedAgain }) => completed + failedAgain === 0)
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */

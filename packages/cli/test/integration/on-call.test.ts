@@ -33,6 +33,14 @@ const afterEachBatch = (statement: string): Promise<unknown> =>
 
 const parked = async () => (await database.storage.inbox.statusCounts()).parked
 
+async function parkInOutbox(count: number): Promise<void> {
+  const { outbox } = database.storage
+  const message = { contractName: 'a', contractVersion: 1, body: Buffer.from('1') }
+  await outbox.append(Array.from({ length: count }, () => ({ id: uuidV7(), ...message })))
+  const { envelopes } = await outbox.lease(request)
+  await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, ...failure })))
+}
+
 /** Gives each of the next redriven messages one outcome. */
 async function handleInTurn(...kinds: readonly ('succeeded' | 'deadLettered')[]): Promise<void> {
   const { inbox } = database.storage
@@ -153,9 +161,7 @@ it.each(changes)('reports what a %s has changed when a later round is refused', 
 it.each(changes)('keeps the later rounds of a %s to the approved places', async (...command) => {
   const { inbox, outbox } = database.storage
   await database.park(6, 'X')
-  await outbox.append([{ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') }])
-  const { envelopes } = await outbox.lease(request)
-  await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, ...failure })))
+  await parkInOutbox(1)
   await sql("update outbox_dead set ended_at = '2000-01-01'")
   await afterEachBatch('update outbox_dead set ended_at = now()')
   const rounds = ['--limit', '2', '--up-to', '9', '--confirm', '9']
@@ -163,11 +169,43 @@ it.each(changes)('keeps the later rounds of a %s to the approved places', async 
   expect([code, (await inbox.statusCounts()).parked, (await outbox.statusCounts()).parked]).toEqual([0, 0, 1])
 })
 
+it('divides the rest of --up-to among the places', async () => {
+  await database.park(6, 'X')
+  await parkInOutbox(6)
+  const { out } = await letters('purge', ...act, '--json', '--limit', '3', '--up-to', '10', '--confirm', '10')
+  expect(JSON.parse(out)).toEqual({ purged: 10 })
+})
+
 it('starts no further round if no message of a round was handled', async () => {
   await database.park(3, 'X')
   const rounds = ['--limit', '1', '--up-to', '3', '--confirm', '3']
   const { code } = await letters('redrive', ...act, '--watch', '1', ...rounds)
   expect([code, await parked()]).toEqual([3, 2])
+})
+
+it('continues with the next round if only one cause is slow', async () => {
+  await database.park(1, 'SLOW')
+  await database.park(3, 'X')
+  await sql(
+    `create function delay() returns trigger language plpgsql as $$ begin new.due_at = now() + '1 h'; return new; end $$`,
+  )
+  await sql(
+    `create trigger delay before insert on inbox_queue for each row when (new.failures -> -1 ->> 'k' = 'SLOW') execute function delay()`,
+  )
+  const redriving = letters(
+    'redrive',
+    ...act,
+    '--watch',
+    '3',
+    '--limit',
+    '3',
+    '--up-to',
+    '4',
+    '--confirm',
+    '4',
+  )
+  await handleInTurn('succeeded', 'succeeded', 'succeeded')
+  expect([(await redriving).code, await parked()]).toEqual([0, 0])
 })
 
 it('applies --max-failures to all rounds together, and reaches past the messages that failed again', async () => {
