@@ -99,7 +99,8 @@ export function causeTable(
       Count: ({ count }) => count,
       Oldest: ({ oldest }) => relativeTime(oldest, visit),
       Newest: ({ newest }) => relativeTime(newest, visit),
-      'Redrives of this cause': ({ redrives }) => redrives,
+      // In a plan, this would read as the redrives of the selected messages.
+      ...(withActions && { Redrives: ({ redrives }: DeadLetterGroup) => redrives }),
       Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
     }),
     groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),
