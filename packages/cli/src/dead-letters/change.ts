@@ -15,7 +15,7 @@ import { filterOf, type ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
 import { addReport, inRounds, lacksWorker, planUpTo } from './rounds.ts'
 import { reportTable } from './tables.ts'
-import { openTool } from './tool.ts'
+import { openTool, type OpenTool } from './tool.ts'
 
 /** Allows no change to any place. */
 const noApproval: Approval = { approver: '', reason: '', scope: [], expiresAt: new Date(0) }
@@ -24,16 +24,12 @@ const noApproval: Approval = { approver: '', reason: '', scope: [], expiresAt: n
 export async function redrive(
   settings: Settings,
   terminal: Terminal,
-  { json, ...options }: ActOptions & { readonly json: boolean },
+  { json, ...given }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
-  await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
-  const { target, resume, rate, maxFailures = paceDefaults.maxFailures, maxRedrives, watch, stages } = options
-  const movedBefore = resume === undefined ? 0 : await tool.movedBy(resume)
-  if (movedBefore === undefined) {
-    throw new UsageError(
-      `expected --resume with the id of a redrive that has begun, found ${plain(resume ?? '')}: leave it out for a new one`,
-    )
-  }
+  await using tool = await openTool(settings, terminal, { changes: given.dryRun !== true })
+  const { resume, movedBefore } = await resumption(given.resume, tool, terminal)
+  const options = { ...given, resume }
+  const { target, rate, maxFailures = paceDefaults.maxFailures, maxRedrives, watch, stages } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
   const request = {
     ...filterOf(options, terminal),
@@ -92,6 +88,24 @@ export async function redrive(
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
   return tellResult(report, last, terminal)
+}
+
+/** Checks the id of `--resume`. Returns the redrive to continue, if any, and how many dead letters it has moved. */
+async function resumption(
+  id: string | undefined,
+  tool: OpenTool,
+  terminal: Terminal,
+): Promise<{ readonly resume?: string; readonly movedBefore: number }> {
+  if (id === undefined) return { movedBefore: 0 }
+  const progress = await tool.progressOf(id)
+  if (progress === undefined) {
+    throw new UsageError(
+      `expected --resume with the id of a redrive that has begun, found ${plain(id)}: leave it out for a new one`,
+    )
+  }
+  if (!progress.isPurge) return { resume: id, movedBefore: progress.moved }
+  terminal.err(`Warning: ${plain(id)} is the id of a purge: this is a new redrive with its own id`)
+  return { movedBefore: 0 }
 }
 
 /** Prints an error that followed a change. Rethrows any other, whose exit code may say that nothing was changed. */

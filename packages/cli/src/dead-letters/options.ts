@@ -23,7 +23,7 @@ export interface LetterOptions {
 /** The command-line options of `redrive` and `purge`. */
 export interface ActOptions extends LetterOptions {
   readonly target?: string
-  readonly resume?: string
+  readonly resume?: string | undefined
   readonly rate?: number
   readonly maxFailures?: number
   readonly maxRedrives?: number

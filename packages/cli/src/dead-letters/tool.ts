@@ -8,10 +8,16 @@ import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
+interface Progress {
+  isPurge: boolean
+  /** Dead letters that were redriven. */
+  moved: number
+}
+
 /** The redrive tool, opened on all configured places. */
 export interface OpenTool extends AsyncDisposable {
-  /** How many dead letters a redrive has moved according to the audit; undefined if it has not begun. */
-  readonly movedBy: (redriveId: string) => Promise<number | undefined>
+  /** What the audit shows of a redrive or purge; undefined if it has not begun. */
+  readonly progressOf: (redriveId: string) => Promise<Progress | undefined>
   readonly redrive: Redrive
   /** Undefined without a database. */
   readonly operations: Operations | undefined
@@ -78,12 +84,16 @@ export async function openTool(
       redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
       operations,
       address,
-      async movedBy(redriveId) {
-        let moved: number | undefined
-        // The records of a purge have no target.
-        for await (const { step, target } of audit.read({ redriveId }))
-          if (target !== undefined) moved = (moved ?? 0) + Number(step === 'settled')
-        return moved
+      async progressOf(redriveId) {
+        let progress: Progress | undefined
+        for await (const { step, target } of audit.read({ redriveId })) {
+          progress ??= { isPurge: true, moved: 0 }
+          // The records of a purge have no target.
+          if (target === undefined) continue
+          progress.isPurge = false
+          if (step === 'settled') progress.moved += 1
+        }
+        return progress
       },
       places: [{ name: 'inbox', ...principal }, { name: 'outbox', ...principal }, ...places],
       withoutUser,

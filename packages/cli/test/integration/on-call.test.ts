@@ -272,10 +272,12 @@ it('counts what a resumed redrive has already moved towards its confirmed total'
   expect(await resume('--confirm', '9')).toEqual([0, 0])
 })
 
-it('does not resume a purge as a redrive', async () => {
+it('warns and starts a new redrive if --resume names a purge', async () => {
   await database.park(2, 'X')
   await letters('purge', ...act, '--limit', '1', '--confirm', '1')
   const [id] = await sql('select redrive_id from redrive')
-  const { code } = await letters('redrive', ...act, '--watch', '0', '--confirm', '1', '--resume', String(id))
-  expect([code, await parked()]).toEqual([2, 1])
+  const result = await letters('redrive', ...act, '--watch', '0', '--confirm', '1', '--resume', String(id))
+  expect([result.code, await parked()]).toEqual([0, 0])
+  expect(result.err).toContain(`${String(id)} is the id of a purge`)
+  expect(await sql('select distinct redrive_id from redrive')).toHaveLength(2)
 })
