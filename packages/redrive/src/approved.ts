@@ -1,5 +1,6 @@
 import type { DeadLetter } from './dead-letter.ts'
 import { splitByGroup } from './groups.ts'
+import { findOvertaking } from './key-order.ts'
 import type { DeadLetterPlace } from './place.ts'
 import type { PlannedGroup, RedrivePlan } from './plan.ts'
 
@@ -25,6 +26,27 @@ export function approvedGroups(
     const letters = (members.get(groupId) ?? []).filter((letter) => !isLater(letter)).slice(0, count)
     return { groupId, letters, missing: count - letters.length }
   })
+}
+
+/**
+ * The approved groups of a redrive. If the plan covers only part of a queue and the broker now delivers it in another
+ * order, the counts per group can skip a dead letter. The later ones of its key then stay too.
+ */
+export function groupsToRedrive(
+  plan: RedrivePlan,
+  place: DeadLetterPlace,
+  matching: readonly DeadLetter[],
+): readonly ApprovedGroup[] {
+  const groups = approvedGroups(plan, place, matching)
+  const isPartial = plan.cutOff.includes(place.name) || plan.omittedCount !== undefined
+  if (place.canSearch === true || !isPartial) return groups
+  const approved = new Set(groups.flatMap(({ letters }) => letters))
+  const overtaking = findOvertaking(matching, approved)
+  return approvedGroups(
+    plan,
+    place,
+    [...approved].filter((letter) => !overtaking.has(letter)),
+  )
 }
 
 /** Puts `KEY_PARKED` groups last: their messages were parked only because an earlier one of their key was. */

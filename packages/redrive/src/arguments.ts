@@ -20,6 +20,8 @@ export interface RedriveRequest extends DeadLetterFilter {
   readonly redriveId?: string
   /** Maximum dead letters read from each place. @defaultValue 10 000 */
   readonly limit?: number
+  /** Maximum dead letters in the plan, over all places. @defaultValue all that were read and may move */
+  readonly maxCount?: number
   /** Plans a purge, for which targets are not checked. @defaultValue false */
   readonly forPurge?: boolean
   /** A message that was already redriven this many times is left in place. @defaultValue 3 */
@@ -79,6 +81,7 @@ const requestShape: OptionShape<RedriveRequest> = {
   target: 'text?',
   redriveId: 'text?',
   limit: optional.integer(10_000, limitRange),
+  maxCount: optional.integer(undefined, { min: 1, max: Number.MAX_SAFE_INTEGER }),
   forPurge: optional.kind('boolean?', false),
   maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
 }

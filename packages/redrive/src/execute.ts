@@ -6,6 +6,7 @@ import { auditOutcomes, moveBatch, type BatchParts, type MovedLetter } from './b
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
 import { KeyOrder } from './key-order.ts'
+import { presentLetters } from './plan.ts'
 
 /** The result of redriving one group. */
 export interface GroupReport {
@@ -75,7 +76,9 @@ export async function redriveGroups(
 ): Promise<readonly GroupReport[]> {
   const all = groups.flatMap(({ letters }) => letters)
   const approved = new Set(all)
-  const order = new KeyOrder(parts.open.letters.filter((letter) => approved.has(letter)))
+  const order = new KeyOrder(
+    presentLetters(parts.open, parts.history).filter((letter) => approved.has(letter)),
+  )
   const runs = new Map(groups.map((group) => [group, redriveGroup(group, { ...parts, order, all })]))
   const reports: GroupReport[] = []
   while (runs.size > 0) {

@@ -2,7 +2,6 @@ import type { InboundMessage } from '@litebus/core'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
 import { detached } from './detached.ts'
-import { restoreKeyOrder } from './key-order.ts'
 import { readDelivery } from './read-delivery.ts'
 import type { Spilled, SpillFile } from './spill-file.ts'
 
@@ -136,13 +135,11 @@ export class HeldLetters {
     return [...this.#held.values()]
   }
 
-  /** The first `limit` dead letters, in the order in which a redrive moves those of one key. */
+  /** The first `limit` dead letters, in order of first delivery. */
   first(limit: number): readonly DeadLetter[] {
-    return restoreKeyOrder(
-      this.all()
-        .slice(0, limit)
-        .map(({ letter }) => letter),
-    )
+    return this.all()
+      .slice(0, limit)
+      .map(({ letter }) => letter)
   }
 
   #idOf({ deliveryId, message }: Delivery, shared: string): string {

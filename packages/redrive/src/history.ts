@@ -8,7 +8,7 @@ export interface History {
   /** How often letters of a group were redriven. */
   redrivesOfGroup(groupId: string): number
   /** How often a message was redriven, not counting the given redrive. */
-  redrivesOfMessage(messageId: string, except: string): number
+  redrivesOfMessage(messageId: string, except?: string): number
   /** The last recorded step of a dead letter in a redrive. */
   stepOf(letterId: string, redriveId: string): RedriveStep | undefined
   /** Whether any redrive got a confirm for a copy of this dead letter, so that it only has to be removed. */
@@ -53,7 +53,7 @@ export async function readHistory(
     redrivesOfGroup: (groupId) => ofGroup.get(groupId) ?? 0,
     redrivesOfMessage(messageId, except) {
       const redrives = ofMessage.get(messageId)
-      return (redrives?.size ?? 0) - (redrives?.has(except) === true ? 1 : 0)
+      return (redrives?.size ?? 0) - (except !== undefined && redrives?.has(except) === true ? 1 : 0)
     },
     stepOf: (letterId, redriveId) => steps.get(keyOf(letterId, redriveId)),
     isPublished({ letterId, isUnnamed, deadSince, sharesTimeWithCopies }) {

@@ -9,10 +9,15 @@ function keyOf({ origin, handlerGroup, tenantId, orderingKey }: DeadLetter): str
  * A message that fails again after a redrive returns to the end of its dead-letter queue. This restores its position
  * within its key by the time of its first failure. All other dead letters keep their order.
  */
-export function restoreKeyOrder(letters: readonly DeadLetter[]): readonly DeadLetter[] {
+export function restoreKeyOrder(
+  letters: readonly DeadLetter[],
+  redrivesOf: (letter: DeadLetter) => number,
+): readonly DeadLetter[] {
+  if (!letters.some(hasReturned)) return letters
   const ordered = new Map<string | undefined, Iterator<DeadLetter, undefined>>()
   for (const [key, members] of Map.groupBy(letters, keyOf)) {
-    if (key !== undefined && members.some(hasReturned)) ordered.set(key, mergeReturned(members).values())
+    if (key !== undefined && members.some(hasReturned))
+      ordered.set(key, mergeReturned(members, redrivesOf).values())
   }
   return letters.map((letter) => ordered.get(keyOf(letter))?.next().value ?? letter)
 }
@@ -21,15 +26,19 @@ function hasReturned({ redriveId }: DeadLetter): boolean {
   return redriveId !== undefined
 }
 
-function mergeReturned(members: readonly DeadLetter[]): readonly DeadLetter[] {
+function mergeReturned(
+  members: readonly DeadLetter[],
+  redrivesOf: (letter: DeadLetter) => number,
+): readonly DeadLetter[] {
   const times = new Map<DeadLetter, number>()
-  // Returned messages win ties, since a redrive starts with the earliest of a key.
+  // The message with more redrives wins a tie, since each redrive starts with the earliest of a key.
+  const returned = members.filter(hasReturned).sort((one, other) => redrivesOf(other) - redrivesOf(one))
   let time = 0
-  for (const letter of members.filter(hasReturned)) {
+  for (const letter of returned) {
     time = letter.firstFailureAt?.getTime() ?? time
     times.set(letter, time)
   }
-  // They also go first if the others have no times, as when the broker dead-lettered them.
+  // Returned messages also go first if the others have no times, as when the broker dead-lettered them.
   const others = members.filter((letter) => !hasReturned(letter))
   time = others.some(({ firstFailureAt }) => firstFailureAt !== undefined) ? 0 : Number.MAX_VALUE
   for (const letter of others) {
@@ -46,7 +55,7 @@ export class KeyOrder {
   readonly #waiting: Set<DeadLetter>
   readonly #staying = new Set<DeadLetter>()
 
-  /** `letters` are all dead letters of the redrive, in the order of their place. */
+  /** `letters` are all dead letters of the redrive, in the order in which they move. */
   constructor(letters: readonly DeadLetter[]) {
     this.#waiting = new Set(letters)
     const last = new Map<string, DeadLetter>()
@@ -94,15 +103,18 @@ export class KeyOrder {
   }
 }
 
-/** Counts the chosen dead letters that have an earlier one of their key which is not chosen. */
-export function countOvertaking(letters: readonly DeadLetter[], chosen: ReadonlySet<DeadLetter>): number {
+/** The chosen dead letters that have an earlier one of their key which is not chosen. */
+export function findOvertaking(
+  letters: readonly DeadLetter[],
+  chosen: ReadonlySet<DeadLetter>,
+): ReadonlySet<DeadLetter> {
   const skippedKeys = new Set<string>()
-  let count = 0
+  const overtaking = new Set<DeadLetter>()
   for (const letter of letters) {
     const key = keyOf(letter)
     if (key === undefined) continue
     if (!chosen.has(letter)) skippedKeys.add(key)
-    else if (skippedKeys.has(key)) count += 1
+    else if (skippedKeys.has(key)) overtaking.add(letter)
   }
-  return count
+  return overtaking
 }

@@ -2,6 +2,7 @@ import { requestDefaults, type RedriveRequest } from './arguments.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { isMeant, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
+import { restoreKeyOrder } from './key-order.ts'
 import type { OpenPlace } from './place.ts'
 
 /** A letter that stays where it is, and why. */
@@ -32,6 +33,8 @@ export interface RedrivePlan {
   readonly refused: readonly RefusedLetter[]
   /** Total number of refused dead letters. */
   readonly refusedCount: number
+  /** Dead letters that were read and may move, but exceed `maxCount`; absent if there are none. */
+  readonly omittedCount?: number
   /** Names of places with more dead letters than were read. The unread ones stay, even if they match the filter. */
   readonly cutOff: readonly string[]
   /** What an operator should know first. */
@@ -40,10 +43,21 @@ export interface RedrivePlan {
 
 /** Letters of one place, by whether they may move. */
 export interface Selection {
-  /** In the order of their place. */
+  /** In the order in which they move. */
   readonly chosen: readonly DeadLetter[]
   /** Dead letters that match the filter but may not move. */
   readonly refused: readonly RefusedLetter[]
+}
+
+/** The dead letters that are still in a place, in the order in which a redrive moves those of one key. */
+export function presentLetters(
+  { letters }: Pick<OpenPlace, 'letters'>,
+  history: History,
+): readonly DeadLetter[] {
+  return restoreKeyOrder(
+    letters.filter((letter) => !history.isGone(letter)),
+    ({ messageId }) => history.redrivesOfMessage(messageId),
+  )
 }
 
 /** Splits the matching dead letters of a place into chosen and refused ones. */
@@ -73,8 +87,8 @@ export function selectLetters(
   }
   const chosen: DeadLetter[] = []
   const refused: RefusedLetter[] = []
-  for (const letter of open.letters) {
-    if (history.isGone(letter) || !isMeant(letter, request)) continue
+  for (const letter of presentLetters(open, history)) {
+    if (!isMeant(letter, request)) continue
     const reason = reasonOf(letter)
     if (reason === undefined) chosen.push(letter)
     else refused.push({ letter, reason })

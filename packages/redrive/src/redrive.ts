@@ -1,6 +1,6 @@
 import { ArgumentError } from '@litebus/core'
 import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
-import { approvedGroups } from './approved.ts'
+import { approvedGroups, groupsToRedrive } from './approved.ts'
 import {
   checkRequest,
   checkShape,
@@ -17,9 +17,9 @@ import { groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
-import { countOvertaking } from './key-order.ts'
+import { findOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
-import { plannedGroups, selectLetters, type RedrivePlan, type RefusedLetter } from './plan.ts'
+import { plannedGroups, presentLetters, selectLetters, type RedrivePlan, type RefusedLetter } from './plan.ts'
 import type { Redrive, RedriveOptions } from './redrive-types.ts'
 
 const shape: OptionShape<RedriveOptions> = {
@@ -126,7 +126,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           return
         }
         await within(place, { filter, onlyLooks: true }, (open, history) => {
-          const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
+          const letters = presentLetters(open, history).filter((letter) => isMeant(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
           if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
@@ -159,7 +159,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         if (found.length >= limit) break
         const request = place.canSearch === true ? { ...filter, limit: limit - found.length } : wide
         await within(place, { filter: request, onlyLooks: true }, (open, history) => {
-          const letters = open.letters.filter((letter) => !history.isGone(letter) && isMeant(letter, filter))
+          const letters = presentLetters(open, history).filter((letter) => isMeant(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
           if (open.hasMore && found.length < limit)
             logger.warn(
@@ -171,7 +171,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
     },
     async plan(request = {}) {
       checkRequest(request)
-      const { redriveId = crypto.randomUUID(), target } = request
+      const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
+      let [count, omittedCount] = [0, 0]
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
       const cutOff: string[] = []
@@ -181,16 +182,19 @@ export function createRedrive(options: RedriveOptions): Redrive {
           if (change !== undefined) notes.push(`${place.name}: ${change}`)
         await within(place, { filter: request, onlyLooks: true }, async (open, history) => {
           const selection = selectLetters(open, history, { request, redriveId })
-          groups.push(...plannedGroups(selection.chosen, open, { history, target }))
+          const chosen = selection.chosen.slice(0, maxCount - count)
+          count += chosen.length
+          omittedCount += selection.chosen.length - chosen.length
+          groups.push(...plannedGroups(chosen, open, { history, target }))
           refused.push(...selection.refused)
-          const typed = selection.chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
+          const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
-          const present = open.letters.filter((letter) => !history.isGone(letter))
-          const ahead = request.forPurge === true ? 0 : countOvertaking(present, new Set(selection.chosen))
+          const present = presentLetters(open, history)
+          const ahead = request.forPurge === true ? 0 : findOvertaking(present, new Set(chosen)).size
           if (ahead > 0) notes.push(`${place.name}: ${String(ahead)} ${wouldOvertake}`)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
-          const old = selection.chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
+          const old = chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
           if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
           if (request.redriveId !== undefined) {
             const here = new Set(open.letters.map(({ letterId }) => letterId))
@@ -210,7 +214,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
         redriveId,
         request,
         groups: groups.sort((one, other) => other.count - one.count),
-        count: groups.reduce((sum, { count }) => sum + count, 0),
+        count,
+        ...(omittedCount === 0 ? {} : { omittedCount }),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
         cutOff,
@@ -239,7 +244,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = selectLetters(open, history, { request, redriveId })
-          const approved = approvedGroups(plan, place, chosen)
+          const approved = groupsToRedrive(plan, place, chosen)
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { wireHeaders, type Transport } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
-import { brokerPlace, type Redrive } from '../src/index.ts'
+import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
 
 const pace = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
@@ -10,11 +10,8 @@ const pace = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
  * Parks one dead letter per word `key:code:second of its first failure:earlier redrive`, of which the last two parts
  * are optional. `sent` has the indexes of those published.
  */
-async function arrange(
-  words: readonly string[],
-  refused = -1,
-): Promise<{ tool: Redrive; sent: number[]; ids: string[] }> {
-  const { park, redrive, transport } = bench()
+async function arrange(words: readonly string[], refused = -1) {
+  const { audit, park, redrive, transport } = bench()
   const ids: string[] = []
   for (const word of words) {
     const [key = '', code = '', second = '0', redriveId] = word.split(':')
@@ -35,7 +32,7 @@ async function arrange(
   }
   const watched = { ...transport, publisher: { ...transport.publisher, publish } }
   const places = [brokerPlace({ transport: watched, source, principal: 'operator', quietMs: 20 })]
-  return { tool: redrive({ places }), sent, ids }
+  return { tool: redrive({ places }), sent, ids, audit }
 }
 
 it.each([
@@ -88,3 +85,40 @@ it('warns if a filter leaves out an earlier dead letter of a key', async () => {
   )
   expect((await tool.plan({ messageIds: ids.slice(0, 1) })).notes.join()).not.toContain('overtake')
 })
+
+it.each([
+  ['a:X:unknown:r a:X:unknown:r a:X:unknown:s', [1, 1, 2], [2, 0, 1]],
+  ['a:X:1:r a:X:1:r a:X:1:s', [1, 1, 2], [2, 0, 1]],
+  ['a:X:unknown:r a:X:unknown:s', [1, 1], [0, 1]],
+  ['a:X:1:r a:X:2:s', [1, 2], [0, 1]],
+])('breaks a tie of first failures by the number of redrives: %s', async (text, redrives, order) => {
+  const { tool, sent, ids, audit } = await arrange(text.split(' '))
+  const record = { at: new Date(), approver: 'a', reason: 'r', place: source, groupId: 'g', letterId: 'l' }
+  await audit.append(
+    ids.flatMap((messageId, index) =>
+      ['r', 's']
+        .slice(0, redrives[index])
+        .map((redriveId) => ({ ...record, messageId, redriveId, step: 'settled' as const })),
+    ),
+  )
+  await tool.execute(await tool.plan(), pace)
+  expect(sent).toEqual(order)
+})
+
+it('applies maxCount after it has restored the order', async () => {
+  const { tool, sent } = await arrange(['a:X:2', 'a:Y:3', 'a:Y:1:r'])
+  const plan = await tool.plan({ maxCount: 2 })
+  expect(plan).toMatchObject({ count: 2, omittedCount: 1, cutOff: [] })
+  await tool.execute(plan, pace)
+  expect(sent).toEqual([2, 0])
+})
+
+it.each([{ limit: 3 }, { maxCount: 3 }])(
+  'keeps key order if a partial plan (%j) meets the queue in another order',
+  async (request) => {
+    const planned = await arrange(['b:Y', 'c:Y', 'd:Y', 'a:X', 'a:Y'])
+    const { tool, sent } = await arrange(['a:X', 'a:Y', 'b:Y', 'c:Y', 'd:Y'])
+    await tool.execute(await planned.tool.plan(request), pace)
+    expect(sent).toEqual('limit' in request ? [2] : [2, 3])
+  },
+)
