@@ -46,9 +46,15 @@ export async function approve(
   const { upTo: count = plan.count } = options
   const total = movedBefore + plan.count
   if (options.upTo !== undefined && count < total) {
-    const earlier = movedBefore === 0 ? '' : ` and the ${String(movedBefore)} already moved`
     throw new UsageError(
-      `expected --up-to of at least the ${String(plan.count)} planned dead letters${earlier}, found ${String(count)}: raise it, or lower --limit`,
+      movedBefore === 0
+        ? `expected --up-to of at least the ${String(plan.count)} planned dead letters, found ${String(count)}: raise it, or lower --limit`
+        : `expected --up-to above the ${String(movedBefore)} dead letters already moved, found ${String(count)}: raise it`,
+    )
+  }
+  if (movedBefore > 0 && options.upTo === undefined && options.confirm === count) {
+    terminal.err(
+      `Warning: these ${String(count)} dead letters move in addition to the ${String(movedBefore)} already moved; --up-to limits the total`,
     )
   }
   const many = options.upTo === undefined ? 'that many' : 'up to that many'

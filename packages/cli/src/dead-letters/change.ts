@@ -4,7 +4,6 @@ import {
   type GroupReport,
   type RedrivePlan,
   type RedriveReport,
-  type RedriveRequest,
 } from '@litebus/redrive'
 import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
@@ -13,7 +12,7 @@ import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 import { filterOf, type ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
-import { addReport, inRounds, lacksWorker, planUpTo } from './rounds.ts'
+import { addReport, inRounds, unhandledGroup } from './rounds.ts'
 import { reportTable } from './tables.ts'
 import { openTool, type OpenTool } from './tool.ts'
 
@@ -29,18 +28,16 @@ export async function redrive(
   await using tool = await openTool(settings, terminal, { changes: given.dryRun !== true })
   const { resume, movedBefore } = await resumption(given.resume, tool, terminal)
   const options = { ...given, resume }
-  const { target, rate, maxFailures = paceDefaults.maxFailures, maxRedrives, watch, stages } = options
+  const { target, maxRedrives, watch, stages } = options
+  const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
-  const request = {
+  const plan = await tool.redrive.plan({
     ...filterOf(options, terminal),
     ...(target === undefined ? {} : { target }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
-  }
-  const planner = (asked: RedriveRequest): Promise<RedrivePlan> => tool.redrive.plan(asked)
-  const plan = await (movedBefore > 0 && upTo !== undefined
-    ? planUpTo(upTo, request, planner)
-    : planner(request))
+    ...(movedBefore > 0 && upTo !== undefined && upTo > 0 ? { maxCount: upTo } : {}),
+  })
   // The process may have been killed in its last batch, whose audit is then incomplete.
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
@@ -59,6 +56,9 @@ export async function redrive(
     )
   let movedInAll = 0
   const groups = new Map<string, GroupReport>()
+  const lastReports = new Map<string, GroupReport>()
+  const stopReason = (next: RedrivePlan): string | undefined =>
+    stages === false || watchMs === 0 ? undefined : unhandledGroup(next, lastReports)
   const failuresLeft = (): number =>
     maxFailures - [...groups.values()].reduce((most, { failedAgain }) => Math.max(most, failedAgain), 0)
   const carryOut = async (round: RedrivePlan): Promise<boolean> => {
@@ -66,7 +66,7 @@ export async function redrive(
     const done = await tool.redrive.execute(round, {
       approval,
       watchMs,
-      ...(rate === undefined ? {} : { ratePerSecond: rate }),
+      ratePerSecond,
       maxFailures: failuresLeft(),
       ...(stages === false ? { stages: [] } : {}),
       onProgress: ({ groupId, moved, chosen }) => {
@@ -75,15 +75,16 @@ export async function redrive(
         if (terminal.isInteractive) terminal.err(`${groupId}  ${String(moved)} of ${String(chosen)}`)
       },
     })
-    for (const group of done.groups) groups.set(group.groupId, addReport(groups.get(group.groupId), group))
-    if (stages !== false && watchMs > 0 && lacksWorker(round, done.groups)) return false
+    for (const group of done.groups) {
+      groups.set(group.groupId, addReport(groups.get(group.groupId), group))
+      lastReports.set(group.groupId, group)
+    }
     return failuresLeft() >= 0 && done.groups.every(({ chosen, moved }) => chosen === moved)
   }
-  const last = await inRounds(plan, { redrive: tool.redrive, terminal, upTo }, carryOut).catch(
-    (error: unknown) => {
-      tellInterrupted(error, terminal, { count: movedInAll, verb: 'moved' })
-    },
-  )
+  const rounds = { redrive: tool.redrive, terminal, upTo, ratePerSecond, stopReason }
+  const last = await inRounds(plan, rounds, carryOut).catch((error: unknown) => {
+    tellInterrupted(error, terminal, { count: movedInAll, verb: 'moved' })
+  })
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))

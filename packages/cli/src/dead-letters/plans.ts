@@ -9,13 +9,18 @@ import type { OpenTool } from './tool.ts'
 /**
  * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
  */
-export function coversAll({ cutOff, refusedCount, request }: RedrivePlan, terminal: Terminal): boolean {
+export function coversAll(
+  { cutOff, refusedCount, omittedCount = 0, request }: RedrivePlan,
+  terminal: Terminal,
+): boolean {
   const orRaise = request.limit === maxLimit ? '' : ', or raise --limit'
   for (const place of cutOff)
     terminal.err(
-      `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it for you`,
+      `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it up to that total`,
     )
-  return cutOff.length === 0 && refusedCount === 0
+  if (omittedCount > 0)
+    terminal.err(`At least ${String(omittedCount)} dead letters stay: the total of --up-to is reached`)
+  return cutOff.length + refusedCount + omittedCount === 0
 }
 
 /** Prints a plan. Returns true if the command ends there: it is a dry run, or there is nothing to do. */

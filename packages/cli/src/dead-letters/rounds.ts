@@ -1,13 +1,20 @@
-import {
-  requestDefaults,
-  type GroupReport,
-  type Redrive,
-  type RedrivePlan,
-  type RedriveRequest,
-} from '@litebus/redrive'
-import type { Terminal } from '../terminal.ts'
+import { systemClock, type Clock } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
+import type { GroupReport, Redrive, RedrivePlan } from '@litebus/redrive'
+import { plain, type Terminal } from '../terminal.ts'
 import { tellRefused } from './plans.ts'
 import { isStore } from './tool.ts'
+
+interface RoundOptions {
+  readonly redrive: Pick<Redrive, 'plan'>
+  readonly terminal: Terminal
+  readonly upTo: number | undefined
+  /** Limits the average over all rounds, since each round sends its first batch at once. */
+  readonly ratePerSecond?: number
+  /** Why a later round must not start, if so. */
+  readonly stopReason?: (next: RedrivePlan) => string | undefined
+  readonly clock?: Clock
+}
 
 /**
  * Carries out a plan. While a place is cut off and `carryOut` returns true, plans the same request again, up to a total of
@@ -15,21 +22,24 @@ import { isStore } from './tool.ts'
  */
 export async function inRounds(
   first: RedrivePlan,
-  {
-    redrive,
-    terminal,
-    upTo = 0,
-  }: { readonly redrive: Redrive; readonly terminal: Terminal; readonly upTo: number | undefined },
+  options: RoundOptions,
   carryOut: (plan: RedrivePlan) => Promise<boolean>,
 ): Promise<RedrivePlan> {
-  const { request, redriveId } = first
-  const planner = async (asked: RedriveRequest): Promise<RedrivePlan> =>
-    inPlacesOf(first, await redrive.plan(asked))
+  const { redrive, terminal, upTo = 0, ratePerSecond = Infinity, stopReason, clock = systemClock } = options
   let plan = first
   let left = upTo - plan.count
-  while (plan.count > 0 && (await carryOut(plan)) && plan.cutOff.length > 0 && left >= 0) {
-    const next = await planUpTo(left, { ...request, redriveId }, planner)
-    if (next.count > left) break
+  while (plan.count > 0) {
+    const nextStartMs = clock.monotonic() + (plan.count / ratePerSecond) * 1000
+    if (!(await carryOut(plan)) || plan.cutOff.length === 0 || plan.omittedCount !== undefined || left < 0)
+      break
+    await sleep(clock, nextStartMs - clock.monotonic())
+    const next = await planNext(first, left, redrive)
+    const reason = next.count > left ? 'the total of --up-to is reached' : stopReason?.(next)
+    if (reason !== undefined) {
+      terminal.err(`No further round: ${reason}`)
+      break
+    }
+    for (const note of next.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
     left -= next.count
     plan = next
   }
@@ -37,36 +47,38 @@ export async function inRounds(
   return plan
 }
 
-/** Lowers the limit if a plan has more than `most` dead letters. Returns the larger plan if no lower limit fits. */
-export async function planUpTo(
-  most: number,
-  request: RedriveRequest,
-  planner: (request: RedriveRequest) => Promise<RedrivePlan>,
+/** Plans at most `left` more dead letters. If `left` is 0, the plan only shows whether any remain. */
+async function planNext(
+  { request, redriveId, groups: approved }: RedrivePlan,
+  left: number,
+  redrive: RoundOptions['redrive'],
 ): Promise<RedrivePlan> {
-  const { limit = requestDefaults.limit } = request
-  const plan = await planner(request)
-  if (plan.count <= most || most <= 0) return plan
-  const places = new Set(plan.groups.map(({ place }) => place)).size
-  // A limit applies per place, and includes the refused dead letters that come first.
-  for (const lower of new Set([most + plan.refusedCount, most, Math.floor(most / places)])) {
-    if (lower === 0 || lower >= limit) continue
-    const smaller = await planner({ ...request, limit: lower })
-    if (smaller.count > 0 && smaller.count <= most) return smaller
-  }
-  return plan
+  // The approval covers only the places of the first plan, while dead letters may since have arrived in others.
+  const places = [...new Set(approved.map(({ place }) => place))]
+  const plan = await redrive.plan({ ...request, redriveId })
+  const groups = plan.groups.filter(({ place }) => places.includes(place))
+  const count = groups.reduce((sum, group) => sum + group.count, 0)
+  return count <= left || left === 0
+    ? { ...plan, groups, count }
+    : redrive.plan({ ...request, redriveId, places, maxCount: left })
 }
 
-/** The approval covers only the places of the first plan, while dead letters may since have arrived in others. */
-function inPlacesOf(first: RedrivePlan, plan: RedrivePlan): RedrivePlan {
-  const groups = plan.groups.filter(({ place }) => first.groups.some((group) => group.place === place))
-  return { ...plan, groups, count: groups.reduce((sum, { count }) => sum + count, 0) }
-}
-
-/** Whether a round has requeued stored messages, and none of them has an outcome. Brokers may not report any. */
-export function lacksWorker({ groups }: RedrivePlan, reports: readonly GroupReport[]): boolean {
-  const stored = new Set(groups.filter(({ place }) => isStore(place)).map(({ groupId }) => groupId))
-  const requeued = reports.filter(({ groupId }) => stored.has(groupId))
-  return requeued.length > 0 && requeued.every(({ completed, failedAgain }) => completed + failedAgain === 0)
+/**
+ * Stops a round with a stored group whose previous round had no outcome, as a stage would. Brokers may not report
+ * outcomes at all.
+ */
+export function unhandledGroup(
+  { groups }: RedrivePlan,
+  lastReports: ReadonlyMap<string, GroupReport>,
+): string | undefined {
+  const unhandled = groups.find(({ groupId, place }) => {
+    const last = lastReports.get(groupId)
+    return isStore(place) && last?.completed === 0 && last.failedAgain === 0
+  })
+  return (
+    unhandled &&
+    `the last messages of ${unhandled.groupId} were not handled in time: check that their service is running, or raise --watch`
+  )
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */

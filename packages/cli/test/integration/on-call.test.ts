@@ -169,11 +169,21 @@ it.each(changes)('keeps the later rounds of a %s to the approved places', async 
   expect([code, (await inbox.statusCounts()).parked, (await outbox.statusCounts()).parked]).toEqual([0, 0, 1])
 })
 
-it('divides the rest of --up-to among the places', async () => {
+it('reaches the total of --up-to across places', async () => {
   await database.park(6, 'X')
   await parkInOutbox(6)
-  const { out } = await letters('purge', ...act, '--json', '--limit', '3', '--up-to', '10', '--confirm', '10')
-  expect(JSON.parse(out)).toEqual({ purged: 10 })
+  const { code, out } = await letters(
+    'purge',
+    ...act,
+    '--json',
+    '--limit',
+    '3',
+    '--up-to',
+    '11',
+    '--confirm',
+    '11',
+  )
+  expect([code, JSON.parse(out)]).toEqual([3, { purged: 11 }])
 })
 
 it('starts no further round if no message of a round was handled', async () => {
@@ -183,9 +193,13 @@ it('starts no further round if no message of a round was handled', async () => {
   expect([code, await parked()]).toEqual([3, 2])
 })
 
-it('continues with the next round if only one cause is slow', async () => {
+it.each([
+  ['continues with a round of other causes', 'X', 0, 0],
+  ['starts no round with more of that cause', 'SLOW', 3, 1],
+])('if a cause has no outcome yet, %s', async (_, lastCause, code, left) => {
   await database.park(1, 'SLOW')
-  await database.park(3, 'X')
+  await database.park(2, 'X')
+  await database.park(1, lastCause)
   await sql(
     `create function delay() returns trigger language plpgsql as $$ begin new.due_at = now() + '1 h'; return new; end $$`,
   )
@@ -204,8 +218,8 @@ it('continues with the next round if only one cause is slow', async () => {
     '--confirm',
     '4',
   )
-  await handleInTurn('succeeded', 'succeeded', 'succeeded')
-  expect([(await redriving).code, await parked()]).toEqual([0, 0])
+  await handleInTurn(...Array.from({ length: 3 - left }, () => 'succeeded' as const))
+  expect([(await redriving).code, await parked()]).toEqual([code, left])
 })
 
 it('applies --max-failures to all rounds together, and reaches past the messages that failed again', async () => {
@@ -280,4 +294,13 @@ it('warns and starts a new redrive if --resume names a purge', async () => {
   expect([result.code, await parked()]).toEqual([0, 0])
   expect(result.err).toContain(`${String(id)} is the id of a purge`)
   expect(await sql('select distinct redrive_id from redrive')).toHaveLength(2)
+})
+
+it('warns if a resumed redrive moves the confirmed number again', async () => {
+  await database.park(4, 'X')
+  const redrive = ['redrive', ...act, '--watch', '0', '--no-stages', '--limit', '2', '--confirm', '2']
+  await letters(...redrive)
+  const [id] = await sql('select redrive_id from redrive')
+  const { code, err } = await letters(...redrive, '--resume', String(id))
+  expect([code, err]).toEqual([0, expect.stringContaining('in addition to the 2 already moved')])
 })
