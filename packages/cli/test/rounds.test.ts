@@ -35,8 +35,11 @@ async function run(notesByRound: readonly (readonly string[])[]) {
   return { printed, starts }
 }
 
-it('prints the notes that a later round adds', async () => {
-  expect((await run([['known'], ['known', 'would overtake']])).printed).toEqual(['would overtake'])
+it('prints the notes of each later round', async () => {
+  expect((await run([['first'], ['2 overtake'], ['2 overtake']])).printed).toEqual([
+    '2 overtake',
+    '2 overtake',
+  ])
 })
 
 it('keeps the rate across rounds', async () => {

@@ -17,7 +17,7 @@ import { groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
-import { findOvertaking } from './key-order.ts'
+import { orderWarnings } from './order-warnings.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
 import { plannedGroups, presentLetters, selectLetters, type RedrivePlan, type RefusedLetter } from './plan.ts'
 import type { Redrive, RedriveOptions } from './redrive-types.ts'
@@ -190,9 +190,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
-          const present = presentLetters(open, history)
-          const ahead = request.forPurge === true ? 0 : findOvertaking(present, new Set(chosen)).size
-          if (ahead > 0) notes.push(`${place.name}: ${String(ahead)} ${wouldOvertake}`)
+          const warnings = request.forPurge === true ? [] : orderWarnings(chosen, { place, open, history })
+          for (const warning of warnings) notes.push(`${place.name}: ${warning}`)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
           const old = chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
           if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
@@ -286,9 +285,6 @@ function inAll({ total }: OpenPlace): string {
 
 const nearRetention =
   'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'
-
-const wouldOvertake =
-  'dead letters would overtake earlier ones of their ordering key that this plan leaves out: include those to keep the order'
 
 const becomeText =
   'letters have headers that are numbers, tables or bytes, which their copies carry as text: check that their receiver accepts that'

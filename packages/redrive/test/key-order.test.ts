@@ -122,3 +122,20 @@ it.each([{ limit: 3 }, { maxCount: 3 }])(
     expect(sent).toEqual('limit' in request ? [2] : [2, 3])
   },
 )
+
+it.each([
+  ['a:X:unknown a:X:unknown:r', true],
+  ['a:X:unknown:r a:X:unknown', false],
+  ['a:X:2 a:X:1:r', false],
+])('warns if it changes the order of a key without failure times: %s', async (text, warns) => {
+  const { tool } = await arrange(text.split(' '))
+  expect((await tool.plan()).notes.join().includes('original order is unknown')).toBe(warns)
+})
+
+it('warns if a message that failed again may lie beyond the limit', async () => {
+  const { tool } = await arrange(['a:X', 'a:X', 'a:X'])
+  const warns = async (limit: number) => (await tool.plan({ limit })).notes.join().includes('may be unread')
+  expect(await warns(1)).toBe(false)
+  await tool.execute(await tool.plan({ limit: 1 }), pace)
+  expect([await warns(1), await warns(2)]).toEqual([true, false])
+})

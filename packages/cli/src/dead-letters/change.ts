@@ -56,9 +56,8 @@ export async function redrive(
     )
   let movedInAll = 0
   const groups = new Map<string, GroupReport>()
-  const lastReports = new Map<string, GroupReport>()
   const stopReason = (next: RedrivePlan): string | undefined =>
-    stages === false || watchMs === 0 ? undefined : unhandledGroup(next, lastReports)
+    stages === false || watchMs === 0 ? undefined : unhandledGroup(next, groups)
   const failuresLeft = (): number =>
     maxFailures - [...groups.values()].reduce((most, { failedAgain }) => Math.max(most, failedAgain), 0)
   const carryOut = async (round: RedrivePlan): Promise<boolean> => {
@@ -75,10 +74,7 @@ export async function redrive(
         if (terminal.isInteractive) terminal.err(`${groupId}  ${String(moved)} of ${String(chosen)}`)
       },
     })
-    for (const group of done.groups) {
-      groups.set(group.groupId, addReport(groups.get(group.groupId), group))
-      lastReports.set(group.groupId, group)
-    }
+    for (const group of done.groups) groups.set(group.groupId, addReport(groups.get(group.groupId), group))
     return failuresLeft() >= 0 && done.groups.every(({ chosen, moved }) => chosen === moved)
   }
   const rounds = { redrive: tool.redrive, terminal, upTo, ratePerSecond, stopReason }

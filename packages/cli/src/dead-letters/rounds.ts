@@ -39,7 +39,7 @@ export async function inRounds(
       terminal.err(`No further round: ${reason}`)
       break
     }
-    for (const note of next.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
+    for (const note of next.notes) terminal.err(plain(note))
     left -= next.count
     plan = next
   }
@@ -64,16 +64,16 @@ async function planNext(
 }
 
 /**
- * Stops a round with a stored group whose previous round had no outcome, as a stage would. Brokers may not report
+ * Stops a round with a stored group whose earlier messages lack an outcome, as a stage would. Brokers may not report
  * outcomes at all.
  */
 export function unhandledGroup(
   { groups }: RedrivePlan,
-  lastReports: ReadonlyMap<string, GroupReport>,
+  reports: ReadonlyMap<string, GroupReport>,
 ): string | undefined {
   const unhandled = groups.find(({ groupId, place }) => {
-    const last = lastReports.get(groupId)
-    return isStore(place) && last?.completed === 0 && last.failedAgain === 0
+    const report = reports.get(groupId)
+    return isStore(place) && report !== undefined && report.moved > report.completed + report.failedAgain
   })
   return (
     unhandled &&

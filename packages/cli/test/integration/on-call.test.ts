@@ -206,18 +206,8 @@ it.each([
   await sql(
     `create trigger delay before insert on inbox_queue for each row when (new.failures -> -1 ->> 'k' = 'SLOW') execute function delay()`,
   )
-  const redriving = letters(
-    'redrive',
-    ...act,
-    '--watch',
-    '3',
-    '--limit',
-    '3',
-    '--up-to',
-    '4',
-    '--confirm',
-    '4',
-  )
+  const rounds = ['--limit', '3', '--up-to', '4', '--confirm', '4']
+  const redriving = letters('redrive', ...act, '--watch', '3', ...rounds)
   await handleInTurn(...Array.from({ length: 3 - left }, () => 'succeeded' as const))
   expect([(await redriving).code, await parked()]).toEqual([code, left])
 })
@@ -303,4 +293,12 @@ it('warns if a resumed redrive moves the confirmed number again', async () => {
   const [id] = await sql('select redrive_id from redrive')
   const { code, err } = await letters(...redrive, '--resume', String(id))
   expect([code, err]).toEqual([0, expect.stringContaining('in addition to the 2 already moved')])
+})
+
+it('starts no further round of a cause while one of its messages has no outcome', async () => {
+  await database.park(4, 'X')
+  const rounds = ['--limit', '2', '--up-to', '4', '--confirm', '4']
+  const redriving = letters('redrive', ...act, '--watch', '3', ...rounds)
+  await handleInTurn('succeeded')
+  expect([(await redriving).code, await parked()]).toEqual([3, 2])
 })

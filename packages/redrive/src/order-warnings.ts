@@ -1,0 +1,41 @@
+import type { DeadLetter } from './dead-letter.ts'
+import { groupIdOf } from './groups.ts'
+import type { History } from './history.ts'
+import { findOvertaking } from './key-order.ts'
+import type { DeadLetterPlace, OpenPlace } from './place.ts'
+import { presentLetters } from './plan.ts'
+
+/** The ways in which redriving the chosen dead letters of a place may break the order of a key. */
+export function orderWarnings(
+  chosen: readonly DeadLetter[],
+  {
+    place,
+    open,
+    history,
+  }: { readonly place: DeadLetterPlace; readonly open: OpenPlace; readonly history: History },
+): readonly string[] {
+  const keyed = new Set(chosen.filter(({ orderingKey }) => orderingKey !== undefined))
+  const queued = open.letters.filter((letter) => !history.isGone(letter))
+  const ordered = presentLetters(open, history)
+  const warnings: string[] = []
+  const overtaking = findOvertaking(ordered, keyed).size
+  if (overtaking > 0) {
+    warnings.push(
+      `${String(overtaking)} dead letters would overtake earlier ones of their ordering key that this plan leaves out: include those to keep the order`,
+    )
+  }
+  const isGuessed = (letter: DeadLetter, index: number): boolean =>
+    keyed.has(letter) && letter !== queued[index] && letter.firstFailureAt === undefined
+  if (ordered.some(isGuessed)) {
+    warnings.push(
+      'messages that failed again go first in their ordering key, since the original order is unknown: if an earlier redrive had a filter, list them and check the order',
+    )
+  }
+  const wasRedriven = (letter: DeadLetter): boolean => history.redrivesOfGroup(groupIdOf(letter)) > 0
+  if (place.canSearch !== true && open.hasMore && [...keyed].some(wasRedriven)) {
+    warnings.push(
+      'if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key: raise the limit to the length of the queue',
+    )
+  }
+  return warnings
+}
