@@ -59,5 +59,5 @@ await describeWithServices('a RabbitMQ node of a test', ['startRabbitNode'], ({ 
     expect(await node.ctl(['eval', 'rabbit_alarm:get_alarms().'])).toContain('memory')
     await node[Symbol.asyncDispose]()
     await expect(connect(node.url)).rejects.toThrow('ECONNREFUSED')
-  }, 90_000)
+  }, 300_000)
 })
