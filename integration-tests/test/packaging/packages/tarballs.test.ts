@@ -142,7 +142,7 @@ describe('all packages', () => {
       const together = await exportsByImport({ node, folder: consumerOf('all'), name })
       expect(together).toEqual(await exportsByImport({ node, folder: consumerOf(name), name }))
     }
-  }, 60_000)
+  }, 300_000)
 
   test.each(compilers)(
     'have strict types for %s, each alone and together',

@@ -9,10 +9,11 @@ let closed = 0
 
 /** Closes each listening connection as soon as it holds its owners' liveness lock. */
 async function closeListeners(): Promise<void> {
+  // The two views are read at different moments, so pg_locks itself must show that no transaction is open.
   const { rowCount } = await client.query(
     `select pg_terminate_backend(pid) from pg_stat_activity
     where datname = current_database() and state = 'idle'
-      and pid in (select pid from pg_locks where locktype = 'advisory' and objsubid = 1)`,
+      and pid in (select pid from pg_locks where locktype = 'advisory' and objsubid = 1 and virtualtransaction like '%/0')`,
   )
   closed += rowCount ?? 0
 }
