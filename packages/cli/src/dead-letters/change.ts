@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 import { filterOf, type ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
-import { addReport, inRounds, unhandledGroup } from './rounds.ts'
+import { addReport, inRounds, unhandledGroup, unknownOutcomes } from './rounds.ts'
 import { reportTable } from './tables.ts'
 import { openTool, type OpenTool } from './tool.ts'
 
@@ -121,7 +121,7 @@ function tellResult(report: RedriveReport, plan: RedrivePlan, terminal: Terminal
   for (const { groupId, stoppedBecause } of report.groups) {
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
-  const unknown = report.groups.reduce((sum, one) => sum + one.moved - one.completed - one.failedAgain, 0)
+  const unknown = report.groups.reduce((sum, one) => sum + unknownOutcomes(one), 0)
   if (unknown > 0)
     terminal.err(
       `The outcome of ${String(unknown)} moved messages is unknown: check that their service handles them`,

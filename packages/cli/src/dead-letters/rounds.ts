@@ -73,12 +73,17 @@ export function unhandledGroup(
 ): string | undefined {
   const unhandled = groups.find(({ groupId, place }) => {
     const report = reports.get(groupId)
-    return isStore(place) && report !== undefined && report.moved > report.completed + report.failedAgain
+    return isStore(place) && report !== undefined && unknownOutcomes(report) > 0
   })
   return (
     unhandled &&
     `the last messages of ${unhandled.groupId} were not handled in time: check that their service is running, or raise --watch`
   )
+}
+
+/** How many moved messages are not known to have completed or failed again. */
+export function unknownOutcomes({ moved, completed, failedAgain }: GroupReport): number {
+  return moved - completed - failedAgain
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */

@@ -302,3 +302,12 @@ it('starts no further round of a cause while one of its messages has no outcome'
   await handleInTurn('succeeded')
   expect([(await redriving).code, await parked()]).toEqual([3, 2])
 })
+
+it('applies --before to later rounds', async () => {
+  await database.park(3, 'X')
+  await sql("update inbox_dead set ended_at = '2000-01-01'")
+  await database.park(2, 'X')
+  const rounds = ['--limit', '2', '--up-to', '9', '--confirm', '9']
+  const { code } = await letters('purge', ...act, '--before', '2001-01-01', ...rounds)
+  expect([code, await parked()]).toEqual([0, 2])
+})
