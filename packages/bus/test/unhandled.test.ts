@@ -20,6 +20,16 @@ describe('a delivery of an unknown contract', () => {
     expect(f.handled).toEqual(['placed 3', 'refunded 1', 'placed 2'])
   })
 
+  it.each([1, 3])('reaches that instance while %d without the handler keep running', async (count) => {
+    await using f = fixture()
+    for (let started = 0; started < count; started += 1) await f.start(['placed'])
+    await f.deliver(one, refunded)
+    await f.deliver('{"n":2}', placed)
+    await f.start(['placed', 'refunded'])
+    await f.clock.advance(60_000)
+    expect(f.handled).toEqual(['refunded 1', 'placed 2'])
+  })
+
   it('becomes a dead letter after 24 hours', async () => {
     await using f = fixture()
     await f.start(['placed'], { worker: { pollMs: 600_000 } })

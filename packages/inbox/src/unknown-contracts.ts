@@ -68,7 +68,7 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
       return { kind: 'rejected', failure, error }
     const fields = { contractName, contractVersion, remedy }
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields })
-    return { kind: 'unavailable', delayMs: deploymentDelayMs(createdAt, now) }
+    return { kind: 'unavailable', delayMs: deploymentDelayMs(createdAt, now), needsOtherInstance: true }
   }
 }
 

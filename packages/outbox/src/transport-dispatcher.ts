@@ -167,7 +167,11 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       code: 'ROUTING_FAILED',
       fields: { contractName: message.contractName, error: classifyFailure(error).code },
     })
-    return { kind: 'unavailable', delayMs: deploymentDelayMs(message.createdAt, clock.now()) }
+    return {
+      kind: 'unavailable',
+      delayMs: deploymentDelayMs(message.createdAt, clock.now()),
+      needsOtherInstance: true,
+    }
   }
   const publish = (envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> => {
     let message: OutboundMessage

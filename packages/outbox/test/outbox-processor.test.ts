@@ -36,6 +36,21 @@ it('keeps a message that a faulty resolver cannot route, and logs it', async () 
   ])
 })
 
+it('leaves a message that it cannot route to a relay that can', async () => {
+  const { clock, outbox, relay, waiting } = bench()
+  await outbox.enqueue(orderPlaced, { id: '1' })
+  const resolve = (): never => {
+    throw new Error('no route')
+  }
+  await using faulty = relay({ routing: { resolve } })
+  await using corrected = relay()
+  faulty.start()
+  await clock.advance(100)
+  corrected.start()
+  await clock.advance(1000)
+  expect(waiting('orders')).toHaveLength(1)
+})
+
 it('publishes messages of unknown contracts and versions even if validation is on', async () => {
   const { clock, relay, storage, waiting } = bench()
   const newer = defineContract<Order>({ name: 'orders', version: 2 })

@@ -56,6 +56,8 @@ export type DispatchOutcome =
       readonly delayMs: number
       /** The handler asked for the delay, so it is not recorded as an error. */
       readonly isPostponed?: boolean
+      /** This instance cannot process the message, so it lets other instances poll first when the message is due. */
+      readonly needsOtherInstance?: boolean
     }
   | { readonly kind: 'settled' }
   | { readonly kind: 'leaseLost' }

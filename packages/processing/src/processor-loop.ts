@@ -2,6 +2,7 @@ import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebus/core/adapter'
 import type { LeasedPass } from './lease-pass.ts'
 import type { ErrorLog } from './error-log.ts'
+import type { PollDelay } from './poll-delay.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
@@ -23,6 +24,8 @@ export interface ProcessorLoopOptions {
   readonly clock: Clock
   /** Longest wait between polls. */
   readonly pollMs: number
+  /** Decides how long to wait for delayed messages. */
+  readonly pollDelay: PollDelay
   /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /** Random number source, uniform in [0, 1). */
@@ -77,7 +80,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         // A wake-up does not interrupt this sleep; it stays pending for the next wait.
         await sleep(clock, restMs, stopping)
       }
-      const waitMs = Math.min(pollMs, batch.more ? emptyPollDelayMs : (batch.nextDueInMs ?? pollMs))
+      const waitMs = waitAfter(batch, options)
       await wakeUp.during(stopping, (ended) =>
         // New messages cannot end the wait for a limit.
         batch.limitedBy === undefined
@@ -92,6 +95,16 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       await wakeUp.during(stopping, (ended) => sleep(clock, delayMs, ended))
     }
   }
+}
+
+/** The longest wait before the next poll, in milliseconds. */
+function waitAfter(
+  { more, limitedBy, nextDueInMs }: LeaseBatch,
+  { pollMs, pollDelay }: ProcessorLoopOptions,
+): number {
+  if (more) return Math.min(pollMs, emptyPollDelayMs)
+  // Polling later than a rate limit allows would lower the rate.
+  return limitedBy === undefined ? pollDelay.until(nextDueInMs) : Math.min(pollMs, nextDueInMs ?? pollMs)
 }
 
 /** After 20 consecutive empty polls that report `more`, the loop waits up to 10 ms between polls. */

@@ -19,6 +19,7 @@ import {
 import { createLeaseCalls } from './lease-calls.ts'
 import { leasePass, startPass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
 import { createPauseSwitch } from './pause-switch.ts'
+import { createPollDelay } from './poll-delay.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
 import { createQueueGauges } from './queue-gauges.ts'
@@ -93,6 +94,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const held = createHeldLeases()
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
+  const pollDelay = createPollDelay(options)
   const idle = createIdleWaiters()
   const drains = createDrains()
   const demand = createDemand({
@@ -160,6 +162,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       // Log it: a released message looks new to the oldest-age gauge, which would therefore not reveal it.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
+    onNeedsOtherInstance: pollDelay.yieldToOthers,
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)
     },
@@ -301,6 +304,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         clock,
         group: options.group,
         pollMs: options.pollMs,
+        pollDelay,
         stopping: stopping.signal,
         random: options.random,
         onError: () => {

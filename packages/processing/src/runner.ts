@@ -55,6 +55,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onDeadLetters: (parked: DeadLetters) => void
   /** Called for a message that is retried instead of dead-lettered, because `timeoutBudget` allows no more dead letters. */
   readonly onKeptAlive: (messageId: string, failure: Failure) => void
+  /** Called when a message is released because only another instance can process it. */
+  readonly onNeedsOtherInstance: () => void
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -203,6 +205,8 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'release') {
+      if (outcome.kind === 'unavailable' && outcome.needsOtherInstance === true)
+        options.onNeedsOtherInstance()
       giveBack(work, settlement.delayMs)
       giveBackRestOfKey(work, settlement.delayMs)
       return
