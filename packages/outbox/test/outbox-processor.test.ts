@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { defineContract, OptionsError } from '@litebus/core'
 import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { createOutbox, createOutboxProcessor } from '../src/index.ts'
-import { bench, orderPlaced, type Order } from './arrange.ts'
+import { answering, bench, orderPlaced, type Order } from './arrange.ts'
 
 describe('construction', () => {
   it('requires exactly one of transport and dispatcher', () => {
@@ -47,6 +47,24 @@ it('leaves a message that it cannot route to a relay that can', async () => {
   faulty.start()
   await clock.advance(100)
   corrected.start()
+  await clock.advance(1000)
+  expect(waiting('orders')).toHaveLength(1)
+})
+
+it('leaves a message to another relay if only this one cannot reach the broker', async () => {
+  const { clock, outbox, relay, transport, waiting } = bench()
+  await outbox.enqueue(orderPlaced, { id: '1' })
+  const failure = { category: 'DEPENDENCY', code: 'DOWN' } as const
+  await using disconnected = relay({
+    transport: {
+      ...answering(transport, () => ({ status: 'unavailable', failure })),
+      probe: () => Promise.reject(new Error('down')),
+    },
+  })
+  await using healthy = relay()
+  disconnected.start()
+  await clock.advance(10)
+  healthy.start()
   await clock.advance(1000)
   expect(waiting('orders')).toHaveLength(1)
 })
