@@ -1,5 +1,4 @@
 import type { DeadLetter } from './dead-letter.ts'
-import { groupIdOf } from './groups.ts'
 import type { History } from './history.ts'
 import { findOvertaking } from './key-order.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
@@ -31,10 +30,10 @@ export function orderWarnings(
       'messages that failed again go first in their ordering key, since the original order is unknown: if an earlier redrive had a filter, list them and check the order',
     )
   }
-  const wasRedriven = (letter: DeadLetter): boolean => history.redrivesOfGroup(groupIdOf(letter)) > 0
-  if (place.canSearch !== true && open.hasMore && [...keyed].some(wasRedriven)) {
+  // The history covers only the causes that were read, so it cannot rule out an earlier redrive.
+  if (place.canSearch !== true && open.hasMore && keyed.size > 0) {
     warnings.push(
-      'if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key: raise the limit to the length of the queue',
+      'if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key: if possible, raise the limit to the length of the queue',
     )
   }
   return warnings

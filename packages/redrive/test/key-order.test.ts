@@ -132,10 +132,9 @@ it.each([
   expect((await tool.plan()).notes.join().includes('original order is unknown')).toBe(warns)
 })
 
-it('warns if a message that failed again may lie beyond the limit', async () => {
-  const { tool } = await arrange(['a:X', 'a:X', 'a:X'])
+it('warns if a message that failed again may lie beyond the limit, whatever its cause', async () => {
+  const { tool } = await arrange(['a:X', 'a:Y', 'a:X'])
   const warns = async (limit: number) => (await tool.plan({ limit })).notes.join().includes('may be unread')
-  expect(await warns(1)).toBe(false)
   await tool.execute(await tool.plan({ limit: 1 }), pace)
   expect([await warns(1), await warns(2)]).toEqual([true, false])
 })
