@@ -2,7 +2,7 @@ import type { Clock } from '@litebus/core'
 
 /** How much earlier other instances poll for a due message. */
 const headStartMs = 250
-/** How long they keep that head start after the latest release. Longer than any delay of such a release. */
+/** How long they keep that head start after the latest release. */
 const yieldForMs = 5 * 60_000
 
 /** Decides how long an idle processor waits before it polls again. */
