@@ -10,6 +10,7 @@ import { namesOf } from '../src/schema/names.ts'
 const released: Readonly<Record<number, string>> = {
   1: '149cff95b2d32a756e4a570f0c1de192ff03eaa5cd075c26bbc08e88f01f28ce',
   2: 'e678e9d3177d115e055029a28d29da36746a58e11928f2c7b56b501d5922f7f1',
+  3: 'dfdde2713254dda80b381228fd3eaf2f6d43147e010ad114f71fab0b9e77a589',
 }
 
 it('keeps every released migration as it was installed', () => {

@@ -1,22 +1,25 @@
-import { controlTable } from './current/control-table.ts'
 import { currentFunctions } from './current/functions.ts'
-import { groupColumns, lockAlteredTables, requeueTrigger, sharedGroupTables } from './current/group-tables.ts'
-import {
-  addedFunctions,
-  dropFormerLeaseFunctions,
-  grantAddedFunctions,
-  ownerColumns,
-} from './current/lease-changes.ts'
-import { instanceTable } from './current/instance-table.ts'
-import { createSearchIndexes } from './current/search-indexes.ts'
-import { serviceTables } from './current/service-tables.ts'
-import { timerTables } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
 import { axisTables, sharedTables } from './released/v1-tables.ts'
 import { functionsOfVersion2 } from './released/v2-functions.ts'
 import { lossColumns, migrationColumns, ownerTable, redriveTable } from './released/v2-tables.ts'
+import { functionsOfVersion3 } from './released/v3-functions.ts'
+import {
+  addedFunctions,
+  controlTable,
+  createSearchIndexes,
+  dropFormerLeaseFunctions,
+  grantAddedFunctions,
+  groupColumns,
+  instanceTable,
+  lockAlteredTables,
+  ownerColumns,
+  serviceTables,
+  sharedGroupTables,
+  timerTables,
+} from './released/v3-tables.ts'
 
 /** One step from a version of the schema to the next. Never edited once released. */
 export interface Migration {
@@ -89,8 +92,7 @@ export const migrations: readonly Migration[] = [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...groupColumns(names, axis),
         createSearchIndexes(axis),
-        ...requeueTrigger(axis),
-        ...currentFunctions(names, axis),
+        ...functionsOfVersion3(names, axis),
         ...dropFormerLeaseFunctions(axis),
         grantAddedFunctions(axis),
       ]),
@@ -102,6 +104,12 @@ export const migrations: readonly Migration[] = [
         (table) => grantLike(names.sleeper, table),
       ),
     ],
+  },
+  {
+    version: 4,
+    name: 'timers, schedules and message identity',
+    isAdditive: true,
+    statements: (names) => [names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
   },
 ]
 

@@ -1,13 +1,10 @@
-import { literal, type AxisNames } from '../names.ts'
+import type { AxisNames } from '../names.ts'
 
 /** The ids that a message has in its metadata. */
 export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
 
 /** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
 export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
-
-/** A migration blocks writes while it builds an index, so it leaves larger tables to `create index concurrently`. */
-const largestTableBytes = 64 * 1024 * 1024
 
 /** Whether metadata may have an id. The text is not parsed, for the reasons given at `groupIn`. */
 export function mentions(metadata: string, field: MetadataId): string {
@@ -33,15 +30,4 @@ export function searchIndexes(axis: AxisNames): readonly (readonly [name: string
     [axis.index('by_causation'), byId('causationId')],
     ...(axis.axis === 'inbox' ? [[axis.index('by_source'), byId('sourceId')] as const] : []),
   ]
-}
-
-/** Creates the search indexes, unless the table is large. */
-export function createSearchIndexes(axis: AxisNames): string {
-  return `do $litebus$ begin
-  if pg_catalog.pg_table_size(${literal(axis.message)}) < ${String(largestTableBytes)} then
-    ${searchIndexes(axis)
-      .map(([name, definition]) => `create index ${name} ${definition};`)
-      .join('\n    ')}
-  end if;
-end $litebus$`
 }
