@@ -64,7 +64,7 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  'store' | 'handlers' | 'group' | 'forwardTo'
+  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled'
 >
 
 /** Options of one handler group. They override those of `worker`. */
@@ -138,6 +138,7 @@ export interface BusOptions<TTransaction> {
   /**
    * Contracts that arrive at `source` but that this service does not handle: they are acked and counted. A message of
    * any other contract without a handler waits in the inbox, and so do the later messages of its ordering key.
+   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none.
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
@@ -179,7 +180,10 @@ export interface BusOptions<TTransaction> {
     'store' | 'transport' | 'dispatcher' | 'routing' | 'group'
   >
   /** Additional options for the ingress, which receives messages from the broker. */
-  readonly ingress?: Omit<IngressOptions, 'transport' | 'source' | 'inbox' | 'contracts' | 'refresh'>
+  readonly ingress?: Omit<
+    IngressOptions,
+    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'service'
+  >
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
   /** Receives the metrics and spans of all parts. @defaultValue none */

@@ -259,7 +259,7 @@ function startSteps<TTransaction>(
       if (migrate) await storage.schema?.migrate()
       await storage.claim?.record()
       if (!sharesSubscriptions) return
-      await subscriptions.record(signal, async () => service?.findPeers() ?? true)
+      await subscriptions.record(signal, service?.findPeers)
       void subscriptions.follow(signal)
     },
     logger,

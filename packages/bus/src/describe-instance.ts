@@ -5,6 +5,7 @@ import { definedOptions, type Finding, type ServiceInstance } from '@litebus/cor
 import type { Ingress } from '@litebus/ingress'
 import type { Worker } from './engines.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
+import { subscriptionsOf } from './subscriptions.ts'
 
 const noNotifications: Finding = {
   check: 'pooler',
@@ -35,6 +36,7 @@ export function describeInstance<TTransaction>(
     startedAt: new Date(clock.now()).toISOString(),
     retentionMs: retentions.length === 0 ? undefined : Math.max(...retentions),
     groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    subscriptions: subscriptionsOf(plan),
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
     // A worker with a filter takes no messages of others.
     handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),

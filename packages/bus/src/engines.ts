@@ -1,11 +1,18 @@
-import { withMiddleware, type AnyMessageHandler, type BusContext, type HandlerContext } from '@litebus/core'
+import {
+  withMiddleware,
+  type AnyMessageHandler,
+  type BusContext,
+  type HandlerContext,
+  type StoredMessage,
+} from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
-import type { BusPlan } from './plan.ts'
+import { replacementOf } from './forwarding.ts'
+import { valuesOf, type BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -60,7 +67,7 @@ export function createRelays<TTransaction>({
 /** Creates one ingress per source. */
 export function createIngresses<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { groupsOf, isIgnored, refresh }: Subscriptions,
+  { groupsOf, lineageOf, isIgnored, refresh }: Subscriptions,
 ): ReadonlyMap<string, Ingress> {
   const { options, storage, sources, handled: contracts, topology } = plan
   const { transport, ingress: more } = options
@@ -73,6 +80,7 @@ export function createIngresses<TTransaction>(
     contracts,
     allowUnknownContracts: true,
     groupsOf,
+    lineageOf,
   })
   const throttle = createLogThrottle(options.clock, 60_000)
   /** A worker with a filter never leases such a message, so it cannot report it. */
@@ -86,6 +94,10 @@ export function createIngresses<TTransaction>(
       )
     return false
   }
+  const streams = valuesOf(contracts, 'stream').map((stream) => topology?.eventRoute(stream, '').destination)
+  /** Whether other services can read it under the same name. */
+  const isShared = (source: string): boolean =>
+    derived.includes(source) ? streams.includes(source) : transport.system === 'kafka'
   const ingressOf = (source: string): Ingress =>
     createIngress({
       // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
@@ -93,6 +105,7 @@ export function createIngresses<TTransaction>(
       probe: () => storage.inbox.probe(),
       trustTenant: derived.includes(source),
       ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
+      ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
       ignore: events.includes(source) ? (name) => groupsOf(name).length === 0 : ignoreOrReport,
@@ -144,7 +157,12 @@ export function createWorkers<TTransaction>(
       handle,
     }
   }
-  return groups.flatMap(({ name, handlers, options: more, ignores }) => {
+  const replaceUnhandled = async (message: StoredMessage): Promise<ReturnType<typeof replacementOf>> => {
+    if (message.contractName === unreadable.contract.name) return undefined
+    await subscriptions.refresh()
+    return replacementOf(message, { groups }, subscriptions)
+  }
+  return groups.flatMap(({ name, handlers, options: more }) => {
     const isDefault = name === defaultGroup
     if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
     const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
@@ -158,8 +176,7 @@ export function createWorkers<TTransaction>(
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
-      ignore: (contract) => contract !== unreadable.contract.name && ignores(contract),
-      forwardTo: (contract) => subscriptions.forwardsOf(name, contract),
+      replaceUnhandled,
       store: storage.inbox,
       handlers: [...handlers.map(wrap), ...builtIn],
     })

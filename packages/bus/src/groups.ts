@@ -13,7 +13,9 @@ export interface HandlerGroup<TTransaction> {
   /** Options of its processor. */
   readonly options: WorkerOptions<TTransaction>
   /** Whether the options say that the group no longer gets a contract. */
-  readonly ignores: (contractName: string) => boolean
+  readonly unsubscribes: (contractName: string) => boolean
+  /** Whether any `ignore` matches. A function outside the group's options applies only to deliveries without a subscription. */
+  readonly ignoresDelivery: (contractName: string) => boolean
 }
 
 /** The rule for names of services, streams and groups, which every broker and PostgreSQL can carry. */
@@ -62,23 +64,25 @@ export function readGroups<TTransaction>(
       faults.push(
         `expected a handler with group: '${label}', found none; correct the name in groups, or set removed: true`,
       )
+    const explicit = ignoreLists.filter(
+      (list) => typeof list !== 'function' || (list === own.ignore && name !== defaultGroup),
+    )
     const movedFrom = origin === undefined ? undefined : (configured.get(origin)?.storedAs ?? origin)
-    return { name, handlers, movedFrom, options: { ...bus.worker, ...own }, removed, ignoreLists }
+    return { name, handlers, movedFrom, options: { ...bus.worker, ...own }, removed, ignoreLists, explicit }
   })
   for (const { name } of groups.filter(
     (group, index) => groups.findIndex((other) => other.name === group.name) < index,
   ))
     faults.push(`expected one group stored as ${name}, found several; correct storedAs`)
   if (faults.length > 0) throw new OptionsError('bus', [...new Set(faults)])
-  return groups.map(({ removed, ignoreLists, ...group }) => {
+  return groups.map(({ removed, ignoreLists, explicit, ...group }) => {
     if (group.handlers.length > 0) createHandlerRegistry(group.handlers)
-    const tests = ignoreLists.map((list) =>
-      ignoredNames(
-        list,
-        group.handlers.map(({ contract }) => contract),
-      ),
-    )
-    return { ...group, ignores: (contractName) => removed || tests.some((test) => test(contractName)) }
+    const contracts = group.handlers.map(({ contract }) => contract)
+    const matchesAny = (lists: typeof ignoreLists) => {
+      const tests = lists.map((list) => ignoredNames(list, contracts))
+      return (contractName: string) => removed || tests.some((test) => test(contractName))
+    }
+    return { ...group, unsubscribes: matchesAny(explicit), ignoresDelivery: matchesAny(ignoreLists) }
   })
 }
 

@@ -80,7 +80,8 @@ function createRoutedWrite<TTransaction>(
 ): Write<TTransaction> {
   const { options, storage, jobs, commands, routed } = plan
   const { publishes, transport } = options
-  const { groupsOf } = subscriptions
+  const { groupsOf, lineageOf } = subscriptions
+  const refresh = plan.sharesSubscriptions ? subscriptions.refresh : () => undefined
   const settings = pick(
     options,
     'requireTransaction',
@@ -94,6 +95,8 @@ function createRoutedWrite<TTransaction>(
     store: storage.inbox,
     contracts: distinct([...jobs, ...publishes]),
     groupsOf,
+    lineageOf,
+    refresh,
   })
   const outbox = (contracts: typeof jobs, group?: { readonly group: string }): MessageWriter<TTransaction> =>
     createMessageWriter('outbox', {
@@ -104,11 +107,17 @@ function createRoutedWrite<TTransaction>(
     })
 
   const throttle = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
+  const transactionOf = ({ options: { transaction, from } }: OutgoingMessage<TTransaction>): unknown => {
+    const inherited = (from as Partial<HandlerContext<object>> | undefined)?.transaction
+    return (
+      transaction ??
+      (inherited && storage.inbox.ownsTransaction?.(inherited) === true ? inherited : undefined)
+    )
+  }
   const local: Write<TTransaction> = async (outgoing) => {
-    // A job is forwarded to its group later, so its transaction need not wait for a second connection.
-    if (outgoing.kind === 'publish' && plan.sharesSubscriptions && !subscriptions.isLoaded)
-      await subscriptions.refresh()
-    if (outgoing.kind === 'send' || groupsOf(outgoing.contract.name).length > 0) return store(inbox, outgoing)
+    const hasReceiver = (): boolean => outgoing.kind === 'send' || groupsOf(outgoing.contract.name).length > 0
+    if (!hasReceiver()) await refresh(transactionOf(outgoing))
+    if (hasReceiver()) return store(inbox, outgoing)
     await encodeMessage(outgoing.contract, outgoing.message)
     const { name: contractName } = outgoing.contract
     if (options.handlers.length === 0 && throttle(contractName) > 0)

@@ -3,6 +3,7 @@ import type { Logger } from '@litebus/core'
 import { errorFields, sleep, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
+import { forwardStranded } from './forwarding.ts'
 import type { BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -20,8 +21,8 @@ export interface ServicePart {
   readonly part: HostedPart
   /** Whether another instance was running at the last check. */
   hasPeers(): boolean
-  /** Registers this instance now, and returns whether another one is running. */
-  findPeers(): Promise<boolean>
+  /** Registers this instance now, and returns the other ones. */
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
 }
 
 interface ServiceParts {
@@ -48,6 +49,7 @@ export function createServicePart<TTransaction>(
   let isShared = false
   let running: Promise<void> | undefined
 
+  const findPeers: ServicePart['findPeers'] = () => registry.announce(own, ttlMs)
   const warnOfIdleGroups = (): void => {
     for (const group of subscriptions.foreignGroups) {
       if (others.some(({ groups }) => groups?.includes(group) === true) || throttle(group) === 0) continue
@@ -61,7 +63,7 @@ export function createServicePart<TTransaction>(
   const check = async (): Promise<number> => {
     try {
       own = current()
-      others = await registry.announce(own, ttlMs)
+      others = await findPeers()
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
         logger.error(
@@ -73,7 +75,10 @@ export function createServicePart<TTransaction>(
       isShared = other !== undefined
       if (own.handles.length > 0) warnOfIdleGroups()
       // Also without `service`: another process may publish to these handlers.
-      await subscriptions.add()
+      await subscriptions.reconcile(findPeers)
+      const until = clock.monotonic() + renewMs
+      while (await forwardStranded(plan, subscriptions, [own, ...others]))
+        if (stopping.signal.aborted || clock.monotonic() > until) return 0
       return renewMs
     } catch (error) {
       // The worker and the relay report an unavailable store.
@@ -89,6 +94,9 @@ export function createServicePart<TTransaction>(
   const run = async (first: Promise<number>): Promise<void> => {
     await sleepUnlessChanged(await first)
     while (!stopping.signal.aborted) await sleepUnlessChanged(await check())
+    // The next release may no longer say that a subscription has ended.
+    if ([...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
+      await subscriptions.reconcile(findPeers).catch(() => undefined)
     await registry.withdraw(own.id)
   }
   const part: HostedPart = {
@@ -108,7 +116,7 @@ export function createServicePart<TTransaction>(
   return {
     part,
     hasPeers: () => others.length > 0,
-    findPeers: async () => (await registry.announce(own, ttlMs)).length > 0,
+    findPeers,
   }
 }
 

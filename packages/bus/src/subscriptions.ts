@@ -1,6 +1,14 @@
-import { isolateLogger, sleep, type GroupsOf, type GroupSubscription } from '@litebus/core/adapter'
-import { defaultGroup, ignoredNames } from '@litebus/core/internal'
+import {
+  isolateLogger,
+  sleep,
+  type GroupsOf,
+  type GroupSubscription,
+  type ServiceInstance,
+  type SubscriptionSnapshot,
+} from '@litebus/core/adapter'
+import { ignoredNames } from '@litebus/core/internal'
 import type { BusPlan } from './plan.ts'
+import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
 /**
  * Longest time for which an instance decides by the subscriptions that it has read. An instance that adds one waits as
@@ -8,126 +16,150 @@ import type { BusPlan } from './plan.ts'
  */
 const maxAgeMs = 2000
 
+/** Registers this instance, and returns the other live ones. */
+type FindPeers = () => Promise<readonly ServiceInstance[]>
+
 /** The subscriptions of this instance, together with those that other releases of the service have recorded. */
 export interface Subscriptions {
+  /** By contract name. */
+  readonly views: ReadonlyMap<string, ContractView>
   /** The groups that get a contract, the default one first. */
   readonly groupsOf: GroupsOf
-  /** The groups to which a stored message goes if its own group has no handler for it. */
-  forwardsOf(group: string, contractName: string): readonly string[]
-  /** Whether the options name a contract in `ignore`. */
+  /** The name from which the ids of a group's rows derive. */
+  readonly lineageOf: (contractName: string, group: string) => string
+  readonly isRemoved: IsRemoved
+  /** Whether deliveries of a contract are acked without being stored. */
   readonly isIgnored: (contractName: string) => boolean
-  /** Whether the recorded subscriptions have been read at least once. */
-  readonly isLoaded: boolean
   /** Recorded groups that this instance does not have. */
   readonly foreignGroups: readonly string[]
-  /** Reads the recorded subscriptions if they are too old. Returns a promise only then. */
-  readonly refresh: () => Promise<void> | undefined
+  /**
+   * Reads the recorded subscriptions if they are too old. Returns a promise only then. A caller that is in a transaction
+   * passes it, because waiting for a second connection could exhaust the pool.
+   */
+  readonly refresh: (transaction?: unknown) => Promise<void> | undefined
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
-  record(signal: AbortSignal, hasPeers: () => Promise<boolean>): Promise<void>
-  /** Only adds them, once. */
-  add(): Promise<void>
-  /** Keeps them fresh until the signal aborts: a send in a transaction must not wait for a second connection. */
+  record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
+  /** Adds those of this instance that are missing, and removes obsolete ones once no live instance has their handler. */
+  reconcile(findPeers: FindPeers): Promise<void>
+  /** Keeps them fresh until the signal aborts. */
   follow(signal: AbortSignal): Promise<void>
 }
 
-/** Creates the subscriptions of one bus. */
-export function createSubscriptions<TTransaction>({
-  storage,
-  groups,
-  options,
-  handled,
-}: BusPlan<TTransaction>): Subscriptions {
-  const { subscriptions: store } = storage
-  const { clock } = options
-  const handles = (group: string | undefined, contractName: string): boolean =>
-    groups.some(
-      ({ name, handlers }) =>
-        name === group && handlers.some(({ contract }) => contract.name === contractName),
-    )
-  const own: GroupSubscription[] = groups.flatMap(({ name: group, handlers, movedFrom }) =>
-    handlers.map(({ contract: { name } }) => ({
-      contract: name,
+/** The subscriptions that follow from the handlers of a bus. */
+export function subscriptionsOf<TTransaction>({ groups }: BusPlan<TTransaction>): GroupSubscription[] {
+  const contractsOf = new Map(
+    groups.map(({ name, handlers }) => [name, new Set(handlers.map(({ contract }) => contract.name))]),
+  )
+  return groups.flatMap(({ name: group, movedFrom }) =>
+    [...(contractsOf.get(group) ?? [])].map((contract) => ({
+      contract,
       group,
-      movedFrom: handles(movedFrom, name) ? undefined : movedFrom,
+      movedFrom: contractsOf.get(movedFrom ?? '')?.has(contract) === true ? undefined : movedFrom,
     })),
   )
-  const isIgnored = ignoredNames(options.ingress?.ignore ?? options.ignore ?? [], handled)
-  const isDropped = ({ contract, group }: GroupSubscription): boolean =>
-    movesOf(own, group, contract).length > 0 ||
-    (groups.find(({ name }) => name === group)?.ignores(contract) ?? isIgnored(contract))
-  /** While a handler moves, each release writes only for the group in which it has the handler, so a message runs once. */
-  const isOtherSideOfMove = (
-    { contract, group, movedFrom }: GroupSubscription,
-    recorded: readonly GroupSubscription[],
-  ): boolean => handles(movedFrom, contract) || movesOf(recorded, group, contract).length > 0
-  const warnOfOrphans = (recorded: readonly GroupSubscription[]): void => {
-    for (const { contract, group } of recorded) {
-      const here = own.find((row) => row.contract === contract)
-      if (
-        here === undefined ||
-        handles(group, contract) ||
-        byContract.get(contract)?.includes(group) !== true
-      )
-        continue
-      isolateLogger(options.logger).warn(
-        `another group also gets this contract, but has no handler here: if the handler has moved, set groups: { '${here.group}': { movedFrom: '${group}' } }`,
-        { contractName: contract, group },
-      )
-    }
-  }
-  let isAdded = own.length === 0
-  const add = async (): Promise<void> => {
-    if (!isAdded) await store?.add(own)
-    isAdded = true
-  }
-  let byContract = indexOf(own)
+}
+
+/** Creates the subscriptions of one bus. */
+export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): Subscriptions {
+  const { storage, groups, options, handled } = plan
+  const { subscriptions: store } = storage
+  const { clock } = options
+  const handlers = subscriptionsOf(plan)
+  const ignore = options.ingress?.ignore ?? options.ignore ?? []
+  const matchesIgnore = ignoredNames(ignore, handled)
+  // A function also matches contracts that its author has never seen, so it ends no subscription.
+  const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
+  const isRemoved: IsRemoved = ({ contract, group }) =>
+    groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
+
+  let views = viewsOf(handlers, { subscriptions: [] }, isRemoved)
   let readAt = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
+  let isAdded = false
+  const all = (part: 'own' | 'recorded' | 'current' | 'obsolete'): Subscription[] =>
+    [...views.values()].flatMap((view) => view[part])
+  const currentOf = (contract: string): readonly Subscription[] => views.get(contract)?.current ?? []
 
+  const snapshot = async (transaction?: unknown): Promise<SubscriptionSnapshot> =>
+    store?.read?.(transaction) ?? { subscriptions: (await store?.list()) ?? [] }
   const read = async (): Promise<void> => {
     const startedAt = clock.monotonic()
-    const recorded = (await store?.list()) ?? []
-    byContract = indexOf([
-      ...own,
-      ...recorded.filter((row) => !isDropped(row) && !isOtherSideOfMove(row, recorded)),
-    ])
+    const found = await snapshot()
+    if (startedAt < readAt) return
+    views = viewsOf(handlers, found, isRemoved)
     readAt = startedAt
   }
   const readOnce = (): Promise<void> => (reading ??= read().finally(() => (reading = undefined)))
+
+  const reconcile = async (findPeers: FindPeers | undefined): Promise<void> => {
+    await read()
+    const missing = [...views.values()].flatMap(({ own, recorded }) =>
+      own.filter(
+        (row) => !isAdded || !recorded.some((one) => one.group === row.group && one.lineage === row.lineage),
+      ),
+    )
+    const obsolete = all('obsolete')
+    if (missing.length + obsolete.length === 0) return
+    // An instance registers before it adds a subscription, so the peers include the authors of all that were read.
+    const peers = (await findPeers?.()) ?? []
+    const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
+    if (missing.length > 0) await store?.add(missing)
+    isAdded = true
+    if (unused.length > 0) await store?.remove(unused)
+    await read()
+  }
+  const warnOfOrphans = (): void => {
+    const logger = isolateLogger(options.logger)
+    for (const [contractName, { own, current }] of views)
+      for (const { group } of current.filter((row) => !own.includes(row))) {
+        if (own[0] !== undefined)
+          logger.warn(
+            `another group also gets this contract, but has no handler here: if the handler has moved, set groups: { '${own[0].group}': { movedFrom: '${group}' } }`,
+            { contractName, group },
+          )
+        else if (groups[0]?.ignoresDelivery(contractName) === true)
+          logger.warn(
+            'another release has subscribed to this contract, so the ignore function does not apply and its messages wait: if its handler is gone for good, pass ignore as a list that names it',
+            { contractName, group },
+          )
+      }
+  }
   return {
-    groupsOf: (contractName) => byContract.get(contractName) ?? [],
-    forwardsOf(group, contract) {
-      const moves = movesOf(own, group, contract)
-      const current = byContract.get(contract) ?? []
-      return moves.length > 0 || group !== defaultGroup || current.includes(group) ? moves : current
+    get views() {
+      return views
     },
-    isIgnored,
-    add,
-    get isLoaded() {
-      return Number.isFinite(readAt)
-    },
+    groupsOf: (contract) => currentOf(contract).map(({ group }) => group),
+    lineageOf: (contract, group) => currentOf(contract).find((row) => row.group === group)?.lineage ?? group,
+    isRemoved,
+    isIgnored: (contract) => currentOf(contract).length === 0 && matchesIgnore(contract),
     get foreignGroups() {
-      return [...new Set([...byContract.values()].flat())].filter(
+      return [...new Set(all('current').map(({ group }) => group))].filter(
         (group) => !groups.some(({ name }) => name === group),
       )
     },
-    refresh() {
+    refresh(transaction) {
       const oldest = clock.monotonic() - maxAgeMs
       if (store === undefined || readAt > oldest) return undefined
       // A read in progress may itself have begun too early.
-      return readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
+      const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
+      if (transaction === undefined) return shared
+      shared.catch(() => undefined)
+      if (store.read === undefined) return Number.isFinite(readAt) ? undefined : shared
+      // The snapshot of the transaction may be old, so this read does not count for later calls.
+      return snapshot(transaction).then((found) => {
+        if (readAt <= oldest) views = viewsOf(handlers, found, isRemoved)
+      })
     },
-    async record(signal, hasPeers) {
-      if (store === undefined) return
-      await add()
-      const recorded = await store.list()
-      await store.remove(recorded.filter(isDropped))
+    reconcile,
+    async record(signal, findPeers) {
+      await reconcile(findPeers)
       // A replica may have added them a moment ago.
-      const youngestMs = Math.min(...recorded.map(({ ageMs }) => ageMs))
-      if (own.length > 0 && youngestMs < maxAgeMs && (await hasPeers()))
+      const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
+      if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
         await sleep(clock, maxAgeMs - youngestMs, signal)
-      await readOnce()
-      warnOfOrphans(recorded)
+        await read()
+      }
+      warnOfOrphans()
     },
     async follow(signal) {
       for (;;) {
@@ -140,20 +172,9 @@ export function createSubscriptions<TTransaction>({
   }
 }
 
-function movesOf(rows: readonly GroupSubscription[], from: string, contract: string): string[] {
-  return [
-    ...new Set(
-      rows.filter((row) => row.contract === contract && row.movedFrom === from).map(({ group }) => group),
-    ),
-  ]
-}
-
-function indexOf(subscriptions: readonly GroupSubscription[]): ReadonlyMap<string, readonly string[]> {
-  const index = new Map<string, readonly string[]>()
-  for (const { contract, group } of subscriptions) {
-    const groups = index.get(contract) ?? []
-    if (!groups.includes(group))
-      index.set(contract, group === defaultGroup ? [group, ...groups] : [...groups, group])
-  }
-  return index
+function hasHandler({ subscriptions, groups, handles }: ServiceInstance, row: GroupSubscription): boolean {
+  return (
+    subscriptions?.some(({ contract, group }) => contract === row.contract && group === row.group) ??
+    (groups?.includes(row.group) === true && handles.includes(row.contract))
+  )
 }

@@ -4,6 +4,7 @@ import {
   defineContract,
   defineHandler,
   defineTransactionalHandler,
+  postpone,
   reject,
   retry,
   type MessageContract,
@@ -306,6 +307,43 @@ describe('a bus can', () => {
 })
 
 describe('the context of a handler', () => {
+  it.each([
+    [false, 1, [expect.stringMatching(/checkpoint.*sendKey/)]],
+    [true, 3, []],
+  ])('drops no send of a resumed job in silence (sendKey: %p)', async (hasKey, count, logged) => {
+    await using f = fixture()
+    let row = 0
+    const resumed = defineHandler({
+      contract: job,
+      async handle(_, { publish }) {
+        await publish(placed, { n: 1 }, hasKey ? { sendKey: String(row) } : {})
+        return (row += 1) < 3 ? postpone({ afterMs: 1 }) : undefined
+      },
+    })
+    const bus = await start(f, { ...local, handlers: [resumed, on(f, placed)] })
+    await during(f, bus.send(job, { n: 1 }))
+    expect([f.handled.length, f.logged]).toEqual([count, logged])
+  })
+
+  it('has a messageId per service on a shared topic, and none for a record stored without one', async () => {
+    await using f = fixture()
+    const ids: string[] = []
+    const handlers = [
+      defineHandler({ contract: job, handle: (_, { messageId }) => void ids.push(messageId) }),
+    ]
+    const receive = async (options: Options, messageId: string) => {
+      const transport = { ...memoryTransport({ broker: f.broker }), system: 'kafka' }
+      const bus = await start(f, { ...options, transport, handlers, source: 'billing' })
+      await f.deliver('{"n":1}', { messageId, headers: headersOf('job') })
+      await f.stop(bus)
+    }
+    await receive({}, 'old')
+    await receive({ service: 'billing' }, 'old')
+    await receive({ service: 'billing' }, 'new')
+    await receive({ service: 'shipping' }, 'new')
+    expect([ids.length, new Set(ids).size]).toEqual([3, 3])
+  })
+
   it.each([defineHandler, defineTransactionalHandler as typeof defineHandler])(
     'sends once over several attempts, with tenant and correlation id',
     async (define) => {

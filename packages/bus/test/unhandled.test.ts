@@ -67,6 +67,19 @@ describe('a delivery of an unknown contract', () => {
     },
   )
 
+  it('is kept despite an ignore function if another release has subscribed to it', async () => {
+    await using f = fixture()
+    const ignore = () => true
+    await f.start(['placed'], { ignore })
+    const next = await f.start(['placed', 'refunded'], { ignore, sendOnly: true })
+    await next.send(contractNamed('refunded'), { n: 0 }, { orderingKey: 'order-7' })
+    await f.stop(next)
+    await f.deliver(one, refunded)
+    await f.start(['placed', 'refunded'], { ignore })
+    await f.clock.advance(60_000)
+    expect(f.handled).toEqual(['refunded 0', 'refunded 1'])
+  })
+
   it('is reported by the ingress if the worker has a filter', async () => {
     await using f = fixture()
     await f.start(['placed'], { worker: { contracts: ['placed'] } })
@@ -150,6 +163,17 @@ describe('a delivery that a bus cannot read', () => {
     await f.start(['placed'], { maxMessageBytes: 50 })
     await f.deliver(large, placed)
     expect([f.broker.count('dead').ready, await f.deadLetters()]).toEqual([1, []])
+  })
+
+  it.each([
+    ['names a contract', () => ({ contract: contractNamed('placed') }), []],
+    ['parses the body', () => JSON.parse('') as never, []],
+    ['supplies a payload', () => ({ contract: contractNamed('placed'), body: one }), ['placed 1']],
+  ])('is no dead letter if it is a tombstone and the reader %s', async (_, contractOf, handled) => {
+    await using f = fixture()
+    await f.start(['placed'], { ingress: { contractOf } })
+    await f.deliver('', { headers: { 'kafka-tombstone': 'true' } })
+    expect([f.handled, f.logged, await f.deadLetters()]).toEqual([handled, [], []])
   })
 
   it('is ignored if it is a tombstone', async () => {

@@ -311,6 +311,7 @@ export {
   type GroupSubscription,
   type ServiceClaim,
   type ServiceProfile,
+  type SubscriptionSnapshot,
   type SubscriptionStore,
 } from './ports/service-store.ts'
 export { type ScheduleRow, type TimerKey, type TimerState, type TimerStore } from './ports/timer-store.ts'

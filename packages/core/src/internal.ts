@@ -28,10 +28,17 @@ export {
 export { collectOutcomes } from './publishing/publish-in-key-order.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'
 export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'
+export { sourceInService } from './ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
 export { readForeign, type Recognized } from './foreign/foreign-message.ts'
-export { copyForGroup, defaultGroup, type GroupsOf } from './messages/group-copy.ts'
+export {
+  copyForGroup,
+  defaultGroup,
+  forwardedCopy,
+  lineageOfRow,
+  type GroupsOf,
+} from './messages/group-copy.ts'
 export { copyHandler, handlerFaults } from './handlers/handler-faults.ts'
 export { leaseFeatureShape } from './stores/lease-request.ts'
 export { allowedCount, burstOf, hasGroupLimit, limitedBatch, type Allowance } from './stores/group-limits.ts'

@@ -117,9 +117,9 @@ export function createHandlerDispatcher<TTransaction>({
     return outcome
   }
   /** The outcome of a decoding failure, which may be transient if the schema calls a service. */
-  const undecodable = ({ message }: LeasedEnvelope, error: unknown): ReturnType<UnknownContractPolicy> =>
+  const undecodable = (envelope: LeasedEnvelope, error: unknown): ReturnType<UnknownContractPolicy> =>
     isContractUnknownHere(error)
-      ? onUnknownContract(message, error)
+      ? onUnknownContract(envelope, error)
       : { kind: 'failed', failure: classifyFailure(error, classifier), error }
   const decode = ({ message }: LeasedEnvelope): DecodedMessage | Promise<DecodedMessage> =>
     registry.contracts.decodeNow(message.contractName, message.contractVersion, message.text ?? message.body)

@@ -1,4 +1,10 @@
-import { OptionsError, type AnyMessageHandler, type IgnoredContracts, type MessageStore } from '@litebus/core'
+import {
+  OptionsError,
+  type AnyMessageHandler,
+  type IgnoredContracts,
+  type MessageStore,
+  type StoredMessage,
+} from '@litebus/core'
 import {
   createGivenUpLog,
   createHandlerRegistry,
@@ -10,6 +16,7 @@ import {
   storeRule,
   withDefaults,
   type GroupsOf,
+  type NewMessage,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { ignoredNames, ignoreRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
@@ -37,6 +44,11 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
   /**
+   * Decides per message instead of `forwardTo` and `ignore`. Returns the rows that replace a message without a handler:
+   * none to complete and count it, or undefined to let it wait.
+   */
+  readonly replaceUnhandled?: (message: StoredMessage) => Promise<readonly NewMessage[] | undefined>
+  /**
    * How long a message whose contract or version has no handler waits for an instance that has one, in milliseconds
    * since it was stored. It then becomes a dead letter.
    * @defaultValue `Infinity`; 24 hours in a bus
@@ -55,6 +67,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...ownRules,
   handlers: 'list',
   forwardTo: 'function?',
+  replaceUnhandled: 'function?',
 }
 
 /**
@@ -66,6 +79,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const {
     handlers,
     forwardTo,
+    replaceUnhandled,
     ignore = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
@@ -99,6 +113,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   }
   const onUnknownContract = createUnknownContractPolicy({
     store,
+    replace: replaceUnhandled,
     forwardTo,
     isIgnored: ignoredNames(
       ignore,

@@ -40,7 +40,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     { message, attempt, lease }: LeasedEnvelope,
     { dispatch, store, transaction }: ContextParts<TTransaction>,
   ) {
-    this.messageId = message.id
+    this.messageId = message.originalId ?? message.id
     this.handler = name
     this.contract = { name: message.contractName, version: message.contractVersion }
     this.attempt = attempt

@@ -1,23 +1,24 @@
-import type { Clock, StoredMessage, Telemetry } from '@litebus/core'
+import type { Clock, MessageStore, StoredMessage, Telemetry } from '@litebus/core'
 import {
   deploymentDelayMs,
   transportInstruments,
   type GivenUpLog,
   type GroupsOf,
-  type MessageAppender,
+  type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { copyForGroup } from '@litebus/core/internal'
+import { forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 
 /** Decides on a stored message whose contract or version has no handler in this process. */
 export type UnknownContractPolicy = (
-  message: StoredMessage,
+  envelope: LeasedEnvelope,
   error: unknown,
 ) => DispatchOutcome | Promise<DispatchOutcome>
 
 interface UnknownContractOptions {
-  readonly store: MessageAppender<never>
+  readonly store: Pick<MessageStore<never>, 'append' | 'forward'>
+  readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
@@ -44,7 +45,7 @@ const remedy =
  * them, and dead-letters them in the end.
  */
 export function createUnknownContractPolicy(options: UnknownContractOptions): UnknownContractPolicy {
-  const { store, forwardTo, isIgnored, waitMs, clock, givenUp, telemetry } = options
+  const { store, replace, forwardTo, isIgnored, waitMs, clock, givenUp, telemetry } = options
   const firstMetAt = new Map<string, number>()
 
   const isRolloutOver = (contract: string): boolean => {
@@ -52,14 +53,19 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
     if (!firstMetAt.has(contract) && firstMetAt.size < maxContracts) firstMetAt.set(contract, now)
     return now - (firstMetAt.get(contract) ?? Number.NEGATIVE_INFINITY) >= Math.min(rolloutMs, waitMs)
   }
-  return (message, error) => {
+  const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
+    const groups = forwardTo?.(message.contractName) ?? []
+    if (groups.length === 0 && !isIgnored(message.contractName)) return undefined
+    return groups.map((group) => forwardedCopy(message, { group }))
+  }
+  return async ({ message, lease }, error) => {
     const { id: messageId, contractName, contractVersion, createdAt } = message
-    const groups = forwardTo?.(contractName) ?? []
-    if (groups.length > 0)
-      return store
-        .append(groups.map((group) => copyForGroup(asNew(message), group)))
-        .then(() => ({ kind: 'succeeded' }))
-    if (isIgnored(contractName)) {
+    const rows = await (replace ?? byContract)(message)
+    if (rows !== undefined && rows.length > 0) {
+      if (store.forward === undefined) return store.append(rows).then(() => ({ kind: 'succeeded' }))
+      return { kind: (await store.forward(lease, rows)) === 'applied' ? 'settled' : 'leaseLost' }
+    }
+    if (rows !== undefined) {
       telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': 'inbox' })
       return { kind: 'succeeded' }
     }
@@ -70,10 +76,4 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields })
     return { kind: 'unavailable', delayMs: deploymentDelayMs(createdAt, now), needsOtherInstance: true }
   }
-}
-
-/** The message from which the copies are derived. The id of a group's row is taken, so that gets a new one. */
-function asNew({ group, idempotencyKey: key, ...message }: StoredMessage): NewMessage {
-  if (group !== undefined) return { ...message, id: copyForGroup(message, group).id }
-  return key === undefined ? message : { ...message, idempotency: { key } }
 }

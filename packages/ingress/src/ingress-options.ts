@@ -73,6 +73,12 @@ export interface IngressOptions {
   /** Whether to trust only the tenant that the publisher set. @defaultValue `trustApplicationHeaders` */
   readonly trustTenant?: boolean
   /**
+   * Name of the service, if others read the same source, as on Kafka. It becomes part of `messageId`, so that the
+   * follow-ups of two services differ.
+   * @defaultValue none; a bus sets it for such sources
+   */
+  readonly service?: string
+  /**
    * Called before each delivery is read, to refresh the data behind `ignore` or the inbox's `groupsOf`. The delivery
    * waits for a returned promise.
    */
@@ -211,6 +217,7 @@ const shape: OptionShape<IngressOptions> = {
   requireStableIdentity: optional.any(true),
   trustApplicationHeaders: optional.any(false),
   trustTenant: optional.kind('boolean?', false),
+  service: 'text?',
   refresh: 'function?',
   contractOf: 'function?',
   authorizeDelivery: 'function?',
@@ -241,6 +248,7 @@ const shape: OptionShape<IngressOptions> = {
 type Optional =
   | 'contractOf'
   | 'probe'
+  | 'service'
   | 'refresh'
   | 'authorizeDelivery'
   | 'onDiscard'

@@ -53,7 +53,7 @@ export function createDeliveryMapping(
   options: ResolvedIngressOptions & { readonly lines: BoundedLines },
 ): MapDelivery {
   const { trustApplicationHeaders, trustTenant, refresh, clock } = options
-  const names = nameRows(options.source)
+  const names = nameRows(options.source, options.service)
   const tellOmitted = tellOmittedHeaders(options)
   const isIgnoredName = ignoredNames(options.ignore, options.contracts)
   let warnsOfTenant = !trustTenant

@@ -16,6 +16,8 @@ export interface BrokerPlaceOptions {
   readonly principal?: string
   /** Inbox of the service that receives the redriven messages; queried for their outcomes. */
   readonly inbox?: Pick<MessageStore<never>, 'query'>
+  /** Name of that service. On Kafka, it is needed to find the messages in its inbox. */
+  readonly service?: string
   /**
    * Confirms that a RabbitMQ queue keeps messages no matter how often they are read and requeued: it is a classic
    * queue, or has `x-delivery-limit: -1`. By default, quorum queues silently drop a message after 20 deliveries.
@@ -56,6 +58,7 @@ export const shape: OptionShape<BrokerPlaceOptions> = {
   source: 'text',
   name: optional.derived(optional.kind('text?', undefined), ({ source }: BrokerPlaceOptions) => source),
   principal: 'text?',
+  service: 'text?',
   inbox: { members: ['query'], optional: true },
   keepsReturned: optional.kind('boolean?', false),
   maxHeldBytes: byteLimit(64 * 1024 * 1024),
@@ -81,7 +84,7 @@ function byteLimit(value: number): DefaultedRule {
 }
 
 /** Options without a default. */
-export type Optional = 'principal' | 'inbox'
+export type Optional = 'principal' | 'inbox' | 'service'
 
 /** The options with their defaults. */
 export type ResolvedOptions = Required<Omit<BrokerPlaceOptions, Optional>> &

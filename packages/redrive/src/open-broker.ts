@@ -5,6 +5,7 @@ import type { ResolvedOptions } from './broker-options.ts'
 import { isItselfFor, targetOf } from './broker-targets.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { countFitting, HeldLetters } from './held-letters.ts'
+import { sourceInService } from '@litebus/core/internal'
 import { handledBefore, statesOf } from './inbox-outcomes.ts'
 import type { MoveResult, OpenPlace } from './place.ts'
 import { readPlace } from './reading.ts'
@@ -93,9 +94,11 @@ export async function openBroker(
     letters.filter(({ isUnnamed }) => isUnnamed === true).map(({ letterId }) => [letterId, uuidV7()]),
   )
   const idOfCopy = ({ letterId, messageId }: DeadLetter): string => givenIds.get(letterId) ?? messageId
-  /** An ingress derives the inbox row id from the source and the message id. */
-  const idInInbox = (letter: DeadLetter, target?: string): string =>
-    idOfDelivery(targetOf(letter, target) ?? '', idOfCopy(letter))
+  /** An ingress derives the inbox row id from the source and the message id, and on Kafka also from the service. */
+  const idsInInbox = (letter: DeadLetter, target?: string): string[] =>
+    [...new Set([undefined, options.service])].map((service) =>
+      idOfDelivery(sourceInService(targetOf(letter, target) ?? '', service), idOfCopy(letter)),
+    )
   const isGone = ({ letterId }: DeadLetter): boolean => held.get(letterId) === undefined
   const isLoaded = ({ letterId }: DeadLetter): boolean => held.get(letterId)?.message !== undefined
   const moveWindow = async (upcoming: readonly DeadLetter[]): Promise<void> => {
@@ -162,8 +165,8 @@ export async function openBroker(
       // After its consumer timeout the broker requeues the dead letters, so a copy published then would be a duplicate.
       if (clock.monotonic() >= heldUntil)
         return chosen.map(() => kept({ category: 'TIMEOUT', code: 'HOLD_LIMIT' }))
-      const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
-      const handled = await handledBefore(inbox, chosen.map(idOf))
+      const idsOf = (letter: DeadLetter): string[] => idsInInbox(letter, target)
+      const handled = await handledBefore(inbox, chosen.flatMap(idsOf))
       const copies = chosen.flatMap((letter) => {
         const [message, destination] = [held.messageOf(letter.letterId), targetOf(letter, target)]
         if (message === undefined || destination === undefined) return []
@@ -173,7 +176,12 @@ export async function openBroker(
       // Only messages can be missing here, since a plan excludes dead letters without a target.
       if (copies.length < chosen.length) return chosen.map((letter) => (isGone(letter) ? gone : unread))
       const outcomes = await transport.publisher.publish(copies)
-      return chosen.map((letter, slot) => resultOf(outcomes[slot], handled.has(idOf(letter))))
+      return chosen.map((letter, slot) =>
+        resultOf(
+          outcomes[slot],
+          idsOf(letter).some((id) => handled.has(id)),
+        ),
+      )
     },
     settle,
     purge: settle,
@@ -187,12 +195,12 @@ export async function openBroker(
         if (letter.redriveId !== redriveId) continue
         cameBack.set(letter.messageId, (cameBack.get(letter.messageId) ?? 0) + 1)
       }
-      const idOf = (letter: DeadLetter): string => idInInbox(letter, target)
-      const states = await statesOf(inbox, chosen.map(idOf), since)
+      const idsOf = (letter: DeadLetter): string[] => idsInInbox(letter, target)
+      const states = await statesOf(inbox, chosen.flatMap(idsOf), since)
       return chosen.map((letter) => {
         const left = cameBack.get(idOfCopy(letter)) ?? 0
         cameBack.set(idOfCopy(letter), left - 1)
-        return left > 0 ? 'failedAgain' : (states.get(idOf(letter)) ?? 'untold')
+        return left > 0 ? 'failedAgain' : (idsOf(letter).flatMap((id) => states.get(id) ?? [])[0] ?? 'untold')
       })
     },
     close,

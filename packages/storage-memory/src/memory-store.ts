@@ -50,6 +50,10 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
+    forward: (lease, messages) =>
+      leaser.completeInTransaction(lease, async (transaction) => {
+        await appendIn(parts, messages, { transaction })
+      }),
     async lease(request) {
       signal.seen()
       return batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)

@@ -1,21 +1,25 @@
 import type { Clock } from '@litebus/core'
-import type { GroupSubscription, SubscriptionStore } from '@litebus/core/adapter'
+import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
 
 /** Creates an empty list of subscriptions. */
 export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
   const rows = new Map<string, GroupSubscription & { readonly addedAt: number }>()
   const keyOf = ({ contract, group }: GroupSubscription): string => `${contract} ${group}`
+  const lineages = new Map<string, GroupSubscription & { readonly lineage: string }>()
+  const list = (): SubscriptionSnapshot['subscriptions'] => {
+    const now = clock.monotonic()
+    return [...rows.values()].map(({ addedAt, ...row }) => ({ ...row, ageMs: now - addedAt }))
+  }
   return {
-    list() {
-      const now = clock.monotonic()
-      return Promise.resolve(
-        [...rows.values()].map(({ addedAt, ...row }) => ({ ...row, ageMs: now - addedAt })),
-      )
-    },
+    list: () => Promise.resolve(list()),
+    read: () => Promise.resolve({ subscriptions: list(), lineages: [...lineages.values()] }),
     add(subscriptions) {
       const addedAt = clock.monotonic()
-      for (const row of subscriptions)
-        rows.set(keyOf(row), { ...row, addedAt: rows.get(keyOf(row))?.addedAt ?? addedAt })
+      for (const { contract, group, movedFrom, lineage } of subscriptions) {
+        const key = keyOf({ contract, group })
+        rows.set(key, { contract, group, movedFrom, addedAt: rows.get(key)?.addedAt ?? addedAt })
+        if (lineage !== undefined) lineages.set(key, { contract, group, lineage })
+      }
       return Promise.resolve()
     },
     remove(subscriptions) {

@@ -292,9 +292,11 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   }
   shareAbsence(pool, [...Object.values(stores), schema])
   /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
-  const migrated = async (): Promise<void> => {
+  const migrated = async (run?: Run): Promise<void> => {
     if (!isMigrated)
-      await checkVersion((text, values) => housekeeping.database.read('read the schema', text, values))
+      await checkVersion(
+        run ?? ((text, values) => housekeeping.database.read('read the schema', text, values)),
+      )
   }
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')

@@ -166,6 +166,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.hasLent(transaction),
     ...leaser,
+    async forward(lease, messages) {
+      const result = await leaser.completeInTransaction(lease, async (transaction) => {
+        await append(messages, { transaction })
+      })
+      for (const { group = defaultGroup } of messages) signals.raise(group)
+      return result
+    },
     async lease(request) {
       await parts.ready(readSchema(context.database))
       const group = groups.register(request)

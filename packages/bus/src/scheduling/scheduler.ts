@@ -53,7 +53,11 @@ export function createScheduler<TTransaction>(
 
   const rowsOf = (message: NewMessage): readonly NewMessage[] => {
     const groups = subscriptions.groupsOf(message.contractName)
-    return groups.length === 0 ? [message] : groups.map((group) => copyForGroup(message, group))
+    return groups.length === 0
+      ? [message]
+      : groups.map((group) =>
+          copyForGroup(message, group, subscriptions.lineageOf(message.contractName, group)),
+        )
   }
   /** The id depends on name and time, so that two expressions with a common tick write one message. */
   const rowsOfTick = async (

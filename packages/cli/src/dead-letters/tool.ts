@@ -59,6 +59,7 @@ export async function openTool(
       transports.push(transport)
       const shared = {
         ...(storage === undefined ? {} : { inbox: storage.inbox }),
+        ...(settings.service === undefined ? {} : { service: settings.service }),
         ...(keepsReturned === undefined ? {} : { keepsReturned }),
         ...(broker.user === undefined ? principal : { principal: broker.user }),
       }

@@ -75,8 +75,10 @@ export function readForeign(
 ): Recognized {
   if (findHeader(message.headers, wireHeaders.contractName) !== undefined)
     return { message, isIgnored: false }
+  if (isTombstone(message) && !takesTombstone(message, contractOf, contracts))
+    return { message, isIgnored: true }
   const foreign = contractOf?.(message) ?? undefined
-  // A tombstone marks its key as deleted, for log compaction.
+  // A tombstone that was relayed to another broker has no header.
   if (foreign === undefined)
     return { message, isIgnored: message.body.byteLength === 0 && message.orderingKey !== undefined }
   const { contract, correlationId, traceparent, jsonBody } = checked(foreign)
@@ -103,6 +105,28 @@ export function readForeign(
   if (orderingKey !== undefined) recognized.orderingKey = orderingKey
   if (body !== undefined) recognized.body = typeof body === 'string' ? encoder.encode(body) : body
   return { message: recognized, foreign, isIgnored: foreign.ignore === true }
+}
+
+/** A tombstone marks its key as deleted, for log compaction. The Kafka transport sets the header. */
+function isTombstone({ body, headers }: InboundMessage): boolean {
+  return body.byteLength === 0 && headers['kafka-tombstone'] !== undefined
+}
+
+/** An application handles tombstones if its reader supplies a payload, or if its serializer reads an empty body. */
+function takesTombstone(
+  message: InboundMessage,
+  contractOf: ContractOf | undefined,
+  contracts: readonly Pick<MessageContract<unknown>, 'name' | 'serializer'>[],
+): boolean {
+  try {
+    const foreign = contractOf?.(message)
+    if (((foreign?.jsonBody ?? foreign?.body)?.length ?? 0) > 0) return true
+    const serializer = contracts.find(({ name }) => name === foreign?.contract.name)?.serializer
+    Promise.resolve(serializer?.deserialize(message.body)).catch(() => undefined)
+    return serializer !== undefined
+  } catch {
+    return false
+  }
 }
 
 /** Whether a media type is JSON, which is also the default. */

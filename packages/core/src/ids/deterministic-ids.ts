@@ -43,6 +43,11 @@ export function idOfDelivery(destination: string, sourceId: string): string {
   return idsOfDeliveries(destination)(sourceId)
 }
 
+/** The destination for `idOfDelivery` if several services read one source, as they do a Kafka topic. */
+export function sourceInService(source: string, service: string | undefined): string {
+  return service === undefined ? source : JSON.stringify([service, source])
+}
+
 /** Like `idOfDelivery`, for many deliveries of one source: the common prefix of the name is built once. */
 export function idsOfDeliveries(destination: string): (sourceId: string) => string {
   const beginning = JSON.stringify(['ingress', destination]).slice(0, -1)

@@ -34,6 +34,10 @@ export interface MessageMetadata {
   readonly sourceId?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
+  /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */
+  readonly lineage?: string
+  /** In the inbox, for a row that followed its handler to another group: its first id, which the handler still sees. */
+  readonly originalId?: string
 }
 
 /** A message to be stored, already validated and serialized. */

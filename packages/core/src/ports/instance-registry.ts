@@ -1,3 +1,5 @@
+import type { GroupSubscription } from './service-store.ts'
+
 /** A problem with an installation. */
 export interface Finding {
   /** The check that found it. */
@@ -32,6 +34,8 @@ export interface ServiceInstance {
   readonly retentionMs?: number
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
+  /** The contract and group of each of its handlers. */
+  readonly subscriptions?: readonly GroupSubscription[]
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

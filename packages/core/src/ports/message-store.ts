@@ -208,6 +208,11 @@ export interface MessageStore<TTransaction = unknown>
    * @defaultValue driver instrumentations record it
    */
   recordedBy?(telemetry: Telemetry): void
+  /**
+   * Completes a leased message and appends those that replace it, in one transaction. Writes nothing if the lease is lost.
+   * @defaultValue `append`, then `settle`
+   */
+  forward?(lease: Lease, messages: readonly NewMessage[]): Promise<SettleResult>
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */
   probe(): Promise<void>
 }

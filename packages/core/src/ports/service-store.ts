@@ -6,13 +6,28 @@ export interface GroupSubscription {
   readonly group: string
   /** The group that had this handler in the previous release. */
   readonly movedFrom?: string | undefined
+  /** The name from which the ids of its rows derive. It stays when the handler moves. @defaultValue the group */
+  readonly lineage?: string | undefined
+}
+
+/** The content of a {@link SubscriptionStore}. */
+export interface SubscriptionSnapshot {
+  /** As `list` returns them. Those of one `add` have the same age. */
+  readonly subscriptions: readonly (GroupSubscription & { readonly ageMs: number })[]
+  /** The last `lineage` that was added for each contract and group. `remove` does not delete it. */
+  readonly lineages?: readonly (GroupSubscription & { readonly lineage: string })[] | undefined
 }
 
 /** The subscriptions of all releases of a service. They stay until they are removed, also while no instance runs. */
 export interface SubscriptionStore {
   /** All subscriptions, with the milliseconds since each was added. */
   list(): Promise<readonly (GroupSubscription & { readonly ageMs: number })[]>
-  /** Adds those that are missing, and updates `movedFrom` of the others. */
+  /**
+   * Reads everything in one snapshot. If an open transaction of the storage is passed, it needs no other connection.
+   * @defaultValue `list`; messages then get new ids when their handler moves
+   */
+  read?(transaction?: unknown): Promise<SubscriptionSnapshot>
+  /** Adds those that are missing, and updates `movedFrom` and `lineage` of the others. */
   add(subscriptions: readonly GroupSubscription[]): Promise<void>
   /** Removes those that exist. */
   remove(subscriptions: readonly GroupSubscription[]): Promise<void>

@@ -1,33 +1,46 @@
 import type { NewMessage } from '../messages/new-message.ts'
-import type { AppendResult, MessageAppender } from '../ports/message-store.ts'
+import type { AppendOptions, AppendResult, MessageAppender } from '../ports/message-store.ts'
 
-/** Wraps a store so that one append writes all rows of each message, and returns the result of its first row. */
+/**
+ * Wraps a store so that one append writes all rows of each message, and returns one result per message. `rowsOf` is
+ * called after a promise that `refresh` returns.
+ */
 export function fanOut<TTransaction>(
   store: MessageAppender<TTransaction>,
   rowsOf: (message: NewMessage) => readonly NewMessage[],
+  refresh?: (transaction: TTransaction | undefined) => Promise<void> | undefined,
 ): MessageAppender<TTransaction> {
-  const copiesOf = (messages: readonly NewMessage[]): (readonly NewMessage[])[] => messages.map(rowsOf)
+  const append = async (
+    messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+    options: AppendOptions<TTransaction> = {},
+  ): Promise<AppendResult[]> => {
+    const refreshing = refresh?.(options.transaction)
+    if (refreshing === undefined && !(messages instanceof Promise)) {
+      const copies = messages.map(rowsOf)
+      return resultsOf(copies, await store.append(copies.flat(), options))
+    }
+    const copies = Promise.all([messages, refreshing]).then(([ready]) => ready.map(rowsOf))
+    const rows = copies.then((lists) => lists.flat())
+    // A store that refuses the transaction never awaits the rows.
+    rows.catch(() => undefined)
+    const results = await (store.appendWhenReady?.(rows, options) ?? store.append(await rows, options))
+    return resultsOf(await copies, results)
+  }
   return {
     ownsTransaction: (transaction) => store.ownsTransaction?.(transaction) === true,
-    async append(messages, options) {
-      const copies = copiesOf(messages)
-      return firstResults(copies, await store.append(copies.flat(), options))
-    },
-    async appendWhenReady(messages, options) {
-      const copies = messages.then(copiesOf)
-      const rows = copies.then((lists) => lists.flat())
-      // A store that refuses the transaction never awaits the rows.
-      rows.catch(() => undefined)
-      const results = await (store.appendWhenReady?.(rows, options) ?? store.append(await rows, options))
-      return firstResults(await copies, results)
-    },
+    append,
+    appendWhenReady: append,
   }
 }
 
-function firstResults(
+/** A message is a repeat if any of its rows existed: the others belong to groups that have subscribed since. */
+function resultsOf(
   copies: readonly (readonly NewMessage[])[],
   results: readonly AppendResult[],
 ): AppendResult[] {
-  const isFirst = copies.flatMap((rows) => rows.map((_, index) => index === 0))
-  return results.filter((_, index) => isFirst[index])
+  let end = 0
+  return copies.flatMap(({ length }) => {
+    const own = results.slice(end, (end += length))
+    return own.find(({ status }) => status === 'existing') ?? own.slice(0, 1)
+  })
 }

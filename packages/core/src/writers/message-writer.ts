@@ -21,7 +21,7 @@ import { fanOut } from './fan-out.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
 import { createRoundTripCheck } from './round-trip.ts'
-import { createWarnOnce, warnOfOptions } from './write-warnings.ts'
+import { createWarnOnce, warnOfOptions, warnOfRepeat } from './write-warnings.ts'
 
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
@@ -39,6 +39,10 @@ export interface WriterOptions<TTransaction> {
   readonly group?: string
   /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
   readonly groupsOf?: GroupsOf
+  /** The name from which the ids of a group's rows derive. @defaultValue the name of the group */
+  readonly lineageOf?: (contractName: string, group: string) => string
+  /** Called before each write with its transaction, to refresh the data behind `groupsOf`. The write waits for a returned promise. */
+  readonly refresh?: (transaction: unknown) => Promise<void> | undefined
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
@@ -69,6 +73,8 @@ const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   contracts: 'list',
   group: 'text?',
   groupsOf: 'function?',
+  lineageOf: 'function?',
+  refresh: 'function?',
   allowUnknownContracts: optional.kind('boolean?', false),
   maxMessageBytes: maxMessageBytesRule,
   ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
@@ -101,9 +107,13 @@ export function createMessageWriter<TTransaction>(
   axis: Axis,
   given: WriterOptions<TTransaction>,
 ): MessageWriter<TTransaction> {
-  const { options, checks } = resolveOptions<typeof given, 'group' | 'groupsOf'>(axis, given, {
-    shape: writerShape(axis),
-  })
+  const { options, checks } = resolveOptions<typeof given, 'group' | 'groupsOf' | 'lineageOf' | 'refresh'>(
+    axis,
+    given,
+    {
+      shape: writerShape(axis),
+    },
+  )
   const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
     options
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
@@ -167,6 +177,7 @@ export function createMessageWriter<TTransaction>(
       const [result] = await write(items, transaction === undefined ? {} : { transaction })
       if (result === undefined)
         throw new OptionsError(axis, ['expected one result a message from the store, found none'])
+      if (result.status === 'existing') warnOfRepeat({ contract, options }, warn)
       return result
     },
   }
@@ -176,13 +187,17 @@ function appenderOf<TTransaction>({
   store,
   group = defaultGroup,
   groupsOf,
+  lineageOf,
+  refresh,
 }: WriterOptions<TTransaction>): MessageAppender<TTransaction> {
   if (group === defaultGroup && groupsOf === undefined) return store
-  return fanOut(store, (message) => {
+  const rowsOf = (message: NewMessage): NewMessage[] => {
     const groups = groupsOf?.(message.contractName) ?? []
-    if (groups.length > 0) return groups.map((name) => copyForGroup(message, name))
+    if (groups.length > 0)
+      return groups.map((name) => copyForGroup(message, name, lineageOf?.(message.contractName, name)))
     return [group === defaultGroup ? message : { ...message, group }]
-  })
+  }
+  return fanOut(store, rowsOf, refresh)
 }
 
 /** Returns a promise only if a message is prepared asynchronously. */

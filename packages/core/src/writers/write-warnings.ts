@@ -42,3 +42,17 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
     { delayMs },
   )
 }
+
+/**
+ * Warns of a follow-up that only its payload identified as a repeat. A retry that starts over cannot be told from a job
+ * that resumes at a checkpoint and sends an equal payload, which is then lost.
+ */
+export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
+  const { from, sendKey, messageId, idempotency } = options
+  if (from === undefined || (sendKey ?? messageId ?? idempotency) !== undefined) return
+  warn(
+    contract,
+    `a follow-up was not sent, because an earlier run of the handler ${from.handler} sent an equal one: that is correct if the handler starts over, but one that resumes at a checkpoint must pass a sendKey, such as the row number`,
+    { messageId: from.messageId },
+  )
+}

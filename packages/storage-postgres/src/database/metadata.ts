@@ -5,7 +5,15 @@ import { defaultGroup } from '@litebus/core/internal'
 /** Fields stored in one text column. */
 type Metadata = Pick<
   NewMessage,
-  'group' | 'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
+  | 'group'
+  | 'topic'
+  | 'correlationId'
+  | 'causationId'
+  | 'headers'
+  | 'sourceId'
+  | 'contentType'
+  | 'lineage'
+  | 'originalId'
 >
 
 /**
@@ -13,21 +21,21 @@ type Metadata = Pick<
  * back as they were, whatever they contain.
  */
 export function encodeMetadata(message: Metadata): string | null {
-  const { topic, correlationId, causationId, headers, sourceId, contentType } = message
+  const { lineage, originalId, topic, correlationId, causationId, headers, sourceId, contentType } = message
   const group = message.group === defaultGroup ? undefined : message.group
-  if (
-    group === undefined &&
-    topic === undefined &&
-    correlationId === undefined &&
-    causationId === undefined &&
-    headers === undefined &&
-    sourceId === undefined &&
-    contentType === undefined
-  ) {
-    return null
-  }
-  // SQL reads the group from the start of the text; see `groupIn`.
-  return JSON.stringify({ group, topic, correlationId, causationId, headers, sourceId, contentType })
+  // SQL reads the group from the start of the text, and the source id from its end.
+  const text = JSON.stringify({
+    group,
+    lineage,
+    originalId,
+    topic,
+    correlationId,
+    causationId,
+    headers,
+    sourceId,
+    contentType,
+  })
+  return text === '{}' ? null : text
 }
 
 /**

@@ -142,6 +142,7 @@ export function storageFor<TTransaction extends object>(
     }
   }
   const { dedup, instances, subscriptions, timers, control, operations, redriveAudit } = storage
+  const readSubscriptions = subscriptions?.read?.bind(subscriptions)
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     lendsTransactions: library.lend !== undefined,
@@ -149,7 +150,15 @@ export function storageFor<TTransaction extends object>(
     ...(control && { control }),
     ...(operations && { operations }),
     ...(instances && { instances }),
-    ...(subscriptions && { subscriptions }),
+    ...(subscriptions && {
+      subscriptions: {
+        ...subscriptions,
+        ...(readSubscriptions && {
+          read: async (transaction) =>
+            readSubscriptions(transaction === undefined ? undefined : clientOf(transaction as TTransaction)),
+        }),
+      },
+    }),
     ...(timers && {
       timers: {
         ...timers,

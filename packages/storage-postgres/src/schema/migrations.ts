@@ -1,4 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
+import { lineageTable } from './current/lineage-table.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -109,7 +110,11 @@ export const migrations: readonly Migration[] = [
     version: 4,
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    statements: (names) => [names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+    relations: 'lineage',
+    statements: (names) => [
+      ...[names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+      ...lineageTable(names),
+    ],
   },
 ]
 

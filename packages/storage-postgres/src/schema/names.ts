@@ -52,6 +52,8 @@ export interface Names {
   readonly service: string
   /** Contracts by handler group. */
   readonly subscription: string
+  /** The lineage of each subscription that there has been. */
+  readonly lineage: string
   /** Running buses. */
   readonly instance: string
   /** Pauses and resumes. */
@@ -130,6 +132,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     schedule: qualify('schedule'),
     service: qualify('service'),
     subscription: qualify('subscription'),
+    lineage: qualify('lineage'),
     instance: qualify('instance'),
     control: qualify('control'),
     groupLimit: qualify('group_limit'),

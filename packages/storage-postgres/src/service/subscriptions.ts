@@ -1,42 +1,80 @@
-import type { GroupSubscription, SubscriptionStore } from '@litebus/core/adapter'
+import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
-import type { Database } from '../database/database.ts'
+import { HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import type { Database, Run } from '../database/database.ts'
+import { LentTransactionOver } from '../database/lent-transaction.ts'
+import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { Names } from '../schema/names.ts'
 
 /** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */
 export function createSubscriptionStore(
   database: Database,
-  { subscription: table }: Names,
-  ready: () => Promise<void>,
+  { subscription: table, lineage: lineageTable }: Names,
+  ready: (run?: Run) => Promise<void>,
 ): SubscriptionStore {
-  const given = 'unnest($1::text[], $2::text[], $3::text[]) g (contract_name, group_name, moved_from)'
+  const given =
+    'unnest($1::text[], $2::text[], $3::text[], $4::text[]) g (contract_name, group_name, moved_from, lineage)'
   const change = async (sql: string, rows: readonly GroupSubscription[]): Promise<void> => {
     await ready()
     await database.run('change subscriptions', sql, [
       textArray(rows.map(({ contract }) => contract)),
       textArray(rows.map(({ group }) => group)),
       textArray(rows.map(({ movedFrom }) => movedFrom ?? null)),
+      textArray(rows.map(({ lineage }) => lineage ?? null)),
     ])
   }
+  const doing = 'list subscriptions'
+  const read = async (
+    run: Run = (text, values) => database.read(doing, text, values),
+  ): Promise<SubscriptionSnapshot> => {
+    await ready(run)
+    const rows = await run(
+      `select contract_name, group_name, (date_part('epoch', statement_timestamp() - added_at) * 1000)::text as age,
+        moved_from, l.lineage
+      from ${table} full join ${lineageTable} l using (contract_name, group_name)`,
+      [],
+    )
+    const keyOf = ([contract, group]: (typeof rows)[number]) => ({
+      contract: String(contract),
+      group: String(group),
+    })
+    return {
+      subscriptions: rows
+        .filter((row) => row[2] != null)
+        .map((row) => ({
+          ...keyOf(row),
+          movedFrom: row[3] ?? undefined,
+          ageMs: Math.max(0, Number(row[2])),
+        })),
+      lineages: rows
+        .filter((row) => row[4] != null)
+        .map((row) => ({ ...keyOf(row), lineage: String(row[4]) })),
+    }
+  }
   return {
-    async list() {
-      await ready()
-      const rows = await database.read(
-        'list subscriptions',
-        `select contract_name, group_name, (date_part('epoch', now() - added_at) * 1000)::text, moved_from from ${table}`,
-        [],
-      )
-      return rows.map(([contract, group, age, movedFrom]) => ({
-        contract: String(contract),
-        group: String(group),
-        movedFrom: movedFrom ?? undefined,
-        ageMs: Math.max(0, Number(age)),
-      }))
+    list: async () => (await read()).subscriptions,
+    async read(transaction) {
+      if (transaction === undefined) return read()
+      const held = holdTransaction(transaction as PostgresTransaction, { doing, atOnce: false })
+      try {
+        return await read(held.run)
+      } catch (error) {
+        // The caller has not awaited its write, and no longer holds a connection.
+        if (error instanceof HeldTransactionEnded || error instanceof LentTransactionOver) return await read()
+        throw error
+      } finally {
+        held.release()
+      }
     },
     // Sorted, so that instances that start together cannot deadlock.
     add: (rows) =>
       change(
-        `insert into ${table} (contract_name, group_name, moved_from) select distinct * from ${given} order by 1, 2
+        `with lineages as (
+          insert into ${lineageTable} (contract_name, group_name, lineage)
+          select distinct contract_name, group_name, g.lineage from ${given} where g.lineage is not null order by 1, 2
+          on conflict (contract_name, group_name) do update set lineage = excluded.lineage)
+        insert into ${table} (contract_name, group_name, moved_from)
+        select distinct contract_name, group_name, moved_from from ${given} order by 1, 2
         on conflict (contract_name, group_name) do update set moved_from = excluded.moved_from`,
         rows,
       ),
