@@ -1,0 +1,319 @@
+/* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
+import { randomUUID } from 'node:crypto'
+import { createBus, type BusOptions, type GroupOptions, type LiteBus } from '@litebus/bus'
+import {
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  defineTransactionalHandler,
+  isLiteBusError,
+  postpone,
+  reject,
+  retry,
+  silentLogger,
+  type BusContext,
+  type HandlerContext,
+  type HandlerResult,
+  type Transport,
+} from '@litebus/core'
+import type { ContractName, Operation, Script, Send } from './history.ts'
+import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
+import { SimulatedProcess } from './process.ts'
+import type { Release } from './releases.ts'
+import type { World } from './worlds.ts'
+
+/** What all instances share. */
+export interface Environment {
+  readonly world: World
+  readonly journal: Journal
+  readonly services: readonly string[]
+  /** By label. The label travels in a header, so that different senders write equal bodies. */
+  readonly scripts: Map<
+    string,
+    Script & { readonly messageId: string; readonly failed: Map<Subscriber, number> }
+  >
+  readonly random: () => number
+  readonly connect: (service: string) => Transport | undefined
+}
+
+/** Where an operation runs. */
+interface Place {
+  readonly label: string
+  readonly scope?: Scope | undefined
+  readonly context?: BusContext | undefined
+  /** The request has been made before: only its messages with an identity are sent again. */
+  readonly isRepeat?: boolean
+  /** In an independent transaction, a change of a timer could wait for the transaction around it. */
+  readonly skipsTimers?: boolean
+}
+
+const scripted = new Error('scripted')
+const isEvent = (name: string): boolean => name === 'placed' || name === 'paid'
+
+function contractOf(name: ContractName, receiver: string) {
+  const route = name === 'command' ? { name: `command-${receiver}`, receiver } : { name }
+  return defineContract<string>({ ...route, version: 1, ...(isEvent(name) && { stream: 'orders' }) })
+}
+
+export class Instance {
+  readonly bus: LiteBus<unknown>
+  readonly process: SimulatedProcess
+  readonly release: Release
+  readonly #environment: Environment
+  /** The services that get its events, and the one that gets its commands. */
+  readonly #audience: readonly string[]
+  readonly #next: string
+
+  constructor(environment: Environment, release: Release) {
+    const { world, services, random } = environment
+    const { service, cronSeconds } = release
+    const transport = environment.connect(service)
+    this.#environment = environment
+    this.release = release
+    this.#audience = transport ? services : [service]
+    this.#next = this.#audience[(this.#audience.indexOf(service) + 1) % this.#audience.length] ?? service
+    this.process = new SimulatedProcess(world.clock, () => {
+      void transport?.close()
+      void this.bus.stop()
+    })
+    const schedule = {
+      contract: contractOf('tick', service),
+      cron: `*/${String((cronSeconds ?? 0) / (world.isVirtual ? 1 : 5))} * * * * *`,
+      message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
+    }
+    this.bus = createBus({
+      service,
+      storage: this.process.connect(world.open(service)),
+      ...(transport && { transport }),
+      publishes: [contractOf('placed', service), contractOf('paid', service)],
+      sends: [contractOf('command', this.#next)],
+      handlers: release.handlers.map(({ subscriber, group }) => this.#handler(subscriber, group)),
+      groups: groupsOf(release),
+      schedules: cronSeconds ? [schedule] : [],
+      ...(release.ignoreAll && { ignore: () => true }),
+      ...middlewareOf(release),
+      worker: { random },
+      relay: { random },
+      clock: this.process.clock,
+      logger: silentLogger,
+    })
+  }
+
+  /** Runs operations one after another. */
+  async perform(operations: readonly Operation[], place: Place): Promise<void> {
+    for (const [index, operation] of operations.entries())
+      await this.operate(operation, { ...place, label: `${place.label}.${String(index)}` })
+  }
+
+  async operate(operation: Operation, place: Place): Promise<void> {
+    if ('transaction' in operation) return this.#transact(operation, place)
+    if ('send' in operation) return this.#send(operation, place)
+    if (place.isRepeat || place.skipsTimers) return
+    const { label, context: caller = this.bus } = place
+    const { service } = this.release
+    const timer = contractOf('timer', service)
+    const common = { contract: 'timer', receivers: [service] }
+    if ('cancel' in operation) {
+      const key = operation.cancel
+      return this.#call({ ...common, method: 'cancel', key }, place, () => caller.cancel(timer, { key }))
+    }
+    const { schedule: key, afterMs } = operation
+    const options = { key, afterMs, orderingKey: key, headers: { label } }
+    return this.#call(
+      { ...common, method: 'schedule', key },
+      place,
+      async () => (await caller.schedule(timer, '', options)).outcome,
+    )
+  }
+
+  async #send(operation: Send, place: Place): Promise<void> {
+    const { send: name, key, once } = operation
+    const { label, context } = place
+    const { service, handlers } = this.release
+    const { scripts } = this.#environment
+    if (place.isRepeat && once === undefined) return
+    if (name === 'newJob' && !handlers.some(({ subscriber }) => subscriber.contract === name)) return
+    const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
+    scripts.set(label, script)
+    const body =
+      label
+        .split('>')
+        .at(-1)
+        ?.replace(/^[^.]*/u, '') ?? ''
+    const identity = once === 'messageId' ? { messageId: script.messageId } : { idempotency: { key: label } }
+    const options = {
+      headers: { label },
+      ...(key && { orderingKey: key }),
+      ...(once && (context ? { sendKey: body } : identity)),
+    }
+    const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
+    const write = (context ?? this.bus)[isEvent(name) ? 'publish' : 'send']
+    await this.#call(
+      { method: 'send', contract: name, key, receivers },
+      place,
+      async () => (await write(contractOf(name, this.#next), body, options)).outcome,
+    )
+  }
+
+  async #call(
+    what: Pick<Call, 'method' | 'contract' | 'key' | 'receivers'>,
+    { label, scope }: Place,
+    act: () => Promise<string>,
+  ): Promise<void> {
+    const { journal, world } = this.#environment
+    this.process.assertAlive()
+    const call: Call = { ...journal.begin(), ...what, label, scope, service: this.release.service, endMs: 0 }
+    journal.calls.push(call)
+    try {
+      call.answer = await act()
+    } catch (error) {
+      if (this.process.isAlive) call.answer = 'refused'
+      throw error
+    } finally {
+      call.end = journal.step()
+      call.endMs = world.clock.monotonic()
+    }
+  }
+
+  /** The caller catches a scripted failure and continues. */
+  async #transact(operation: Extract<Operation, { transaction: unknown }>, outer: Place): Promise<void> {
+    const { journal, world } = this.#environment
+    const { transaction: operations, parallel, throws } = operation
+    const independent = operation.independent === true && !outer.label.includes('>')
+    const scope = this.#begin(independent ? undefined : outer.scope)
+    // In a transactional handler, this is shared code that knows only the bus.
+    const context = outer.scope && outer.context && 'transaction' in outer.context ? undefined : outer.context
+    const place = { ...outer, scope, context, ...(independent && { skipsTimers: true }) }
+    let branches: Promise<void>[] = []
+    const work = async (transaction: unknown): Promise<void> => {
+      await world.writeRow(this.release.service, transaction, scope.start)
+      if (!parallel) await this.perform(operations, place)
+      else
+        branches = operations.map(async (one, index) => {
+          if (throws && index > 0) await this.#sleep(10)
+          await this.operate(one, { ...place, label: `${place.label}.${String(index)}` })
+        })
+      await Promise.all([...branches, ...(throws ? [Promise.reject(scripted)] : [])])
+    }
+    try {
+      await this.bus.transaction(work, { independent })
+      scope.result = 'resolved'
+    } catch (error) {
+      if (this.process.isAlive) scope.result = 'rejected'
+      if (error !== scripted) throw error
+    } finally {
+      scope.end = journal.step()
+      await Promise.allSettled(branches)
+    }
+  }
+
+  #begin(parent?: Scope): Scope {
+    const { journal } = this.#environment
+    const scope = { ...journal.begin(), parent }
+    journal.scopes.push(scope)
+    return scope
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.process.clock.schedule(ms, resolve))
+  }
+
+  #handler(subscriber: Subscriber, group: string) {
+    const { journal, world, scripts } = this.#environment
+    const handleAll = async (
+      items: readonly { readonly message: string; readonly context: HandlerContext & BusContext }[],
+    ): Promise<HandlerResult> => {
+      const timeMs = world.clock.monotonic()
+      const transaction = items[0]?.context.transaction
+      const scope = transaction === undefined ? undefined : this.#begin()
+      if (scope) await world.writeRow(subscriber.service, transaction, scope.start)
+      for (const { message, context } of items) {
+        this.process.assertAlive()
+        const { messageId, headers } = context
+        const label = headers['label'] ?? message
+        const run: Run = {
+          ...journal.begin(),
+          label,
+          subscriber,
+          group,
+          messageId,
+          timeMs,
+          scope,
+          succeeded: false,
+        }
+        journal.runs.push(run)
+        const { followUps = [], busyMs, fails = [], failed } = scripts.get(label) ?? {}
+        try {
+          if (busyMs) await this.#sleep(busyMs)
+          await this.perform(followUps, { label: `${label}>${subscriber.name}`, scope, context })
+        } catch (error) {
+          if (journal.isCalm) this.report(error)
+          throw error
+        } finally {
+          run.end = journal.step()
+        }
+        this.process.assertAlive()
+        const count = failed?.get(subscriber) ?? 0
+        const failure = fails[count]
+        run.succeeded = failure === undefined
+        if (run.succeeded) continue
+        if (items.length === 1) failed?.set(subscriber, count + 1)
+        if (scope) scope.result = 'rejected'
+        if (failure === 'throw') throw scripted
+        if (failure === 'reject') return reject({ code: 'SCRIPTED' })
+        return failure === 'retry' ? retry({ code: 'AGAIN', afterMs: 8000 }) : postpone({ afterMs: 3000 })
+      }
+      return undefined
+    }
+    const common = { contract: contractOf(subscriber.contract, subscriber.service), group }
+    if (subscriber.kind === 'batch')
+      return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
+    const define =
+      subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
+    return define({ ...common, handle: (message, context) => handleAll([{ message, context }]) })
+  }
+
+  /** Records an error, unless a crash explains it, or transactions that lock two timers in opposite orders. */
+  report(error: unknown): void {
+    const isDeadlock =
+      isLiteBusError(error) && /deadlock|40P01/u.test(`${error.message} ${String(error.cause)}`)
+    if (this.process.isAlive && !isDeadlock) this.#environment.journal.errors.push(String(error))
+  }
+}
+
+function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
+  const groups: Record<string, GroupOptions<unknown>> = {}
+  for (const { group } of [...handlers, ...removed]) {
+    const origin = movedFrom[group]
+    const ignore = removed
+      .filter((one) => one.group === group)
+      .map(({ subscriber }) => contractOf(subscriber.contract, service))
+    groups[group] =
+      group !== 'default' && !handlers.some((one) => one.group === group)
+        ? { removed: true }
+        : {
+            ignore,
+            ...(origin && { movedFrom: origin }),
+            ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: 1 }),
+            ...(group === 'mail' && limit === 'rate' && { rateLimit: { max: 2, perMs: 1000, burst: 2 } }),
+          }
+  }
+  return groups
+}
+
+/** Optional middleware only makes calls asynchronous. */
+function middlewareOf({ middleware }: Release): Pick<BusOptions<unknown>, 'middleware' | 'sendMiddleware'> {
+  const later = middleware
+    ? [<T>(_: unknown, next: () => Promise<T>) => Promise.resolve().then(() => next())]
+    : []
+  return {
+    middleware: later,
+    sendMiddleware: [
+      ...later,
+      ({ options }, next) => {
+        const key = /^(.*) conflict$/u.exec(options.headers?.['label'] ?? '')?.[1]
+        return next(key === undefined ? {} : { idempotency: { key } })
+      },
+    ],
+  }
+}

@@ -1,0 +1,189 @@
+/* The inputs of the model test: a system of services, and what happens to it. Indexes wrap around, so any list is valid. */
+import { inspect } from 'node:util'
+import { fc } from '../random/fast-check.ts'
+
+/** `placed` and `paid` are events of one stream, `command` goes to the next service, and the others stay in their own. */
+export type ContractName = 'job' | 'newJob' | 'command' | 'placed' | 'paid' | 'timer' | 'tick'
+
+/** What each handler does with a message. */
+export interface Script {
+  readonly followUps?: readonly Operation[]
+  readonly busyMs?: number
+  /** The results of its first runs. The next run succeeds. */
+  readonly fails?: readonly ('throw' | 'retry' | 'postpone' | 'reject')[]
+}
+
+export interface Send extends Script {
+  readonly send: ContractName
+  readonly key?: string
+  /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
+  readonly once?: 'idempotency' | 'messageId'
+}
+
+export type Operation =
+  | Send
+  | { readonly schedule: string; readonly afterMs: number }
+  | { readonly cancel: string }
+  | {
+      readonly transaction: readonly Operation[]
+      /** The operations are branches of `Promise.all`, and continue after a throw. */
+      readonly parallel?: true
+      readonly throws?: true
+      readonly independent?: true
+    }
+
+export interface HandlerSpec {
+  readonly contract: ContractName
+  readonly group: string
+  readonly kind: 'plain' | 'transactional' | 'batch'
+}
+
+export type Change =
+  | { readonly add: HandlerSpec }
+  | { readonly move: number; readonly to: string }
+  | { readonly remove: number }
+  | { readonly cronSeconds: number }
+  | { readonly dropMovedFrom: true }
+
+/** `on` selects an instance, and thereby its service. */
+export type Command = { readonly on: number } & (
+  | { readonly request: readonly Operation[] }
+  | { readonly repeatRequests: true }
+  /** Send middleware gives a job and a timer the same idempotency key. */
+  | { readonly conflictingTimer: true }
+  | { readonly waitMs: number }
+  | { readonly jumpMs: number }
+  | { readonly freezeMs: number }
+  | { readonly crashAfterCalls: number }
+  | { readonly restart: true }
+  | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' }
+  | { readonly togglePause: string }
+  | { readonly redrive: true }
+  /** Starts one instance of a new release beside the old ones. */
+  | { readonly deploy: Change }
+  | { readonly rollout: 'finish' | 'rollBack' }
+)
+
+export interface ServiceSpec {
+  readonly instances: number
+  readonly handlers: readonly HandlerSpec[]
+  readonly cronSeconds?: number
+  /** Applies to the group `mail`. */
+  readonly limit?: 'concurrency' | 'rate'
+  readonly middleware?: true
+  readonly ignoreAll?: true
+}
+
+export interface History {
+  /** On a `log`, as on Kafka, all services read a stream under the same source name. */
+  readonly broker: 'none' | 'queues' | 'log'
+  readonly services: readonly ServiceSpec[]
+  readonly commands: readonly Command[]
+}
+
+const yes = fc.constant(true as const)
+const index = fc.nat(11)
+const group = fc.constantFrom('default', 'mail', 'audit')
+const key = fc.constantFrom('k1', 'k2')
+const cronSeconds = fc.constantFrom(20, 15, 30)
+const list = <T>(item: fc.Arbitrary<T>, maxLength: number, minLength = 0) =>
+  fc.array(item, { minLength, maxLength, size: 'max' })
+const weighted = <T>(...choices: [number, fc.Arbitrary<T>][]) =>
+  fc.oneof({ withCrossShrink: true }, ...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })))
+const maybe = <T>(arbitrary: fc.Arbitrary<T>, oneIn = 2) =>
+  weighted<T | undefined>([oneIn - 1, fc.constant(undefined)], [1, arbitrary])
+/** A record without its undefined members, so that a history prints only what matters. */
+const record = <T>(model: { [Name in keyof T]-?: fc.Arbitrary<T[Name] | undefined> }) =>
+  fc
+    .record(model as Record<string, fc.Arbitrary<unknown>>)
+    .map((all) => Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as T)
+
+/** The weight of each feature. A history that stresses a few features reaches states that an even mix rarely does. */
+type Mix = Readonly<Record<'timers' | 'transactions' | 'faults' | 'releases', number>>
+const mixes: readonly Mix[] = [
+  { timers: 1, transactions: 1, faults: 1, releases: 1 },
+  { timers: 1, transactions: 2, faults: 0, releases: 0 },
+  { timers: 4, transactions: 0, faults: 0, releases: 0 },
+  { timers: 3, transactions: 1, faults: 2, releases: 0 },
+  { timers: 0, transactions: 0, faults: 0, releases: 2 },
+  { timers: 0, transactions: 0, faults: 2, releases: 2 },
+]
+
+function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
+  const inner: fc.Arbitrary<readonly Operation[]> =
+    depth === 0 ? fc.constant([]) : list(operation(mix, depth - 1), 3, 1)
+  const send = record<Send>({
+    send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
+    key: maybe(key),
+    once: maybe(fc.constantFrom('idempotency', 'messageId')),
+    followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),
+    busyMs: maybe(fc.constantFrom(100, 3000), 4),
+    fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),
+  })
+  const transaction = record<Extract<Operation, { transaction: unknown }>>({
+    transaction: inner,
+    parallel: maybe(yes, 3),
+    throws: maybe(yes, 3),
+    independent: maybe(yes, 5),
+  })
+  return weighted<Operation>(
+    [8, send],
+    [2 * mix.timers, record({ schedule: key, afterMs: fc.constantFrom(0, 2000, 20_000) })],
+    [2 * mix.timers, record({ cancel: key })],
+    [depth === 0 ? 0 : 3 * mix.transactions, transaction],
+  )
+}
+
+const handler = (...contracts: ContractName[]) =>
+  record<HandlerSpec>({
+    contract: fc.constantFrom(...contracts),
+    group,
+    kind: fc.constantFrom('transactional', 'plain', 'batch'),
+  })
+
+const change = weighted<Change>(
+  [4, record({ add: handler('placed', 'paid', 'newJob') })],
+  [6, record({ move: index, to: group })],
+  [2, record({ remove: index })],
+  [1, record({ cronSeconds })],
+  [1, record({ dropMovedFrom: yes })],
+)
+
+const command = (mix: Mix) =>
+  weighted<Command>(
+    [5, record({ on: index, waitMs: fc.constantFrom(10, 1000, 5000) })],
+    [16, record({ on: index, request: list(operation(mix, 2), 3, 1) })],
+    [2, record({ on: index, repeatRequests: yes })],
+    [Math.min(1, mix.timers), record({ on: index, conflictingTimer: yes })],
+    [mix.faults, record({ on: index, jumpMs: fc.constantFrom(5000, 90_000, 3_600_000) })],
+    [2 * mix.faults, record({ on: index, freezeMs: fc.constantFrom(10_000, 70_000) })],
+    [2 * mix.faults, record({ on: index, crashAfterCalls: fc.nat(30) })],
+    [1, record({ on: index, restart: yes })],
+    [
+      3,
+      record({ on: index, broker: fc.constantFrom('redeliverAll', 'loseAck', 'loseConfirm', 'disconnect') }),
+    ],
+    [2, record({ on: index, togglePause: group })],
+    [1, record({ on: index, redrive: yes })],
+    [4 * mix.releases, record({ on: index, deploy: change })],
+    [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
+  )
+
+const service = record<ServiceSpec>({
+  instances: fc.integer({ min: 1, max: 2 }),
+  handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
+  cronSeconds: maybe(cronSeconds, 3),
+  limit: maybe(fc.constantFrom('concurrency', 'rate'), 3),
+  middleware: maybe(yes, 3),
+  ignoreAll: maybe(yes, 4),
+})
+
+/** A failure prints the history as a literal that `runHistory` accepts. */
+export const histories: fc.Arbitrary<History> = record<History>({
+  commands: fc.oneof(...mixes.map((mix) => list(command(mix), 30, 1))),
+  services: list(service, 2, 1),
+  broker: fc.constantFrom('none', 'queues', 'log'),
+}).map((history) => ({
+  ...history,
+  [fc.toStringMethod]: () => inspect(history, { depth: null, breakLength: 140, compact: 10 }),
+}))

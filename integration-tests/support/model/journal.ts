@@ -1,0 +1,79 @@
+/* What the application saw during a history. The model judges nothing else. */
+import type { HandlerSpec } from './history.ts'
+
+/** Steps number all observations in the order in which they happened. `end` is infinite if it was not observed. */
+export interface Span {
+  readonly start: number
+  end: number
+}
+
+/** A `bus.transaction`, or the transaction of a handler. It writes its `start` as an application row. */
+export interface Scope extends Span {
+  /** The transaction that it should join. */
+  readonly parent: Scope | undefined
+  /** What the application was told; absent after a crash, and for a handler that returned. */
+  result?: 'resolved' | 'rejected'
+}
+
+/** One call of the bus. Repeated requests and the attempts of a handler use the same label. */
+export interface Call extends Span {
+  readonly label: string
+  readonly method: 'send' | 'schedule' | 'cancel'
+  readonly contract: string
+  readonly service: string
+  readonly receivers: readonly string[]
+  /** The ordering key, which is also the key of a timer. */
+  readonly key: string | undefined
+  readonly scope: Scope | undefined
+  endMs: number
+  /** The outcome; `refused` for an error; absent after a crash. */
+  answer?: string
+}
+
+/** A handler through all releases of its service. */
+export interface Subscriber extends Pick<HandlerSpec, 'contract' | 'kind'> {
+  readonly name: string
+  readonly service: string
+  /** It must get the messages sent after this step. Infinite until its release has started, and after its removal. */
+  since: number
+  /** The step of its first move to another group. */
+  movedAt: number
+}
+
+/** One run of a handler on one message. */
+export interface Run extends Span {
+  readonly label: string
+  readonly subscriber: Subscriber
+  readonly group: string
+  readonly messageId: string
+  readonly timeMs: number
+  readonly scope: Scope | undefined
+  succeeded: boolean
+}
+
+export class Journal {
+  readonly calls: Call[] = []
+  readonly runs: Run[] = []
+  readonly scopes: Scope[] = []
+  readonly subscribers: Subscriber[] = []
+  readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []
+  readonly limits = new Map<string, 'concurrency' | 'rate' | undefined>()
+  readonly deadLetters: { label: string; code: string }[] = []
+  /** Errors that the history gave no reason for. */
+  readonly errors: string[] = []
+  /** Work that was left at the end. */
+  unfinished: readonly string[] = []
+  /** The application rows that exist at the end. */
+  committed: ReadonlySet<number> = new Set()
+  /** Whether no lease can have been lost, and times are exact. */
+  isCalm = true
+  #steps = 0
+
+  step(): number {
+    return (this.#steps += 1)
+  }
+
+  begin(): Span {
+    return { start: this.step(), end: Infinity }
+  }
+}

@@ -1,0 +1,194 @@
+/* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
+import type { Call, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+
+/** Returns one line per broken rule. */
+export function judge(journal: Journal): string[] {
+  const facts = factsOf(journal)
+  return [transactions, effects, identity, receipts, order, timers, ticks, limits, progress].flatMap((rule) =>
+    [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`),
+  )
+}
+
+type Facts = ReturnType<typeof factsOf>
+const rootOf = (scope: Scope): Scope => (scope.parent === undefined ? scope : rootOf(scope.parent))
+/** The step by which the effect of a call was visible to others. */
+const visibleAt = (call: Call): number => (call.scope === undefined ? call.end : rootOf(call.scope).end)
+const isBefore = (a: Call, b: Call): boolean =>
+  (a.scope && b.scope && rootOf(a.scope) === rootOf(b.scope) ? a.end : visibleAt(a)) < b.start
+const overlap = (a: Span, b: Span): boolean => a.start < b.end && b.start < a.end
+
+function factsOf({ calls, runs, committed, subscribers }: Journal) {
+  const commits = (scope: Scope | undefined): boolean =>
+    scope === undefined ||
+    (scope.result !== 'rejected' && (scope.parent ? commits(scope.parent) : committed.has(scope.start)))
+  /** Calls that took effect or, without an answer, may have. */
+  const durable = calls.filter(({ scope, answer }) => answer !== 'refused' && commits(scope))
+  const byLabel = Map.groupBy(durable, ({ label }) => label)
+  const effective = runs.filter(({ succeeded, scope }) => succeeded && commits(scope))
+  const effectsByLabel = Map.groupBy(effective, ({ label }) => label)
+  const subscribersOf = ({ contract, receivers }: Call): Subscriber[] =>
+    subscribers.filter((one) => one.contract === contract && receivers.includes(one.service))
+  return {
+    commits,
+    byLabel,
+    effective,
+    subscribersOf,
+    /** The first durable call of each label. */
+    firsts: durable.filter((call) => byLabel.get(call.label)?.[0] === call),
+    dueTo: (call: Call): Subscriber[] => subscribersOf(call).filter(({ since }) => since < call.start),
+    effectsOf: (label: string, subscriber: Subscriber): Run[] =>
+      (effectsByLabel.get(label) ?? []).filter((run) => run.subscriber === subscriber),
+  }
+}
+
+/** A transaction commits if and only if it resolves, and so do all around it. */
+function* transactions({ scopes, committed }: Journal, { commits }: Facts) {
+  for (const scope of scopes) {
+    const expected = commits(scope) || (scope.parent === undefined && scope.result === 'resolved')
+    if (committed.has(scope.start) !== expected)
+      yield `a ${scope.parent ? 'nested' : 'top-level'} transaction should ${expected ? '' : 'not '}have committed`
+  }
+}
+
+/** Each committed message has one effect per subscriber, and nothing else has any. Dead letters were redriven. */
+function* effects({ runs, isCalm }: Journal, facts: Facts) {
+  const { byLabel, firsts, effective, dueTo, effectsOf, subscribersOf } = facts
+  for (const { label, subscriber } of runs) {
+    const isSent = byLabel.get(label)?.some((call) => subscribersOf(call).includes(subscriber)) === true
+    if (!isSent && subscriber.contract !== 'tick')
+      yield `${subscriber.name} got ${label}, which was never committed`
+  }
+  for (const run of effective) {
+    const { label, subscriber } = run
+    if (effectsOf(label, subscriber)[1] === run && (isCalm || subscriber.kind !== 'plain'))
+      yield `${subscriber.name} handled ${label} twice`
+  }
+  for (const call of firsts) {
+    if (call.method !== 'send' || byLabel.get(call.label)?.every(({ answer }) => !answer)) continue
+    for (const subscriber of dueTo(call))
+      if (effectsOf(call.label, subscriber).length === 0)
+        yield `${subscriber.name} never handled ${call.label}`
+  }
+}
+
+/** `messageId` can serve as an idempotency key: it names one message for one handler. */
+function* identity({ runs }: Journal) {
+  const nameOf = ({ label, subscriber }: Run): string => `${label} in ${subscriber.name}`
+  for (const [name, same] of Map.groupBy(runs, nameOf))
+    if (new Set(same.map(({ messageId }) => messageId)).size > 1) yield `${name} had several ids`
+  for (const same of Map.groupBy(runs, ({ messageId }) => messageId).values()) {
+    const names = [...new Set(same.map(nameOf))]
+    if (names.length > 1) yield `${names.join(' and ')} had one id`
+  }
+}
+
+/** Of all calls that send one message, exactly one answers `sent`. */
+function* receipts(_: Journal, { firsts, byLabel, dueTo }: Facts) {
+  for (const first of firsts.filter((call) => call.method === 'send' && dueTo(call).length > 0)) {
+    const answers = (byLabel.get(first.label) ?? []).map(({ answer }) => answer)
+    const sent = answers.filter((answer) => answer === 'sent').length
+    if (sent > 1 || (sent === 0 && !answers.includes(undefined)))
+      yield `the sends of ${first.label} answered ${answers.join(', ')}`
+  }
+}
+
+/** Within a key, path and group, a message starts after those before it have succeeded, unless its handler has moved. */
+function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf }: Facts) {
+  const deliveries = firsts
+    .filter(({ key, answer }) => key !== undefined && answer === 'sent')
+    .flatMap((call) =>
+      dueTo(call).flatMap((subscriber) => {
+        const [effect] = effectsOf(call.label, subscriber)
+        const started = runs.find((run) => run.label === call.label && run.subscriber === subscriber)
+        return effect && started && effect.end < subscriber.movedAt ? [{ call, effect, started }] : []
+      }),
+    )
+  const paths = Map.groupBy(deliveries, ({ call, effect: { subscriber, group } }) =>
+    [call.service, call.key, call.contract.replace('paid', 'placed'), subscriber.service, group].join(),
+  )
+  for (const path of paths.values())
+    for (const a of path)
+      for (const b of path) {
+        // The items of a batch start together, and a run that has lost its lease may have no effect.
+        const { start } = isCalm && b.effect.subscriber.kind !== 'batch' ? b.started : b.effect
+        if (isBefore(a.call, b.call) && start < a.effect.end)
+          yield `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
+      }
+}
+
+/** `scheduled` adds a run, `rescheduled` replaces one and `cancelled` takes one away. Repeated calls change nothing. */
+function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueTo, effectsOf }: Facts) {
+  const startOf = (call: Call): number => runs.find(({ label }) => label === call.label)?.start ?? Infinity
+  const hasRun = (call: Call): boolean => startOf(call) < Infinity
+  const changes = firsts.filter(({ method }) => method !== 'send')
+  for (const call of changes.filter(hasRun))
+    for (const subscriber of dueTo(call))
+      if (effectsOf(call.label, subscriber).length === 0)
+        yield `${call.label} started, but ${subscriber.name} never handled it`
+  for (const [name, calls] of Map.groupBy(changes, ({ service, key }) => `${String(key)} of ${service}`)) {
+    const isUncertain = (call: Call): boolean =>
+      call.answer === undefined || (byLabel.get(call.label)?.[1]?.start ?? Infinity) < call.end
+    if (calls.some(isUncertain)) continue
+    const count = (answer: string): number => calls.filter((call) => call.answer === answer).length
+    const ended = calls.filter(
+      (call) => hasRun(call) || deadLetters.some(({ label }) => label === call.label),
+    )
+    if (ended.length !== count('scheduled') - count('cancelled'))
+      yield `timer ${name} ran ${String(ended.length)} times after ${calls.map(({ answer }) => answer).join(', ')}`
+    for (const [index, call] of calls.entries()) {
+      const set = calls[index - 1]
+      if (set?.method !== 'schedule' || !isBefore(set, call)) continue
+      const others = calls.filter((other) => other !== set && other !== call)
+      if (!others.every((other) => isBefore(other, set) || isBefore(call, other))) continue
+      const isWrong = {
+        cancelled: hasRun(set),
+        rescheduled: hasRun(set),
+        notFound: true,
+        // A handler that is starting during the call can be observed just after it.
+        alreadyStarted: isCalm && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
+      }[call.answer ?? '']
+      if (isWrong) yield `${call.label} answered ${String(call.answer)} for ${set.label}, which was untrue`
+    }
+  }
+}
+
+/** A schedule never goes back in time, and leaves no gap longer than its longest period. */
+function* ticks({ runs, isCalm }: Journal) {
+  const all = runs.filter(
+    ({ subscriber, start }) => subscriber.contract === 'tick' && start < subscriber.movedAt,
+  )
+  for (const [{ name }, own] of Map.groupBy(all, ({ subscriber }) => subscriber)) {
+    const seconds = own.map(({ label }) => Number(label.split(' ')[1]))
+    for (const [index, second] of seconds.entries()) {
+      const gap = second - (seconds[index - 1] ?? second)
+      if (isCalm && (gap < 0 || gap > 30)) yield `${name} got a tick ${String(gap)} s after the previous one`
+    }
+  }
+}
+
+/** The group `mail` runs one handler at a time, or two per second with a burst of two. A paused group starts none. */
+function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
+  if (!isCalm) return
+  const runsOf = (service: string, group: string): Run[] =>
+    runs.filter((run) => run.subscriber.service === service && run.group === group)
+  for (const [service, limit] of limitOf) {
+    const own = runsOf(service, 'mail')
+    for (const [index, run] of own.entries()) {
+      if (limit === 'concurrency' && own.slice(0, index).some((other) => overlap(other, run)))
+        yield `${run.label} exceeded the concurrency of ${service}`
+      if (limit === 'rate' && run.timeMs - (own[index - 4]?.timeMs ?? -Infinity) < 1000)
+        yield `${run.label} exceeded the rate of ${service}`
+    }
+  }
+  for (const { service, group, fromMs, untilMs } of pauses)
+    for (const { label, timeMs } of runsOf(service, group))
+      if (timeMs > fromMs + 2000 && timeMs < untilMs) yield `${label} started while ${group} was paused`
+}
+
+/** Once the faults end, all work finishes, and only a cause in the history makes an error or a dead letter. */
+function* progress({ unfinished, errors, deadLetters }: Journal) {
+  yield* unfinished.map((what) => `${what} is unfinished`)
+  yield* errors
+  for (const { label, code } of deadLetters)
+    if (code !== 'SCRIPTED' && !label.endsWith('conflict')) yield `${label} became a dead letter with ${code}`
+}

@@ -1,0 +1,85 @@
+import type { BusStorage } from '@litebus/bus'
+import { StoreUnavailableError, type Clock } from '@litebus/core'
+
+type Method = (...values: unknown[]) => unknown
+
+/** The storage methods that run the application's work in a transaction. */
+const transactional = new Set(['transaction', 'completeInTransaction', 'completeBatchInTransaction'])
+const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy'])
+
+/** Stands between a bus and its storage and clock, to crash or freeze it as if it had a process of its own. */
+export class SimulatedProcess {
+  isAlive = true
+  /** It crashes after this many further storage calls. The last one takes effect, but its answer is lost. */
+  callsLeft = Infinity
+  readonly clock: Clock
+  readonly #onCrash: () => void
+  #frozen: PromiseWithResolvers<void> | undefined
+
+  constructor(clock: Clock, onCrash: () => void) {
+    this.#onCrash = onCrash
+    this.clock = {
+      ...clock,
+      schedule: (delayMs, callback) => {
+        let isCancelled = false
+        const timer = clock.schedule(delayMs, () => {
+          void Promise.resolve(this.#frozen?.promise).then(() => {
+            if (!isCancelled) callback()
+          })
+        })
+        return {
+          cancel() {
+            isCancelled = true
+            timer.cancel()
+          },
+        }
+      },
+    }
+  }
+
+  freeze(): void {
+    this.#frozen ??= Promise.withResolvers()
+  }
+
+  thaw(): void {
+    this.#frozen?.resolve()
+    this.#frozen = undefined
+  }
+
+  crash(): void {
+    if (!this.isAlive) return
+    this.isAlive = false
+    this.thaw()
+    this.#onCrash()
+  }
+
+  assertAlive(): void {
+    if (!this.isAlive) throw new StoreUnavailableError('the process has crashed')
+  }
+
+  /** Wraps all methods of a storage, also those of its stores. */
+  connect<T extends object = BusStorage<unknown>>(target: T): T {
+    const wrapped = Object.entries(target).map(([name, value]: [string, unknown]) => {
+      if (typeof value === 'object' && value !== null) return [name, this.connect(value)]
+      if (typeof value !== 'function' || synchronous.has(name) || name === 'waitForWork') return [name, value]
+      const method = (value as Method).bind(target)
+      if (name === 'forService') return [name, (profile: unknown) => this.connect(method(profile) as object)]
+      const guard = (work: unknown): unknown =>
+        transactional.has(name) && typeof work === 'function' ? this.#guarded(work as Method) : work
+      return [name, (...values: unknown[]) => this.#guarded(method)(...values.map(guard))]
+    })
+    return { ...target, ...Object.fromEntries(wrapped) } as T
+  }
+
+  #guarded(method: Method): Method {
+    return async (...values) => {
+      if (this.#frozen) await this.#frozen.promise
+      this.assertAlive()
+      const result = await method(...values)
+      if (this.#frozen) await this.#frozen.promise
+      if ((this.callsLeft -= 1) < 0) this.crash()
+      this.assertAlive()
+      return result
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/* The model test of whole services; see docs/contributing/model-test.md. */
+import { describe, expect, it } from '@jest/globals'
+import { histories } from '../../../support/model/history.ts'
+import { runHistory } from '../../../support/model/run-history.ts'
+import { memoryWorld, postgresWorld, type World } from '../../../support/model/worlds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
+import { postgres } from '../../../support/services/index.ts'
+
+const server = await postgres()
+const minute = 60_000
+const { LITEBUS_LONG: long, LITEBUS_MODEL_MINUTES: minutes = long === '1' ? '10' : '0' } = process.env
+/** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
+const durationMs = Number(minutes) * minute
+const limitMs = durationMs || 5 * minute
+
+async function check(numRuns: number, open: () => World | Promise<World>): Promise<string | undefined> {
+  let running: Promise<unknown> | undefined
+  const run = async (history: Parameters<typeof runHistory>[0]): Promise<void> => {
+    await using world = await open()
+    const broken = await runHistory(history, world)
+    if (broken.length > 0) throw new Error(broken.join('\n'))
+  }
+  const result = await fc.check(
+    fc.asyncProperty(histories, (history) => (running = run(history))),
+    {
+      numRuns: durationMs > 0 ? Infinity : numRuns,
+      interruptAfterTimeLimit: limitMs,
+      includeErrorInReport: true,
+    },
+  )
+  await Promise.allSettled([running])
+  if (durationMs > 0)
+    process.stderr.write(`${String(result.numRuns)} histories, seed ${String(result.seed)}\n`)
+  return fc.defaultReportMessage(result)
+}
+
+describe('generated histories keep the guarantees', () => {
+  it(
+    'in memory',
+    async () => {
+      expect(await check(60, memoryWorld)).toBeUndefined()
+    },
+    limitMs + 5 * minute,
+  )
+
+  it(
+    'on PostgreSQL',
+    async () => {
+      await using database = await server.createDatabase()
+      expect(await check(4, () => postgresWorld(database.url))).toBeUndefined()
+    },
+    limitMs + 5 * minute,
+  )
+})
