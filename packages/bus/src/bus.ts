@@ -18,6 +18,7 @@ import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
 import { describeInstance } from './describe-instance.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { createIngresses, createRelays, createWorkers } from './engines.ts'
+import { groupRetentionPart } from './group-retention.ts'
 import { planBus, type BusPlan } from './plan.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
@@ -167,6 +168,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
     schema?.part,
     service?.part,
+    groupRetentionPart(plan, logger),
     transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
     topology?.part,
     ...enginePart('relay', relays, onBroker).map(withLastFlush),

@@ -4,6 +4,7 @@ import { uuidV7 } from '@litebus/core'
 import { definedOptions, type Finding, type ServiceInstance } from '@litebus/core/adapter'
 import type { Ingress } from '@litebus/ingress'
 import type { Worker } from './engines.ts'
+import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
 import { subscriptionsOf } from './subscriptions.ts'
 
@@ -24,8 +25,11 @@ export function describeInstance<TTransaction>(
   }: { readonly workers: readonly Worker[]; readonly ingresses: ReadonlyMap<string, Ingress> },
 ): () => ServiceInstance {
   const { service, version, transport, publishes, sendOnly, worker, relay, clock } = plan.options
-  const retentions = [plan.groups[0]?.options.retention, relay?.retention].flatMap((retention) =>
-    typeof retention === 'object' ? (retention.retentionMs ?? []) : [],
+  const ofGroups = groupsWithOwnRetention(plan).map(({ options: { retention } }) =>
+    retention === false ? { retentionMs: Number.MAX_SAFE_INTEGER } : retention,
+  )
+  const retentions = [plan.groups[0]?.options.retention, relay?.retention, ...ofGroups].flatMap(
+    (retention) => (typeof retention === 'object' ? (retention.retentionMs ?? []) : []),
   )
   const profile = definedOptions<ServiceInstance>({
     id: uuidV7(),

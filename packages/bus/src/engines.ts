@@ -12,6 +12,7 @@ import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { replacementOf } from './forwarding.ts'
+import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
@@ -157,6 +158,8 @@ export function createWorkers<TTransaction>(
       handle,
     }
   }
+  const retainsByGroup =
+    storage.inbox.runGroupRetention !== undefined && groupsWithOwnRetention({ groups }).length > 0
   const replaceUnhandled = async (message: StoredMessage): Promise<ReturnType<typeof replacementOf>> => {
     if (message.contractName === unreadable.contract.name) return undefined
     await subscriptions.refresh()
@@ -176,6 +179,7 @@ export function createWorkers<TTransaction>(
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
+      ...(retainsByGroup && { retention: false }),
       replaceUnhandled,
       store: storage.inbox,
       handlers: [...handlers.map(wrap), ...builtIn],

@@ -12,6 +12,8 @@ export interface HandlerGroup<TTransaction> {
   readonly movedFrom: string | undefined
   /** Options of its processor. */
   readonly options: WorkerOptions<TTransaction>
+  /** Whether its own options have `retention`. Otherwise that of the default group applies. */
+  readonly setsRetention: boolean
   /** Whether the options say that the group no longer gets a contract. */
   readonly unsubscribes: (contractName: string) => boolean
   /** Whether any `ignore` matches. A function outside the group's options applies only to deliveries without a subscription. */
@@ -68,7 +70,16 @@ export function readGroups<TTransaction>(
       (list) => typeof list !== 'function' || (list === own.ignore && name !== defaultGroup),
     )
     const movedFrom = origin === undefined ? undefined : (configured.get(origin)?.storedAs ?? origin)
-    return { name, handlers, movedFrom, options: { ...bus.worker, ...own }, removed, ignoreLists, explicit }
+    return {
+      name,
+      handlers,
+      movedFrom,
+      options: { ...bus.worker, ...own },
+      setsRetention: own.retention !== undefined,
+      removed,
+      ignoreLists,
+      explicit,
+    }
   })
   for (const { name } of groups.filter(
     (group, index) => groups.findIndex((other) => other.name === group.name) < index,

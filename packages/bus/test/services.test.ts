@@ -211,6 +211,16 @@ describe('a handler group', () => {
     expect(f.logged).toEqual([expect.stringContaining("'mail': { movedFrom: 'default' }")])
   })
 
+  it('keeps or deletes its payloads as its own retention says', async () => {
+    await using f = fixture()
+    const groups = { default: { retention: { retentionMs: 1000 } }, audit: { retention: false } }
+    const bus = await billing(f, ['default', 'audit', 'mail'], { ...local, groups })
+    await bus.publish(placed, { n: 1 })
+    await f.clock.advance(65_000)
+    const { records } = await bus.storage.inbox.query({})
+    expect(records.map(({ payload }) => payload)).toEqual(['deleted', 'stored', 'deleted'])
+  })
+
   it('that is removed gets no more messages, and neither does an ignored event', async () => {
     await using f = fixture()
     const bus = await orders(f)

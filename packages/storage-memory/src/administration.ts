@@ -7,7 +7,7 @@ import type {
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
-import { leaseExpired, type ResolvedMessageQuery } from '@litebus/core/adapter'
+import { leaseExpired, type ResolvedMessageQuery, type RetentionScope } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { digestOf } from './append.ts'
 import type { AxisState } from './axis-state.ts'
@@ -98,15 +98,18 @@ export function runRetention(
   state: AxisState,
   { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
   now: number,
+  { groups, isExcluded }: RetentionScope = { groups: [], isExcluded: true },
 ): RetentionResult {
   let payloads = 0
   let identities = 0
   for (const row of state.byId.values()) {
-    if (row.place !== 'done') continue
+    const { group = '' } = row.message
+    if (row.place !== 'done' || groups.includes(group) === isExcluded) continue
     const age = now - (row.endedAt ?? row.createdAt)
     if (age >= retentionMs && row.payload === 'stored' && payloads < limit) {
       payloads += 1
       stripPayload(row)
+      if (!isExcluded) row.message = { ...row.message, group }
     }
     if (age >= dedupRetentionMs && row.payload === 'deleted' && identities < limit) {
       identities += 1

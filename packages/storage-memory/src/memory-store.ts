@@ -82,6 +82,16 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       attempt(() => administration.statusCounts(state, clock.now(), counting?.includeBlocked)),
     runRetention: (request) =>
       attempt(() => administration.runRetention(state, readRetention(request), clock.now())),
+    runGroupRetention: (request, scope) =>
+      attempt(() => {
+        const { payloads, identities } = administration.runRetention(
+          state,
+          readRetention(request),
+          clock.now(),
+          scope,
+        )
+        return { examined: Math.max(payloads, identities) }
+      }),
     schemaInfo: () => Promise.resolve({ installed: 1, expected: 1 }),
     waitForWork: (abort, maxWaitMs) => signal.wait(clock, abort, maxWaitMs),
     isWorkSignalDegraded: () => false,

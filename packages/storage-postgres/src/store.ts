@@ -1,4 +1,4 @@
-import { StoreUnavailableError, type MessageStore } from '@litebus/core'
+import { StoreUnavailableError, type MessageStore, RetentionRequest } from '@litebus/core'
 import {
   axisInstruments,
   gateSuspects,
@@ -21,7 +21,7 @@ import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
 import { queueStatistics } from './admin/queue-statistics.ts'
 import { requeue } from './admin/requeue.ts'
-import { runRetention } from './admin/retention.ts'
+import { runGroupRetention, runRetention } from './admin/retention.ts'
 import { statusCounts } from './admin/status-counts.ts'
 import { appendTo, type AppendTarget } from './append/append-in.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
@@ -156,6 +156,19 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       for (const { group = defaultGroup } of await messages) signals.raise(group)
     return results
   }
+  const retain = async <T>(
+    request: RetentionRequest | undefined,
+    run: (wanted: Required<RetentionRequest>) => Promise<T>,
+  ): Promise<T> => {
+    const wanted = readRetention(request)
+    try {
+      await parts.ready(readSchema(context.database))
+      return await run(wanted)
+    } catch (error) {
+      housekeeping.telemetry.count(axisInstruments[axis.axis].cleanupErrors, 1)
+      throw error
+    }
+  }
   return {
     axis: axis.axis,
     leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
@@ -210,16 +223,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     statusCounts: (counting) => statusCounts(maintenance, axis, counting?.includeBlocked),
     queueStatistics: (counting) =>
       queueStatistics(context.database, axis, { ...counting, sleeper: parts.sleeper }),
-    async runRetention(request) {
-      const wanted = readRetention(request)
-      try {
-        await parts.ready(readSchema(context.database))
-        return await runRetention(administration, wanted)
-      } catch (error) {
-        housekeeping.telemetry.count(axisInstruments[axis.axis].cleanupErrors, 1)
-        throw error
-      }
-    },
+    runRetention: (request) => retain(request, (wanted) => runRetention(administration, wanted)),
+    runGroupRetention: (request, scope) =>
+      retain(request, (wanted) => runGroupRetention(administration, wanted, scope)),
     schemaInfo: () => parts.schema.version(),
     waitForWork: (abort, maxWaitMs, group = defaultGroup) => signals.of(group).wait(abort, maxWaitMs),
     isWorkSignalDegraded: () => signals.of(defaultGroup).isDegraded(),

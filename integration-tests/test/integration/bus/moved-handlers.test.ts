@@ -10,6 +10,7 @@ import { eventually, postgres } from '../../../support/services/index.ts'
 const server = await postgres()
 const charge = defineContract<string>({ name: 'charge', version: 1 })
 const common = { service: 'billing', logger: silentLogger }
+const forwarded = { expectation: 'the message to follow its handler' }
 const once = { idempotency: { key: 'order-7' } }
 
 describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
@@ -71,14 +72,14 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     await moved.start()
     await eventually(async () => {
       expect(await moved.storage.inbox.statusCounts()).toMatchObject({ parked: 1 })
-    })
+    }, forwarded)
     const back = await release(['default'])
     state.rejects = false
     await back.storage.inbox.requeue({ states: ['parked'] })
     await back.start()
     await eventually(() => {
       expect(state.runs).toEqual(['default a'])
-    })
+    }, forwarded)
     expect([...state.ids]).toEqual([id])
   })
 
@@ -101,7 +102,7 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     await (await release(['crm', 'sms'], { crm: { movedFrom: 'mail' }, sms: { movedFrom: 'mail' } })).start()
     await eventually(() => {
       expect([state.runs.toSorted(), state.ids.size]).toEqual([['crm a', 'sms a'], 2])
-    })
+    }, forwarded)
   })
 
   it('a late movedFrom does not double the messages that both groups got', async () => {
@@ -112,7 +113,7 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     const bus = await release(['crm'], { crm: { movedFrom: 'mail' } })
     await eventually(async () => {
       expect(await bus.drain()).toMatchObject({ unhandled: 0 })
-    })
+    }, forwarded)
     expect(state.runs).toEqual(['crm a'])
   })
 })

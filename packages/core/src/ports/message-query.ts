@@ -94,6 +94,24 @@ export interface RetentionRequest {
   readonly limit?: number
 }
 
+/** The handler groups to which a retention run applies. */
+export interface RetentionScope {
+  /** Names of groups other than the default one. */
+  readonly groups: readonly string[]
+  /** Whether it applies to all other groups instead. */
+  readonly isExcluded: boolean
+  /** `next` of the previous run with these groups, so that the messages of other groups are read only once. */
+  readonly after?: string | undefined
+}
+
+/** How far a retention run for some groups has come. */
+export interface RetentionProgress {
+  /** Messages that it read. Below the limit, nothing is left to delete. */
+  readonly examined: number
+  /** Cursor for the next run. */
+  readonly next?: string | undefined
+}
+
 /** What a retention run deleted. */
 export interface RetentionResult {
   /** Payloads deleted. */

@@ -19,8 +19,10 @@ import type {
   MessageQuery,
   MessageRecord,
   RequeueResult,
+  RetentionProgress,
   RetentionRequest,
   RetentionResult,
+  RetentionScope,
   SchemaInfo,
   StatusCounts,
 } from './message-query.ts'
@@ -178,6 +180,8 @@ export interface MessageAdministration {
   queueStatistics?(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts | undefined>
   /** Deletes succeeded messages by the time they succeeded. */
   runRetention(request?: RetentionRequest): Promise<RetentionResult>
+  /** Like `runRetention`, for some groups. Messages of the named groups keep their `group` until they are deleted. */
+  runGroupRetention?(request: RetentionRequest, scope: RetentionScope): Promise<RetentionProgress>
   /** Version of the installed schema. */
   schemaInfo(): Promise<SchemaInfo>
 }
