@@ -192,6 +192,7 @@ CREATE TABLE litebus.schedule (
   expression text COLLATE "C" NOT NULL,
   next_at timestamp with time zone NOT NULL,
   last_at timestamp with time zone,
+  checked_at timestamp with time zone,
   PRIMARY KEY (name, expression)
 );
 
@@ -228,12 +229,33 @@ CREATE TABLE litebus.timer (
   key text COLLATE "C" NOT NULL,
   message text,
   body bytea,
+  set_at timestamp with time zone,
+  firing_id uuid,
   PRIMARY KEY (key, contract_name, tenant)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
-CREATE INDEX timer_due ON litebus.timer USING btree (due_at) WHERE (fired_at IS NULL);
+CREATE TABLE litebus.timer_call (
+  id uuid NOT NULL,
+  called_at timestamp with time zone NOT NULL,
+  message_id uuid,
+  outcome text,
+  PRIMARY KEY (id)
+);
+
+CREATE INDEX timer_call_age ON litebus.timer_call USING btree (called_at);
+
+CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST) WHERE (fired_at IS NULL);
 
 CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
+
+CREATE TABLE litebus.timer_firing (
+  id uuid NOT NULL,
+  fired_at timestamp with time zone NOT NULL,
+  is_cancelled boolean NOT NULL DEFAULT false,
+  PRIMARY KEY (id)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 
 CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
  RETURNS boolean
@@ -1562,4 +1584,93 @@ begin
   return json_build_object(
     'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce((date_part('epoch', v_due_low) * 1000000)::bigint, p_due_to),
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+AS $function$
+declare
+  v_old record;
+  v_exists boolean;
+  v_is_waiting boolean;
+  v_outcome text;
+begin
+  if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
+  if p_call is not null then
+    insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
+    if not found then
+      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call;
+      if found then return v_outcome; end if;
+    end if;
+  end if;
+  -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
+  loop
+    select t.fired_at, t.firing_id into v_old from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
+    v_exists := found;
+    exit when v_exists;
+    if p_message is null then
+      exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
+    else
+      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body)
+      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body) on conflict do nothing;
+      exit when found;
+    end if;
+  end loop;
+  v_is_waiting := v_exists and v_old.fired_at is null;
+  if v_old.fired_at is not null then
+    -- The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
+    update "litebus"."timer_firing" f set is_cancelled = true
+    where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
+    v_is_waiting := found;
+  end if;
+  if p_message is null then
+    if v_is_waiting then delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant; end if;
+    v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
+  else
+    if v_exists then
+      update "litebus"."timer" t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
+        message = p_message, body = p_body where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
+    end if;
+    v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
+  end if;
+  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome where c.id = p_call; end if;
+  return v_outcome;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.timer_serialize()
+ RETURNS void
+ LANGUAGE plpgsql
+ SET lock_timeout TO '100'
+AS $function$
+begin
+  for v_attempt in 1..100 loop
+    begin
+      perform pg_advisory_xact_lock(hashtextextended('"litebus"."timer"', 1));
+      return;
+    exception when lock_not_available or deadlock_detected then
+      exit when exists (select from pg_locks l where not l.granted and pg_backend_pid() = any (pg_blocking_pids(l.pid)));
+    end;
+  end loop;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET lock_timeout TO '250'
+AS $function$
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  delete from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled;
+  return to_json(array(select f.id from "litebus"."timer_firing" f where f.id = any (p_ids)))::text;
+exception when lock_not_available or deadlock_detected then
+  return null;
 end $function$;

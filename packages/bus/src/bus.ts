@@ -110,9 +110,9 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     }
   }
   const timersOf = createTimers(plan)
-  const scheduler = createScheduler(plan, subscriptions, logger)
   const relays = createRelays(plan)
   const ingresses = createIngresses(plan, subscriptions)
+  const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
   const workers = createWorkers(plan, {
     subscriptions,
     ingresses,
@@ -211,7 +211,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       const ready = (topology ?? schema)?.done
       if (ready !== undefined)
         await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
-      while (clock.monotonic() < deadline && (await scheduler?.pass()) === 0);
+      await scheduler?.drain(deadline)
       const processors = [...workers, ...relays].map(({ engine }) => engine)
       // One at a time: the end of a drain would interrupt another.
       const drained = draining.then(() =>

@@ -35,6 +35,7 @@ export function describeInstance<TTransaction>(
     startedAt: new Date(clock.now()).toISOString(),
     retentionMs: retentions.length === 0 ? undefined : Math.max(...retentions),
     groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    startsTimers: plan.storage.inbox.startTimers !== undefined,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
     // A worker with a filter takes no messages of others.
     handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),

@@ -313,7 +313,15 @@ export {
   type ServiceProfile,
   type SubscriptionStore,
 } from './ports/service-store.ts'
-export { type ScheduleRow, type TimerKey, type TimerState, type TimerStore } from './ports/timer-store.ts'
+export {
+  type FireOptions,
+  type ScheduleRow,
+  type TimerCall,
+  type TimerInbox,
+  type TimerKey,
+  type TimerState,
+  type TimerStore,
+} from './ports/timer-store.ts'
 export { type Listed, type ListPosition, type ListRange } from './ports/list-range.ts'
 export {
   type ActivityWindow,

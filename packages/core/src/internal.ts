@@ -35,6 +35,8 @@ export { copyForGroup, defaultGroup, type GroupsOf } from './messages/group-copy
 export { copyHandler, handlerFaults } from './handlers/handler-faults.ts'
 export { leaseFeatureShape } from './stores/lease-request.ts'
 export { allowedCount, burstOf, hasGroupLimit, limitedBatch, type Allowance } from './stores/group-limits.ts'
+export { appendTimers } from './stores/append-timers.ts'
+export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
 export { timerLimits } from './stores/timer-limits.ts'
 export { refuseMisspelt } from './writers/option-names.ts'
 export { groupWaitingInstruments } from './telemetry/instruments.ts'

@@ -18,6 +18,7 @@ import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { handlerOf } from './handler-overrides.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
+import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
@@ -27,7 +28,7 @@ export interface HandlerDispatcherOptions<TTransaction> {
   /** Store whose transactions complete messages. */
   readonly store: Pick<
     MessageStore<TTransaction>,
-    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction'
+    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction' | 'startTimers' | 'forgetTimerCalls'
   >
   /** The highest `maxMessages` of the batch handlers; 0 without any. */
   readonly largestBatch?: number
@@ -60,7 +61,14 @@ export function createHandlerDispatcher<TTransaction>({
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
   }
-  const handle = (
+  const startTimers = createStartTimers(store, onNoTransaction)
+  const handle: typeof runHandler = (decoded, envelope, context) =>
+    envelope.message.timerId === undefined
+      ? runHandler(decoded, envelope, context)
+      : startTimers([envelope], context, (isCancelled) =>
+          isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(decoded, envelope, context),
+        )
+  const runHandler = (
     { contract, message }: DecodedMessage,
     envelope: LeasedEnvelope,
     context: DispatchContext,
@@ -68,8 +76,10 @@ export function createHandlerDispatcher<TTransaction>({
     const handler = registry.find(contract.name, contract.version)
     const call: HandlerCall<TTransaction> = { handler, envelope, parts: { dispatch: context, store } }
     if (handler.transactional === true) {
-      const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> =>
-        outcomeOf(await handler.handle(message, contextOf(call, transaction)))
+      const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> => {
+        const own = contextOf(call, transaction)
+        return forgetCallsIfPostponed(store, own, outcomeOf(await handler.handle(message, own)))
+      }
       return dispatchInTransaction({
         complete: (work, options) => store.completeInTransaction(envelope.lease, work, options),
         lease: envelope.lease,
@@ -82,7 +92,10 @@ export function createHandlerDispatcher<TTransaction>({
     const result = handler.handle(message, own)
     if (!isPromiseLike(result)) return outcomeOf(result)
     return Promise.resolve(result).then(
-      (answer) => (own.completion === undefined ? outcomeOf(answer) : completed(own, outcomeOf(answer))),
+      (answer) =>
+        own.completion === undefined
+          ? forgetCallsIfPostponed(store, own, outcomeOf(answer))
+          : completed(own, outcomeOf(answer)),
       (error: unknown) => {
         if (own.completion === undefined) throw error
         return failedWithCompletion(own, error)
@@ -91,9 +104,10 @@ export function createHandlerDispatcher<TTransaction>({
   }
   /** If the handler completed the message in its own transaction, that transaction determines the outcome. */
   const completed = async (
-    { completion, messageId, handler }: MessageContext<TTransaction>,
+    own: MessageContext<TTransaction>,
     answered: DispatchOutcome,
   ): Promise<DispatchOutcome> => {
+    const { completion, messageId, handler } = own
     const onUnnoticed = (error: unknown): void => {
       lines.tell(handler, (count) => {
         logger.error(
@@ -104,7 +118,7 @@ export function createHandlerDispatcher<TTransaction>({
     }
     return (
       (await completion?.outcome(answered.kind === 'succeeded' ? 'succeeded' : 'failed', onUnnoticed)) ??
-      answered
+      forgetCallsIfPostponed(store, own, answered)
     )
   }
   const failedWithCompletion = async (
@@ -134,20 +148,25 @@ export function createHandlerDispatcher<TTransaction>({
         envelopes.map(async (envelope) => ({ envelope, message: (await decode(envelope)).message })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
-      return dispatchInTransaction<TTransaction>({
-        complete: (work, options) => completeBatch(leases, work, options),
-        lease,
-        context,
-        async handle(transaction) {
-          const parts = { dispatch: context, store, transaction }
-          const items = decoded.map(({ envelope, message }) => ({
-            message,
-            context: new MessageContext(handler, envelope, parts),
-          }))
-          return outcomeOf((await handler.batch.handle(items)) as HandlerResult)
-        },
-        onNoTransaction,
-      })
+      return startTimers(envelopes, context, (isCancelled) =>
+        dispatchInTransaction<TTransaction>({
+          complete: (work, options) => completeBatch(leases, work, options),
+          lease,
+          context,
+          async handle(transaction) {
+            const parts = { dispatch: context, store, transaction }
+            const items = decoded
+              .filter(({ envelope }) => !isCancelled(envelope))
+              .map(({ envelope, message }) => ({
+                message,
+                context: new MessageContext(handler, envelope, parts),
+              }))
+            if (items.length === 0) return { kind: 'succeeded' }
+            return outcomeOf((await handler.batch.handle(items)) as HandlerResult)
+          },
+          onNoTransaction,
+        }),
+      )
     },
   }
   return {

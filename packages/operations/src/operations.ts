@@ -52,8 +52,9 @@ export function createOperations(options: OperationsOptions): Operations {
       const { schedules = [] } = (await storage.timers?.state()) ?? {}
       return schedules
         .toSorted((a, b) => a.nextAt - b.nextAt)
-        .map(({ nextAt, lastAt, ...schedule }) => ({
-          ...schedule,
+        .map(({ name, expression, nextAt, lastAt }) => ({
+          name,
+          expression,
           nextAt: new Date(nextAt),
           ...(lastAt === undefined ? {} : { lastAt: new Date(lastAt) }),
         }))

@@ -82,9 +82,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     })
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
-    timers ??= createMemoryTimers(store('inbox'), transactions, resolved.clock)
+    timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     return {
-      inbox: store('inbox'),
+      inbox: { ...store('inbox'), ...timers.inbox },
       outbox: store('outbox'),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,

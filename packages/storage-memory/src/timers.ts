@@ -1,25 +1,32 @@
-import { TransactionEndedError, type Clock } from '@litebus/core'
+import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@litebus/core'
 import {
   assertStorable,
   type MessageAppender,
   type NewMessage,
   type PendingTimer,
   type ScheduleRow,
+  type TimerCall,
+  type TimerInbox,
   type TimerKey,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { timerLimits } from '@litebus/core/internal'
+import { appendTimers, timerLimits } from '@litebus/core/internal'
+import type { AxisState } from './axis-state.ts'
+import { TransactionalMap } from './transactional-map.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 
 /** A pending timer with its due time or, without a message, a fired one with the time at which it fired. */
 interface Timer {
   readonly at: number
   readonly key?: string
+  readonly firingId?: string
   readonly message?: NewMessage
 }
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
+  /** The members that timers add to the inbox. */
+  readonly inbox: TimerInbox
   pending(): readonly PendingTimer[]
 }
 
@@ -29,12 +36,20 @@ const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
 /** Creates the timers and schedules of a storage. */
 export function createMemoryTimers(
   inbox: MessageAppender<MemoryTransaction>,
+  state: AxisState,
   transactions: Transactions,
   clock: Clock,
 ): MemoryTimers {
-  const timers = new Map<string, Timer>()
-  /** The values that open transactions have written; undefined for a removal. Such timers do not fire. */
-  const uncommitted = new Map<string, Timer | undefined>()
+  const timers = new TransactionalMap<Timer>()
+  /** Fired timers for which no handler has started. */
+  const firings = new TransactionalMap<{ readonly at: number; readonly isCancelled: boolean }>()
+  const calls = new TransactionalMap<{
+    readonly at: number
+    readonly found: CancelOutcome
+    readonly messageId: string | undefined
+  }>()
+  /** Later calls of a serialized transaction wait behind its first, as statements on one connection do. */
+  const turns = new WeakMap<OpenTransaction, Promise<void>>()
   const schedules = new Map<string, ScheduleRow>()
 
   const inOwnTransaction = async <T>(work: (transaction: OpenTransaction) => Promise<T>): Promise<T> => {
@@ -47,73 +62,113 @@ export function createMemoryTimers(
       transaction.rollback()
     }
   }
-  /** Locks a timer until the transaction ends, replaces it, and returns what it was. */
-  const replace = async (
-    name: string,
-    next: (old: Timer | undefined) => Timer | undefined,
+  /** Locks a timer until the transaction ends, and cancels it. Sets `next` in its place, if given. */
+  const change = async (
+    call: TimerKey & TimerCall,
+    next: Timer | undefined,
     handle?: MemoryTransaction,
-  ): Promise<Timer | undefined> => {
-    if (handle === undefined) return inOwnTransaction((own) => replace(name, next, own))
+  ): Promise<CancelOutcome> => {
+    if (handle === undefined) return inOwnTransaction((own) => change(call, next, own))
     const transaction = transactions.use(handle)
+    const name = nameOf(call)
+    if (call.isSerialized === true) turns.set(transaction, transactions.takeTurn('many timers', transaction))
+    if (turns.has(transaction)) await turns.get(transaction)
     await transactions.takeTurn(name, transaction)
-    if (transaction.end === 'committed') return replace(name, next)
+    if (transaction.end === 'committed') return change(call, next)
     if (!transaction.isOpen) throw new TransactionEndedError()
-    const old = (uncommitted.has(name) ? uncommitted : timers).get(name)
-    const timer = next(old)
-    uncommitted.set(name, timer)
-    transaction.ends.push((committed) => {
-      uncommitted.delete(name)
-      if (!committed) return
-      if (timer === undefined) timers.delete(name)
-      else timers.set(name, timer)
-    })
-    return old
+    const { callId } = call
+    const first = callId === undefined ? undefined : calls.latest(callId)
+    if (first?.messageId !== undefined) call.onRepeat?.(first.messageId)
+    if (first !== undefined) return first.found
+    const found = withdraw(timers.latest(name), transaction)
+    if (next !== undefined || found === 'cancelled') timers.write(name, next, transaction)
+    if (callId !== undefined)
+      calls.write(callId, { at: clock.now(), found, messageId: next?.message?.id }, transaction)
+    return found
+  }
+  const withdraw = (timer: Timer | undefined, transaction: OpenTransaction): CancelOutcome => {
+    if (timer === undefined) return 'notFound'
+    const { at, message, firingId = '' } = timer
+    if (message !== undefined) return 'cancelled'
+    if (firings.latest(firingId) === undefined) return 'alreadyStarted'
+    firings.write(firingId, { at, isCancelled: true }, transaction)
+    return 'cancelled'
   }
   return {
-    async set({ key, message, due }, transaction) {
+    async set({ message, due, ...call }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
-      const old = await replace(nameOf({ ...message, key }), () => ({ at, key, message }), transaction)
-      return old?.message === undefined ? 'scheduled' : 'rescheduled'
+      const found = await change({ ...message, ...call }, { at, key: call.key, message }, transaction)
+      return found === 'cancelled' ? 'rescheduled' : 'scheduled'
     },
-    async cancel(key, transaction) {
-      const old = await replace(
-        nameOf(key),
-        (timer) => (timer?.message === undefined ? timer : undefined),
-        transaction,
+    cancel: (call, transaction) => change(call, undefined, transaction),
+    inbox: {
+      startTimers(ids) {
+        if (ids.some((id) => firings.isWritten(id))) return Promise.resolve(undefined)
+        for (const id of ids) if (firings.latest(id)?.isCancelled === false) firings.committed.delete(id)
+        return Promise.resolve(ids.filter((id) => firings.committed.has(id)))
+      },
+      forgetTimerCalls(ids) {
+        for (const id of ids) calls.committed.delete(id)
+        return Promise.resolve()
+      },
+    },
+    prune() {
+      const now = clock.now()
+      for (const [id, { at }] of calls.committed)
+        if (at < now - timerLimits.callMs) calls.committed.delete(id)
+      const expired = new Set(
+        [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),
       )
-      if (old === undefined) return 'notFound'
-      return old.message === undefined ? 'alreadyStarted' : 'cancelled'
+      // A cancelled firing has to outlast its message, which a pause or a dead letter can hold for any time.
+      if (expired.size > 0)
+        for (const { place, message } of state.byId.values())
+          if (place !== 'done') expired.delete(message.timerId ?? '')
+      for (const id of expired) firings.committed.delete(id)
+      return Promise.resolve(false)
     },
     pending: () =>
-      [...timers.values()].flatMap(({ at, key, message }) => {
+      [...timers.committed.values()].flatMap(({ at, key, message }) => {
         if (key === undefined || message === undefined) return []
         const { contractName, tenantId = '' } = message
         return { contractName, key, ...(tenantId === '' ? {} : { tenantId }), dueAt: new Date(at) }
       }),
     state() {
       let nextTimerAt: number | undefined
-      for (const { at, message } of timers.values())
+      for (const { at, message } of timers.committed.values())
         if (message !== undefined) nextTimerAt = Math.min(at, nextTimerAt ?? at)
       return Promise.resolve({ now: clock.now(), nextTimerAt, schedules: [...schedules.values()] })
     },
-    fire: (rowsOf) =>
+    fire: (rowsOf, { isCancellable = false, ...options } = {}) =>
       inOwnTransaction(async (transaction) => {
         await transactions.takeTurn('timers', transaction)
         const now = clock.now()
-        for (const [name, { at, message }] of timers)
-          if (message === undefined && at < now - timerLimits.firedMs) timers.delete(name)
-        const due = [...timers]
-          .filter(
-            ([name, { at, message }]) => message !== undefined && at <= now && !transactions.isLocked(name),
+        for (const [name, { at, message, firingId = '' }] of timers.committed)
+          if (message === undefined && at < now - timerLimits.firedMs && !firings.committed.has(firingId))
+            timers.committed.delete(name)
+        const due = [...timers.committed]
+          .flatMap(([name, { at, message }]) =>
+            message !== undefined && at <= now && !transactions.isLocked(name) ? { name, at, message } : [],
           )
-          .sort(([, a], [, b]) => a.at - b.at)
+          .sort((a, b) => a.at - b.at)
           .slice(0, timerLimits.batchSize)
-        await Promise.all(due.map(([name]) => replace(name, () => ({ at: now }), transaction)))
-        await inbox.append(
-          due.flatMap(([, { message }]) => (message === undefined ? [] : rowsOf(message))),
-          { transaction },
-        )
+        await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
+        const messages = due.map(({ name, message }) => {
+          const firingId = uuidV7()
+          timers.write(name, { at: now, firingId }, transaction)
+          if (!isCancellable) return message
+          firings.write(firingId, { at: now, isCancelled: false }, transaction)
+          return { ...message, timerId: firingId }
+        })
+        await appendTimers(messages, {
+          ...options,
+          rowsOf,
+          append: (rows) => inbox.append(rows, { transaction }),
+          park: (ids, failure) =>
+            transaction.ends.push(() => {
+              for (const row of ids.flatMap((id) => state.byId.get(id) ?? [])) state.park(row, failure, now)
+            }),
+        })
         return due.length
       }),
     advance: (schedule, expectedAt, messages) =>

@@ -52,6 +52,7 @@ import { Wakers } from './signal/wakers.ts'
 import { createGroupSignal } from './signal/work-signal.ts'
 import { createStore } from './store.ts'
 import { advanceTime } from './timers/advance-time.ts'
+import { createTimerInbox } from './timers/timer-inbox.ts'
 import { createTimerStore } from './timers/timer-store.ts'
 import { append } from './append/append.ts'
 import { ownContext } from './append/append-in.ts'
@@ -278,7 +279,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => (closing ??= end())
   const stores = {
-    inbox: storeOf('inbox'),
+    inbox: Object.assign(storeOf('inbox'), createTimerInbox(housekeeping.database, names)),
     outbox: storeOf('outbox'),
     dedup: createDedupStore({
       database,

@@ -1,14 +1,20 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, type BusStorage, type Schedule } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
 import { manualClock } from '@litebus/conformance'
 import {
+  defineBatchHandler,
   defineContract,
   defineHandler,
   defineTransactionalHandler,
+  postpone,
   reject,
   retry,
   silentLogger,
+  type LogFields,
+  type TimerReceipt,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
@@ -115,6 +121,189 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     },
   )
 
+  it.each([
+    ['plain', true],
+    ['transactional', true],
+    ['transactional', false],
+    ['batch', true],
+    ['batch', false],
+  ] as const)(
+    'a %s handler cancels the fired timer behind it in its key (commits: %p)',
+    async (style, commits) => {
+      await using scope = new AsyncDisposableStack()
+      const [seen, outcomes] = [[] as string[], new Set<string>()]
+      const plain = defineHandler({
+        contract: placed,
+        async handle(key, { cancel, attempt }) {
+          if (attempt === 1) outcomes.add(await cancel(remind, { key }))
+          return commits || attempt > 1 ? undefined : retry({ code: 'AGAIN' })
+        },
+      })
+      const batch = defineBatchHandler({
+        contract: placed,
+        async handle(items) {
+          const results = await Promise.all(
+            items.map(async ({ message, context }) => plain.handle(message, context)),
+          )
+          return results[0] ?? undefined
+        },
+      })
+      const handler = { plain, batch, transactional: { ...plain, transactional: true } }[style]
+      const bus = await testBus(scope, { handlers: [handler, recorder(seen)] })
+      for (const key of ['a', 'b']) {
+        await bus.send(placed, key, { orderingKey: key })
+        await bus.schedule(remind, key, { key, orderingKey: key, afterMs: 0 })
+      }
+      await bus.advance(hour)
+      expect([[...outcomes], seen.sort()]).toEqual([['cancelled'], commits ? [] : ['a', 'b']])
+    },
+  )
+
+  it('a fired timer can be cancelled or moved for all groups, also if it is forwarded into a batch', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const batch = defineBatchHandler({
+      contract: remind,
+      group: 'batch',
+      handle: (items) => void seen.push(...items.map(({ message }) => message)),
+    })
+    const bus = await testBus(scope, { handlers: [batch, recorder(seen, 'mail')] })
+    for (const key of ['cancelled', 'moved', 'kept']) await bus.schedule(remind, key, { key, afterMs: 0 })
+    await bus.storage.timers?.fire((message) => [message], { isCancellable: true })
+    expect(await bus.cancel(remind, { key: 'cancelled' })).toBe('cancelled')
+    expect(await bus.schedule(remind, 'later', { key: 'moved', afterMs: hour })).toMatchObject({
+      outcome: 'rescheduled',
+    })
+    await bus.storage.timers?.prune?.()
+    await bus.advance(day)
+    expect(seen).toEqual(['kept', 'kept', 'later', 'later'])
+    expect(await bus.drain()).toMatchObject({ unhandled: 0 })
+  })
+
+  it('a fired timer waits for an open cancel, and cannot be cancelled after a failed attempt', async () => {
+    await using scope = new AsyncDisposableStack()
+    const attempts: number[] = []
+    const handler = defineTransactionalHandler({
+      contract: remind,
+      handle(_, { attempt }) {
+        attempts.push(attempt)
+        return retry({ code: 'AGAIN', afterMs: hour })
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler] })
+    await bus.schedule(remind, '', { key: 'k', afterMs: 0 })
+    await bus.storage.timers?.fire((message) => [message], { isCancellable: true })
+    const rolledBack = bus.transaction(async () => {
+      const outcome = await bus.cancel(remind, { key: 'k' })
+      await bus.runUntilIdle()
+      throw new Error(`${outcome} after ${String(attempts.length)} runs`)
+    })
+    await expect(rolledBack).rejects.toThrow('cancelled after 0 runs')
+    await bus.advance(1000)
+    expect([attempts, await bus.cancel(remind, { key: 'k' })]).toEqual([[1], 'alreadyStarted'])
+  })
+
+  it('the calls of a retried handler change nothing, and return their first results', async () => {
+    await using scope = new AsyncDisposableStack()
+    const [seen, receipts]: [string[], TimerReceipt[]] = [[], []]
+    const handler = defineHandler({
+      contract: placed,
+      async handle(_, { schedule, cancel, attempt }) {
+        await cancel(remind, { key: 'set later' })
+        for (const key of ['ran', 'ran', 'cancelled', 'moved'])
+          receipts.push(await schedule(remind, `${key} ${String(receipts.length)}`, { key, afterMs: hour }))
+        return attempt === 1 ? retry({ code: 'AGAIN', afterMs: 2 * hour }) : undefined
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler, recorder(seen)] })
+    await bus.deliver(placed, '')
+    await bus.cancel(remind, { key: 'cancelled' })
+    for (const key of ['moved', 'set later'])
+      await bus.schedule(remind, key, { key, afterMs: day, orderingKey: 'k' })
+    await bus.storage.timers?.prune?.()
+    await bus.advance(2 * day)
+    expect(seen).toEqual(['ran 1', 'moved', 'set later'])
+    expect(receipts.slice(4)).toEqual(receipts.slice(0, 4).map((receipt) => ({ ...receipt, isRepeat: true })))
+  })
+
+  it('a postponed handler sets its timer again', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const handler = defineHandler({
+      contract: placed,
+      async handle(_, { schedule }) {
+        await schedule(remind, 'same', { key: 'k', afterMs: hour })
+        return seen.length < 2 ? postpone({ afterMs: 2 * hour }) : undefined
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler, recorder(seen)] })
+    await bus.deliver(placed, '')
+    await bus.advance(day)
+    expect(seen).toHaveLength(3)
+  })
+
+  it('only the timer with a taken id becomes a dead letter, and a redrive runs it', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const messageId = randomUUID()
+    const bus = await testBus(scope, {
+      handlers: [recorder(seen, 'mail')],
+      sendMiddleware: [
+        ({ message }, next) => next(message === 'twin' ? { messageId } : { idempotency: { key: 'request' } }),
+      ],
+    })
+    for (const [n, text] of ['a', 'twin', 'twin', 'b'].entries())
+      await bus.schedule(remind, text, { key: String(n), orderingKey: String(n), afterMs: 0 })
+    await bus.runUntilIdle()
+    expect(seen.splice(0).sort()).toEqual(['a', 'b', 'twin'])
+    expect(await bus.deadLetters()).toMatchObject([
+      { code: 'IDEMPOTENCY_CONFLICT', group: 'mail', message: { topic: '2' } },
+    ])
+    await bus.storage.inbox.requeue({ states: ['parked'] })
+    await bus.advance(1000)
+    expect(seen).toEqual(['twin'])
+  })
+
+  it('timers of one due time run in the order of their last calls', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const bus = scope.use(createBus({ storage: (await shared(scope))(), handlers: [recorder(seen)] }))
+    await bus.prepare()
+    for (const key of 'cbac') await bus.schedule(remind, key, { key, at: new Date(0), orderingKey: 'k' })
+    await bus.drain()
+    expect(seen.join('')).toBe('bac')
+  })
+
+  it('concurrent calls for one key see the results of each other', async () => {
+    await using scope = new AsyncDisposableStack()
+    const bus = await testBus(scope, { handlers: [recorder([])] })
+    const set = () => bus.schedule(remind, '', { key: 'k', afterMs: hour })
+    const receipts = await Promise.all([set(), set(), set()])
+    expect(receipts.filter(({ outcome }) => outcome === 'scheduled')).toHaveLength(1)
+    const replace = () => bus.transaction(async () => [await bus.cancel(remind, { key: 'k' }), await set()])
+    for (const [outcome] of await Promise.all([replace(), replace(), replace()]))
+      expect(outcome).toBe('cancelled')
+  })
+
+  it('batches that move the same timers in opposite orders do not deadlock', async () => {
+    await using scope = new AsyncDisposableStack()
+    let calls = 0
+    const both = Promise.withResolvers<undefined>()
+    const handler = defineBatchHandler({
+      contract: placed,
+      maxMessages: 4,
+      async handle(items) {
+        if (++calls === 2) both.resolve(undefined)
+        await both.promise
+        for (const { message: key, context } of items)
+          await context.schedule(remind, key, { key, afterMs: day })
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler, recorder([])] })
+    for (const key of 'abcddcba') await bus.send(placed, key)
+    expect([(await bus.drain()).unhandled, calls]).toEqual([0, 2])
+  })
+
   it('each of 1000 timers that race with their cancel either runs or is reported as cancelled', async () => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []
@@ -127,7 +316,9 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
       const racers: (() => unknown)[] = keys.map(
         (key) => async () => outcomes.set(key, await bus.cancel(remind, { key })),
       )
-      racers.splice(round % 10, 0, () => bus.storage.timers?.fire((message) => [message]))
+      racers.splice(round % 10, 0, () =>
+        bus.storage.timers?.fire((message) => [message], { isCancellable: round % 2 === 0 }),
+      )
       await Promise.all(
         [0, 1, 2].map(async () => {
           while (racers.length > 0) await racers.shift()?.()
@@ -174,11 +365,47 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
   })
 })
 
+it('a fired timer cannot be cancelled while an instance runs that would handle it regardless', async () => {
+  await using database = await server.createDatabase()
+  const storage = postgresStorage({ connection: database.url })
+  await using bus = await createTestBus({ storage, handlers: [recorder([])] })
+  const fire = async (key: string) => {
+    await bus.schedule(remind, key, { key, afterMs: 0 })
+    await storage.timers.fire((message) => [message], { isCancellable: true })
+  }
+  const id = randomUUID()
+  await fire('before')
+  await storage.instances.announce({ id, groups: ['default'], sources: [], handles: [], sends: [] }, hour)
+  await fire('beside')
+  expect(await bus.cancel(remind, { key: 'before' })).toBe('alreadyStarted')
+  await storage.instances.withdraw(id)
+  expect(await bus.cancel(remind, { key: 'beside' })).toBe('alreadyStarted')
+})
+
+it('the record of a cancelled timer expires only after its message has ended', async () => {
+  await using database = await server.createDatabase()
+  const storage = postgresStorage({ connection: database.url })
+  const seen: string[] = []
+  await using bus = await createTestBus({ storage, handlers: [recorder(seen)] })
+  const query = (text: string) => storage.transaction((client) => client.query(text))
+  await bus.schedule(remind, '', { key: 'k', afterMs: 0 })
+  await storage.timers.fire((message) => [message], { isCancellable: true })
+  await bus.cancel(remind, { key: 'k' })
+  await query("update litebus.timer_firing set fired_at = fired_at - interval '1 year'")
+  await query("update litebus.inbox_message set created_at = created_at - interval '1 year'")
+  await storage.timers.prune?.()
+  await bus.runUntilIdle()
+  await storage.timers.prune?.()
+  expect([seen, (await query('select from litebus.timer_firing')).rows]).toEqual([[], []])
+})
+
 describe('a schedule', () => {
   function cluster(startAt: string) {
     const clock = manualClock(Date.parse(startAt))
     const storage = memoryStorage({ clock })
     const seen: string[] = []
+    const logged: string[] = []
+    const log = (text: string, fields?: LogFields) => void logged.push(`${text} ${JSON.stringify(fields)}`)
     /** Runs one instance per list of schedules for some time. */
     const run = async (ms: number, instances: readonly Schedule[][], handler = recorder(seen)) => {
       const buses = instances.map((schedules) =>
@@ -187,7 +414,7 @@ describe('a schedule', () => {
           handlers: [handler],
           schedules,
           clock,
-          logger: silentLogger,
+          logger: { ...silentLogger, info: log, warn: log, error: log },
           worker: { pollMs: hour, retention: false },
         }),
       )
@@ -195,7 +422,7 @@ describe('a schedule', () => {
       await clock.advance(ms)
       await Promise.all(buses.map((bus) => bus.stop()))
     }
-    return { clock, seen, run }
+    return { clock, seen, run, storage, logged }
   }
 
   it.each([
@@ -230,6 +457,74 @@ describe('a schedule', () => {
     expect(seen.map((time) => time.slice(11, 13))).toEqual(['02', '03', '04', '06', '09'])
   })
 
+  it('does not make up for a time that another expression has covered, but for a later outage', async () => {
+    const { clock, seen, run } = cluster('2027-01-01T00:30Z')
+    const [old, moved] = [ticking('45 2 * * *'), ticking('0 2 * * *')]
+    await run(hour, [old])
+    await run(2 * hour, [moved])
+    await run(hour, [old])
+    await clock.advance(day)
+    await run(hour, [old])
+    expect(seen.map((time) => time.slice(8, 16))).toEqual(['01T02:00', '02T02:45'])
+  })
+
+  it('keeps a missed tick when its expression changes, and invents none', async () => {
+    const { clock, seen, run } = cluster('2027-01-01T00:30Z')
+    await run(2 * hour, [ticking('0 3 * * *')])
+    await clock.advance(3 * hour)
+    await run(hour, [ticking('0 1,3 * * *')])
+    expect(seen.map((time) => time.slice(11, 13))).toEqual(['03'])
+  })
+
+  it('continues after the clock was set back', async () => {
+    const { clock, seen, run, storage, logged } = cluster('2027-01-01T00:30Z')
+    await storage.timers.advance(
+      { name: 'remind', expression: '0 * * * * UTC', nextAt: clock.now() + 30 * day },
+      undefined,
+      [],
+    )
+    await run(hour, [ticking('0 * * * *')])
+    expect(seen).toHaveLength(1)
+    expect(logged.join()).toContain('clock jump')
+  })
+
+  it('builds its message outside the context of the caller, and names itself if that fails', async () => {
+    const { run, logged } = cluster('2027-01-01T00:30Z')
+    const request = new AsyncLocalStorage<string>()
+    const values: unknown[] = []
+    const message = () => {
+      if (values.push(request.getStore()) > 1) throw new Error('broken')
+      return ''
+    }
+    await request.run('request', () => run(hour, [ticking('0 * * * *', { name: 'sales', message })]))
+    expect(new Set(values)).toEqual(new Set([undefined]))
+    expect(logged.join()).toContain('trying again {"schedule":"sales"')
+  })
+
+  it.each([
+    [ticking('0 0 12 * * ?'), '"nextTicks":"2027-01-01T12:00:00.000Z, 2027-01-02T12'],
+    [ticking('0 0 12 ? ? ?'), '"nextTicks":"2027-01-01T12'],
+    [ticking('0 30 12 * ? *'), '"nextTicks":"2027-01-01T12:30'],
+    [ticking('0 15 10 ? * 6L'), '"0 15 10 ? * FRI#L"'],
+    [ticking('0 3 * * *', { timeZone: 'BST' }), 'read as Asia/Dhaka'],
+  ])('logs at start how it was understood (%#)', async (schedules, text) => {
+    const { run, logged } = cluster('2027-01-01T00:30Z')
+    await run(1000, [schedules])
+    expect(logged.join()).toContain(text)
+  })
+
+  it.each([
+    ['0 12 * * ? *', '0 12 * * *'],
+    ['cron(0/15 8 ? * 2-6 *)', '0-59/15 8 * * MON-FRI'],
+    ['0 8 ? * 3#2 2190', '0 0 8 * * TUE#2 2190'],
+    ['0 8 ? * 6L *', '0 8 * * FRI#L'],
+  ])('refuses the EventBridge expression %s, and suggests %s', (foreign, translation) => {
+    const create = (cron: string) => () =>
+      createBus({ storage: memoryStorage(), handlers: [recorder([])], schedules: ticking(cron) })
+    expect(create(foreign)).toThrow(`write "${translation}"`)
+    expect(create(translation)).not.toThrow()
+  })
+
   it('with overlap: skip omits ticks while the previous message is not done', async () => {
     const { seen, run } = cluster('2027-01-01T00:30Z')
     const slow = defineHandler({
@@ -237,7 +532,8 @@ describe('a schedule', () => {
       handle: (time, { attempt }) =>
         attempt === 1 ? retry({ code: 'SLOW', afterMs: 1.5 * hour }) : void seen.push(time),
     })
-    await run(5 * hour, [ticking('0 * * * *', { overlap: 'skip' })], slow)
+    await run(hour, [ticking('0 1 * * *', { overlap: 'skip' })], slow)
+    await run(4 * hour, [ticking('0 * * * *', { overlap: 'skip' })], slow)
     expect(seen.map((time) => time.slice(11, 13))).toEqual(['01', '03'])
   })
 

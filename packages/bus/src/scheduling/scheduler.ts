@@ -1,23 +1,15 @@
-import { OptionsError, type Logger } from '@litebus/core'
-import {
-  createMessageWriter,
-  errorFields,
-  liteBusNamespace,
-  sleep,
-  uuidV5,
-  type NewMessage,
-  type ScheduleRow,
-} from '@litebus/core/adapter'
-import { copyForGroup, createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
+import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
+import { errorFields, sleep, type NewMessage } from '@litebus/core/adapter'
+import { copyForGroup, createLogThrottle, inFreshContext, withTimeoutOr } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
-import { pick } from '../bus-options.ts'
+import type { Ingress } from '@litebus/ingress'
 import type { BusPlan } from '../plan.ts'
 import type { Subscriptions } from '../subscriptions.ts'
-import { readSchedules, type ResolvedSchedule } from './schedules.ts'
+import { catchUpCheckMs, createCatchUp } from './catch-up.ts'
+import { readSchedules } from './schedules.ts'
+import { createTicker } from './ticker.ts'
 
-/** A tick that is later than this counts as missed. */
-const graceMs = 60_000
-const maxCountedTicks = 1000
+const pruneEveryMs = 600_000
 /** Wait after a pass in which the due timers were locked by others. */
 const lockedMs = 100
 
@@ -25,100 +17,61 @@ const lockedMs = 100
 export interface Scheduler {
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
+  /** Runs passes until nothing is due, or until a monotonic time. */
+  drain(deadline: number): Promise<void>
   start(): Promise<void>
   stop(budget: StopBudget): Promise<void>
 }
 
 /** Creates the scheduler of a bus that runs handlers. */
 export function createScheduler<TTransaction>(
-  { options, storage, jobs }: BusPlan<TTransaction>,
+  plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   logger: Logger,
+  ingresses: ReadonlyMap<string, Ingress> = new Map(),
 ): Scheduler | undefined {
-  const { clock } = options
+  const { options, storage, jobs } = plan
+  const { clock, transport } = options
   const { timers, inbox } = storage
   const schedules = readSchedules(options.schedules, jobs, clock.now())
   if (timers === undefined && schedules.length > 0)
     throw new OptionsError('bus', ['expected a storage with timers for schedules, found one without'])
   if (timers === undefined || options.sendOnly || options.handlers.length === 0) return undefined
-  const writer = createMessageWriter('inbox', {
-    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger'),
-    store: inbox,
-    contracts: jobs,
-  })
   const pollMs = options.worker?.pollMs ?? 1000
   const throttle = createLogThrottle(clock, 60_000)
   const stopping = new AbortController()
+  let pruneAt = Number.NEGATIVE_INFINITY
   let running: Promise<void> | undefined
 
   const rowsOf = (message: NewMessage): readonly NewMessage[] => {
     const groups = subscriptions.groupsOf(message.contractName)
     return groups.length === 0 ? [message] : groups.map((group) => copyForGroup(message, group))
   }
-  /** The id depends on name and time, so that two expressions with a common tick write one message. */
-  const rowsOfTick = async (
-    { name, contract, message }: ResolvedSchedule,
-    time: number,
-  ): Promise<readonly NewMessage[]> => {
-    const at = new Date(time)
-    const messageId = uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time]))
-    const row = await writer.prepare({
-      contract,
-      message: message(at),
-      options: { messageId, headers: { 'scheduled-at': at.toISOString() } },
-    })
-    return rowsOf({ ...row, idNamesSend: true })
-  }
-  const isRunning = async (schedule: ResolvedSchedule, { lastAt }: ScheduleRow): Promise<boolean> => {
-    if (lastAt === undefined) return false
-    const records = await Promise.all((await rowsOfTick(schedule, lastAt)).map(({ id }) => inbox.get(id)))
-    return records.some((record) => record !== undefined && record.endedAt === undefined)
-  }
-  /** Writes the tick of a schedule if it is due, and returns the time of the next. */
-  const tick = async (
-    schedule: ResolvedSchedule,
-    row: ScheduleRow | undefined,
-    now: number,
-  ): Promise<number> => {
-    const { name, expression } = schedule
-    if (row === undefined) {
-      await timers.advance({ name, expression, nextAt: schedule.after(now) }, undefined, [])
-      return now
-    }
-    if (row.nextAt > now) return row.nextAt
-    const isMissed = now - row.nextAt > graceMs
-    const isSkipped =
-      (isMissed && schedule.missed === 'skip') ||
-      (schedule.overlap === 'skip' && (await isRunning(schedule, row)))
-    const nextAt = schedule.after(isMissed ? now - graceMs : row.nextAt)
-    await subscriptions.refresh()
-    const rows = isSkipped ? [] : await rowsOfTick(schedule, row.nextAt)
-    if (
-      !(await timers.advance(
-        { ...row, nextAt, lastAt: isSkipped ? row.lastAt : row.nextAt },
-        row.nextAt,
-        rows,
-      ))
-    )
-      return nextAt
-    let count = isSkipped ? 1 : 0
-    for (let at = schedule.after(row.nextAt); at < nextAt && count < maxCountedTicks; at = schedule.after(at))
-      count += 1
+  const tickers = schedules.map((schedule) =>
+    createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
+  )
+  const catchUp =
+    transport === undefined || ingresses.size === 0
+      ? undefined
+      : createCatchUp({ ingresses, transport, pollMs, clock, logger })
+  const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
+    const count = throttle(`timer ${contractName}`)
     if (count > 0)
-      logger.warn('ticks of a schedule were skipped', {
-        schedule: name,
+      logger.error('a timer conflicts with another message, and became a dead letter', {
+        messageId,
+        contractName,
         count,
-        reason: isMissed ? 'missed' : 'overlap',
+        ...errorFields(error),
       })
-    return nextAt
   }
   const fire = async (): Promise<number> => {
     await subscriptions.refresh()
-    return (await timers.fire(rowsOf)) > 0 ? 0 : lockedMs
+    const fired = await timers.fire(rowsOf, { isCancellable: inbox.startTimers !== undefined, onDeadLetter })
+    return fired > 0 ? 0 : lockedMs
   }
   /** Logs a failure, unless the whole store is unavailable: the worker reports that. */
-  const report = async (error: unknown): Promise<number> => {
-    const count = throttle()
+  const report = async (error: unknown, subject: LogFields = {}): Promise<number> => {
+    const count = throttle(JSON.stringify(subject))
     if (
       count > 0 &&
       (await inbox.probe().then(
@@ -126,32 +79,61 @@ export function createScheduler<TTransaction>(
         () => false,
       ))
     )
-      logger.error('timers or schedules could not be run: trying again', { count, ...errorFields(error) })
+      logger.error('timers or schedules could not be run: trying again', {
+        ...subject,
+        count,
+        ...errorFields(error),
+      })
     return pollMs
   }
-  const pass = async (offsetMs = 0): Promise<number> => {
-    const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await timers.state()
-    const waits = [nextTimerAt <= now ? await fire().catch(report) : nextTimerAt - now]
-    const time = now + offsetMs
-    for (const schedule of schedules) {
-      const row = rows.find(
-        ({ name, expression }) => name === schedule.name && expression === schedule.expression,
-      )
-      waits.push(await tick(schedule, row, time).then((nextAt) => nextAt - time, report))
-    }
-    return Math.max(0, Math.min(...waits))
+  const timersFailed = (error: unknown): Promise<number> => {
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) catchUp?.storeFailed()
+    return report(error)
+  }
+  const passOnce = ({ offsetMs = 0, mayHold = true }): Promise<{ waitMs: number; isHeld: boolean }> =>
+    inFreshContext(async () => {
+      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await timers.state()
+      const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
+      let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
+      if (waitMs <= 0) waitMs = await fire().catch(timersFailed)
+      const time = now + offsetMs
+      for (const ticker of tickers) {
+        const tickInMs = await ticker.tick(rows, time).then(
+          (nextAt) => nextAt - time,
+          (error: unknown) => report(error, { schedule: ticker.name }),
+        )
+        waitMs = Math.max(0, Math.min(waitMs, tickInMs))
+      }
+      return { waitMs, isHeld }
+    })
+  const pass = async (offsetMs = 0): Promise<number> => (await passOnce({ offsetMs })).waitMs
+  const pruneIfDue = async (): Promise<void> => {
+    if (clock.monotonic() < pruneAt || stopping.signal.aborted) return
+    pruneAt = clock.monotonic() + pruneEveryMs
+    if ((await timers.prune?.()) === true) pruneAt = clock.monotonic()
   }
   const run = async (): Promise<void> => {
-    while (!stopping.signal.aborted)
-      await sleep(clock, Math.min(pollMs, await pass().catch(report)), stopping.signal)
+    while (!stopping.signal.aborted) {
+      const waitMs = Math.min(pollMs, await pass().catch(timersFailed))
+      await Promise.all([sleep(clock, waitMs, stopping.signal), pruneIfDue().catch(report)])
+    }
   }
   return {
     pass,
-    async start() {
-      // An invalid payload fails the start, not the first tick.
-      for (const schedule of schedules) await rowsOfTick(schedule, schedule.after(clock.now()))
-      running = run()
+    async drain(deadline) {
+      // The other half of the time is left for the handlers.
+      const holdUntil = (clock.monotonic() + deadline) / 2
+      while (clock.monotonic() < deadline && !stopping.signal.aborted) {
+        const { waitMs, isHeld } = await passOnce({ mayHold: clock.monotonic() < holdUntil })
+        if (isHeld) await sleep(clock, Math.min(waitMs, holdUntil - clock.monotonic()), stopping.signal)
+        else if (waitMs > 0) return
+      }
     },
+    start: () =>
+      inFreshContext(async () => {
+        for (const ticker of tickers) await ticker.start()
+        running = run()
+      }),
     async stop(budget) {
       stopping.abort()
       // A pass is atomic, so it need not be awaited for long.

@@ -1,12 +1,13 @@
 import { OptionsError, type MessageContract } from '@litebus/core'
 import { optional, optionFaults, rangeFaults, withDefaults, type OptionShape } from '@litebus/core/adapter'
 import { Cron } from 'croner'
+import { ambiguitiesOf, translateEventBridge } from './cron-dialects.ts'
 
 /** A recurring message for the service's own handlers. All instances together write one message per tick. */
 export interface Schedule {
   /** Contract of the message. Its header `scheduled-at` has the time of the tick in ISO 8601. */
   readonly contract: MessageContract<unknown>
-  /** Cron expression of five fields, or six with seconds first. */
+  /** Cron expression of five fields, or six with seconds first. Weekday 1 is Monday. */
   readonly cron: string
   /** IANA time zone of the expression. @defaultValue 'UTC' */
   readonly timeZone?: string
@@ -24,6 +25,8 @@ export interface Schedule {
 export interface ResolvedSchedule extends Required<Schedule> {
   /** Expression and time zone, as they are stored. */
   readonly expression: string
+  /** What its author may have meant differently. */
+  readonly warnings: readonly string[]
   /** The first tick after a time. */
   after(time: number): number
 }
@@ -63,13 +66,22 @@ export function readSchedules(
     names.add(name)
     if (!jobs.some((job) => job.name === contract.name && job.version === contract.version))
       faults.push(`expected a handler of ${contract.name} for schedule ${name}, found none`)
+    const translation = translateEventBridge(cron)
+    if (translation !== undefined) {
+      faults.push(
+        `expected five fields, or six with seconds first, for schedule ${name}, found the EventBridge expression ${JSON.stringify(cron)}; write ${JSON.stringify(translation)}`,
+      )
+      return []
+    }
     try {
       // This rule makes fixed times run exactly once on the days of a clock change.
       const times = new Cron(cron, { timezone: timeZone, fixedTimeRule: 'no-wildcard' })
       const after = (time: number): number => times.nextRun(new Date(time))?.getTime() ?? never
       if (after(now) === never)
         faults.push(`expected schedule ${name} to have a next tick, found none for ${JSON.stringify(cron)}`)
-      return [{ ...schedule, expression: `${cron} ${timeZone}`, after }]
+      return [
+        { ...schedule, expression: `${cron} ${timeZone}`, warnings: ambiguitiesOf(cron, timeZone), after },
+      ]
     } catch (error) {
       faults.push(
         `expected a cron expression and an IANA time zone for schedule ${name}, such as "0 3 * * *" and "Europe/Berlin", found ${JSON.stringify(cron)} and ${JSON.stringify(timeZone)}: ${(error as Error).message}`,

@@ -1,6 +1,7 @@
 import {
   ArgumentError,
   InvalidOperationError,
+  uuidV7,
   type CancelOptions,
   type CancelOutcome,
   type HandlerContext,
@@ -17,9 +18,11 @@ import {
   storeLimits,
   toCaller,
   type NewMessage,
+  type TimerCall,
+  type TimerKey,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { refuseMisspelt } from '@litebus/core/internal'
+import { nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
 import { pick } from '../bus-options.ts'
 import type { BusPlan } from '../plan.ts'
 import { withSendMiddleware } from '../sending.ts'
@@ -49,12 +52,36 @@ export function createTimers<TTransaction>({
     store: storage.inbox,
     contracts: jobs,
   })
+  const recordsCalls = storage.inbox.forgetTimerCalls !== undefined
+  const hasBatches = options.handlers.some(({ batch }) => batch !== undefined)
+  /** The ordering key of each message that a transaction handles, until that transaction is serialized. */
+  const orderingKeys = new WeakMap<object, (string | undefined)[]>()
 
+  /** Batches lock timers in any order. Those named after their own ordering keys are safe: no other batch has these. */
+  const mustSerialize = (transaction: object, key: string): boolean => {
+    const keys = orderingKeys.get(transaction) ?? []
+    return keys.length > 1 && !keys.includes(key) && orderingKeys.delete(transaction)
+  }
+  const callOf = (
+    kind: 'schedule' | 'cancel',
+    timer: TimerKey,
+    from: CancelOptions<TTransaction>['from'],
+    transaction: TTransaction | undefined,
+  ): TimerCall => {
+    // A call in the transaction that completes the message commits only once.
+    const mayRepeat =
+      from !== undefined &&
+      (transaction === undefined || transaction !== (from as HandlerContext).transaction)
+    return {
+      callId: mayRepeat ? nextTimerCall(from, kind, timer) : undefined,
+      isSerialized: transaction != null && mustSerialize(transaction, timer.key),
+    }
+  }
   const storeFor = ({ name, version }: MessageContract<unknown>, key: unknown): TimerStore<TTransaction> => {
     contracts.resolve(name, version)
     if (typeof key !== 'string' || key === '' || key.length > storeLimits.keyLength || !isStorableText(key))
       throw new ArgumentError(
-        `expected the key of a timer to be 1 to ${String(storeLimits.keyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
+        `expected the key of a timer of ${name} to be 1 to ${String(storeLimits.keyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
       )
     if (storage.timers !== undefined) return storage.timers
     throw new InvalidOperationError(
@@ -85,15 +112,25 @@ export function createTimers<TTransaction>({
     }
     const store = storeFor(contract, key)
     if ((at === undefined) === (afterMs === undefined))
-      throw new ArgumentError('expected either at or afterMs for a timer')
+      throw new ArgumentError(`expected either at or afterMs for a timer of ${contract.name}`)
     let outcome: TimerReceipt['outcome'] = 'scheduled'
+    let repeat: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
+    const onRepeat = (id: string): void => {
+      repeat = { id, isRepeat: true }
+    }
     const write = withSendMiddleware(options.sendMiddleware, async (outgoing): Promise<SendReceipt> => {
       const transaction = transactionOf(outgoing.options)
-      const set = ({ visibility: due = { afterMs: 0 }, ...row }: NewMessage): Promise<SendReceipt> =>
-        store.set({ key, message: row, due }, transaction).then((result) => {
-          outcome = result
-          return { id: row.id, outcome: 'sent' }
-        })
+      const set = async ({
+        visibility: due = { afterMs: 0 },
+        ...prepared
+      }: NewMessage): Promise<SendReceipt> => {
+        const row = recordsCalls ? asUnique(prepared, outgoing.options.messageId !== undefined) : prepared
+        const call = callOf('schedule', { ...row, key }, outgoing.options.from, transaction)
+        outcome = await store.set({ key, message: row, due, ...call, onRepeat }, transaction)
+        return repeat === undefined
+          ? { id: row.id, outcome: 'sent' }
+          : { id: repeat.id, outcome: 'alreadySent' }
+      }
       // The key is stored as the topic, which is part of the id that a handler derives.
       // Await nothing needlessly: the store has to see the transaction before the caller can end it.
       const prepared = writer.prepare({ contract, message, options: { ...outgoing.options, topic: key } })
@@ -103,7 +140,7 @@ export function createTimers<TTransaction>({
     const { id } = await write(
       transactions.join({ kind: 'schedule', contract, message, options: { ...rest, visibility } }),
     )
-    return { id, outcome }
+    return { id, outcome, ...repeat }
   }
   const cancel: Timers<TTransaction>['cancel'] = async (contract, given) => {
     refuseMisspelt('timer', given, cancelNames)
@@ -115,16 +152,40 @@ export function createTimers<TTransaction>({
       options.sendMiddleware,
       async ({ options: final }): Promise<SendReceipt> => {
         const { tenantId = final.from?.tenantId } = final
-        outcome = await store.cancel({ key, contractName: contract.name, tenantId }, transactionOf(final))
+        const timer = { key, contractName: contract.name, tenantId }
+        const transaction = transactionOf(final)
+        outcome = await store.cancel(
+          { ...timer, ...callOf('cancel', timer, final.from, transaction) },
+          transaction,
+        )
         return { id: key, outcome: 'sent' }
       },
     )
     await write(transactions.join({ kind: 'cancel', contract, message: undefined, options: rest }))
     return outcome
   }
-  return (from) => ({
-    schedule: (contract, message, given) =>
-      toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
-    cancel: (contract, given) => toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
-  })
+  return (from) => {
+    if (hasBatches && from?.transaction != null) {
+      const keys = orderingKeys.get(from.transaction) ?? []
+      keys.push(from.orderingKey)
+      orderingKeys.set(from.transaction, keys)
+    }
+    return {
+      schedule: (contract, message, given) =>
+        toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
+      cancel: (contract, given) =>
+        toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
+    }
+  }
+}
+
+/**
+ * A timer that was confirmed must not be dropped as a duplicate when it fires. An id from send middleware is kept; the
+ * unique idempotency key then turns a duplicate into a conflict, and so into a dead letter.
+ */
+function asUnique(message: NewMessage, keepsId: boolean): NewMessage {
+  if (keepsId) return { ...message, idempotency: { key: `timer:${uuidV7()}` } }
+  const unique = { ...message, id: uuidV7() }
+  delete unique.idempotency
+  return unique
 }

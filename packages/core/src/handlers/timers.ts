@@ -21,11 +21,13 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
 export interface TimerReceipt {
   /** Id that its message will have. */
   readonly id: string
-  /** `rescheduled`: it replaces the time and message of a pending timer. */
+  /** `rescheduled`: it replaces the time and message of a timer that has not started. */
   readonly outcome: 'scheduled' | 'rescheduled'
+  /** An earlier attempt of the handler made this call. Nothing has changed; `id` and `outcome` are those of that call. */
+  readonly isRepeat?: true
 }
 
-/** Messages for the service's own handlers that are due later, and can be moved or cancelled until then. */
+/** Messages for the service's own handlers that are due later, and can be moved or cancelled until a handler starts. */
 export interface Timers<TTransaction = unknown> {
   /** Sets or moves a timer. Its message joins its ordering key only when it is due. */
   readonly schedule: <T, TInput = T>(
@@ -33,7 +35,7 @@ export interface Timers<TTransaction = unknown> {
     message: Payload<TInput>,
     options: ScheduleOptions<TTransaction>,
   ) => Promise<TimerReceipt>
-  /** Cancels a timer, if it is still pending. */
+  /** Cancels a timer, unless a handler has started for its message. */
   readonly cancel: (
     contract: MessageContract<unknown>,
     options: CancelOptions<TTransaction>,

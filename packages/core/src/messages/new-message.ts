@@ -32,6 +32,8 @@ export interface MessageMetadata {
   readonly headers?: Readonly<Record<string, string>>
   /** At ingress: the id under which the source delivered it. */
   readonly sourceId?: string
+  /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
+  readonly timerId?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
 }

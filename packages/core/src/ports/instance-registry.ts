@@ -32,6 +32,8 @@ export interface ServiceInstance {
   readonly retentionMs?: number
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
+  /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
+  readonly startsTimers?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

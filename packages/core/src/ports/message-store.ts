@@ -3,6 +3,7 @@ import type { Axis } from '../messages/message-state.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Telemetry } from './telemetry.ts'
+import type { TimerInbox } from './timer-store.ts'
 import type {
   Lease,
   LeaseBatch,
@@ -195,7 +196,12 @@ export interface WorkSignal {
 
 /** An inbox or outbox store: combines writing, leasing, administration and the work signal. */
 export interface MessageStore<TTransaction = unknown>
-  extends MessageAppender<TTransaction>, MessageLeaser<TTransaction>, MessageAdministration, WorkSignal {
+  extends
+    MessageAppender<TTransaction>,
+    MessageLeaser<TTransaction>,
+    MessageAdministration,
+    WorkSignal,
+    TimerInbox {
   /** Which axis this store holds. */
   readonly axis: Axis
   /** The optional members of a lease request that it supports. @defaultValue none */

@@ -10,7 +10,7 @@ export interface TimerKey {
   readonly key: string
 }
 
-/** `alreadyStarted`: the timer was due, and its message is in the inbox. That is remembered for seven days. */
+/** `alreadyStarted`: a handler has started for the timer's message. That is remembered for seven days. */
 export type CancelOutcome = 'cancelled' | 'alreadyStarted' | 'notFound'
 
 /** The state of one recurring message under one expression. Times are milliseconds since the epoch. */
@@ -23,6 +23,8 @@ export interface ScheduleRow {
   readonly nextAt: number
   /** The last tick that wrote a message. */
   readonly lastAt?: number | undefined
+  /** An instance has followed this expression at least until this time. */
+  readonly checkedAt?: number | undefined
 }
 
 /** Timers and schedules at one moment. Times are milliseconds since the epoch, by the store's clock. */
@@ -35,19 +37,50 @@ export interface TimerState {
   readonly schedules: readonly ScheduleRow[]
 }
 
+/** How a timer is set or cancelled. */
+export interface TimerCall {
+  /** A UUID. A later call with the same one changes nothing, and returns the outcome of the first. */
+  readonly callId?: string | undefined
+  /** Called if the `callId` of a `set` is known, with the message id of the first call. */
+  readonly onRepeat?: (messageId: string) => void
+  /** First waits for the other transactions that have set this, since they lock many timers in any order. */
+  readonly isSerialized?: boolean
+}
+
+/** Options of {@link TimerStore.fire}. */
+export interface FireOptions {
+  /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
+  readonly isCancellable?: boolean
+  /** Called for a timer that the inbox has refused, with the message that became a dead letter in its place. */
+  readonly onDeadLetter?: (message: NewMessage, error: unknown) => void
+}
+
+/** The part of an inbox through which its processors take part in timers. */
+export interface TimerInbox {
+  /**
+   * Called before a handler runs for messages with these values of `timerId`. Returns those that were cancelled; the
+   * others can no longer be. Returns undefined, and changes nothing, while an open transaction is cancelling one.
+   */
+  startTimers?(timerIds: readonly string[]): Promise<readonly string[] | undefined>
+  /** Forgets these values of {@link TimerCall.callId}. */
+  forgetTimerCalls?(callIds: readonly string[]): Promise<void>
+}
+
 /** Messages that enter the inbox later. Until then they hold no ordering key. */
 export interface TimerStore<TTransaction = unknown> {
-  /** Sets a timer. `rescheduled`: it replaces a pending one of the same contract, tenant and key. */
+  /** Sets a timer. `rescheduled`: it replaces one of the same contract, tenant and key that has not started. */
   set(
-    timer: { readonly key: string; readonly message: NewMessage; readonly due: Visibility },
+    timer: { readonly key: string; readonly message: NewMessage; readonly due: Visibility } & TimerCall,
     transaction?: TTransaction,
   ): Promise<'scheduled' | 'rescheduled'>
-  /** Removes a pending timer. It does not fire while the transaction is open. */
-  cancel(timer: TimerKey, transaction?: TTransaction): Promise<CancelOutcome>
+  /** Removes a timer that has not started. It does not start while the transaction is open. */
+  cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /** Reads the state, in one statement. */
   state(): Promise<TimerState>
-  /** Atomically moves one batch of due timers to the inbox, earliest first, and returns their number. */
-  fire(rowsOf: (message: NewMessage) => readonly NewMessage[]): Promise<number>
+  /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */
+  fire(rowsOf: (message: NewMessage) => readonly NewMessage[], options?: FireOptions): Promise<number>
+  /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */
+  prune?(): Promise<boolean>
   /**
    * Atomically stores a schedule and appends messages to the inbox, if its next tick is still `expectedAt` (undefined: if
    * it does not exist). Deletes the other expressions of its name that are more than an hour overdue.

@@ -4,7 +4,7 @@ import type { Idempotency, MessageMetadata, Visibility } from '../messages/new-m
 import type { TraceContext } from '../messages/trace-context.ts'
 
 /** Options of one write, common to inbox and outbox. */
-export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'contentType'> {
+export interface WriteOptions extends Omit<MessageMetadata, 'sourceId' | 'contentType' | 'timerId'> {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */
   readonly messageId?: string
   /** Idempotency key and what happens when it is taken. @defaultValue none */

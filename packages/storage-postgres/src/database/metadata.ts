@@ -5,7 +5,7 @@ import { defaultGroup } from '@litebus/core/internal'
 /** Fields stored in one text column. */
 type Metadata = Pick<
   NewMessage,
-  'group' | 'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType'
+  'group' | 'topic' | 'correlationId' | 'causationId' | 'headers' | 'sourceId' | 'contentType' | 'timerId'
 >
 
 /**
@@ -13,7 +13,7 @@ type Metadata = Pick<
  * back as they were, whatever they contain.
  */
 export function encodeMetadata(message: Metadata): string | null {
-  const { topic, correlationId, causationId, headers, sourceId, contentType } = message
+  const { topic, correlationId, causationId, headers, sourceId, contentType, timerId } = message
   const group = message.group === defaultGroup ? undefined : message.group
   if (
     group === undefined &&
@@ -22,12 +22,13 @@ export function encodeMetadata(message: Metadata): string | null {
     causationId === undefined &&
     headers === undefined &&
     sourceId === undefined &&
-    contentType === undefined
+    contentType === undefined &&
+    timerId === undefined
   ) {
     return null
   }
   // SQL reads the group from the start of the text; see `groupIn`.
-  return JSON.stringify({ group, topic, correlationId, causationId, headers, sourceId, contentType })
+  return JSON.stringify({ group, topic, timerId, correlationId, causationId, headers, sourceId, contentType })
 }
 
 /**

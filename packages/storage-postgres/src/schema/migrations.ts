@@ -1,4 +1,6 @@
 import { currentFunctions } from './current/functions.ts'
+import { timerFunctions } from './current/timer-functions.ts'
+import { timerRecords } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -107,9 +109,16 @@ export const migrations: readonly Migration[] = [
   },
   {
     version: 4,
+    marker: 'timer.firing_id',
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    statements: (names) => [names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+    relations: 'timer_(firing|call)',
+    functions: 'timer_(change|serialize|start)',
+    statements: (names) => [
+      ...[names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+      ...timerRecords(names),
+      ...timerFunctions(names),
+    ],
   },
 ]
 

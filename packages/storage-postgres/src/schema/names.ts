@@ -46,6 +46,12 @@ export interface Names {
   readonly owner: string
   /** Pending and recently fired timers. */
   readonly timer: string
+  /** Fired timers for which no handler has started. */
+  readonly timerFiring: string
+  /** The outcomes of handlers' calls for timers. */
+  readonly timerCall: string
+  /** Qualifies a function that belongs to no axis. */
+  fn(name: string): string
   /** The next tick of each recurring message. */
   readonly schedule: string
   /** The owning service. */
@@ -127,6 +133,9 @@ export function namesOf(schemaName: string, prefix: string): Names {
     sleeper: qualify('sleeper'),
     owner: qualify('owner'),
     timer: qualify('timer'),
+    timerFiring: qualify('timer_firing'),
+    timerCall: qualify('timer_call'),
+    fn: qualify,
     schedule: qualify('schedule'),
     service: qualify('service'),
     subscription: qualify('subscription'),

@@ -1,10 +1,24 @@
 import type { CancelOutcome } from '@litebus/core'
-import { assertStorable, type NewMessage, type ScheduleRow, type TimerStore } from '@litebus/core/adapter'
-import { timerLimits } from '@litebus/core/internal'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
+import {
+  assertStorable,
+  type NewMessage,
+  type ScheduleRow,
+  type TimerCall,
+  type TimerKey,
+  type TimerStore,
+} from '@litebus/core/adapter'
+import { appendTimers, timerLimits } from '@litebus/core/internal'
+import {
+  evaluate,
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { failureRecord } from '../schema/current/function-parts.ts'
+import { allInstancesStartTimers } from '../schema/current/timer-functions.ts'
 import type { Names } from '../schema/names.ts'
 
 interface TimerParts {
@@ -25,7 +39,16 @@ const batchBytes = 8 * 1024 * 1024
 const ms = (value: string | number): string => `${String(value)}::float8 * interval '1 millisecond'`
 const timeOf = (value: string): string => `to_timestamp(${value}::float8 / 1000)`
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
-const isTimer = 'key = $1::text and contract_name = $2::text and tenant = $3::text'
+const pruneBatch = 2000
+/** The first arguments of `timer_change`. All are sent as text, which every library passes on unchanged. */
+const callArguments = '$1::text, $2::text, $3::text, $4::text::uuid, $5::text::boolean'
+const callValues = ({
+  key,
+  contractName,
+  tenantId = '',
+  callId,
+  isSerialized = false,
+}: TimerKey & TimerCall): unknown[] => [key, contractName, tenantId, callId ?? null, String(isSerialized)]
 
 /** Builds the timers and schedules of an installation. */
 export function createTimerStore({
@@ -37,7 +60,7 @@ export function createTimerStore({
   append,
   wake,
 }: TimerParts): TimerStore<PostgresTransaction> {
-  const { timer, schedule } = names
+  const { timer, timerFiring, timerCall, schedule, inbox } = names
   const doing = 'change a timer'
   const read: Run = (text, values) => database.read('read timers', text, values)
 
@@ -62,58 +85,67 @@ export function createTimerStore({
       held.release()
     }
   }
-  // The lock waits for a timer that is being fired, and then returns its latest state.
-  const locked = (condition: string): string =>
-    `select fired_at from ${timer} where ${isTimer} and ${condition} for update`
-  const setSql: GuardedText = (condition, columns) => `with old as (${locked(condition)}), new as (
-      insert into ${timer} (key, contract_name, tenant, due_at, message, body)
-      select $1::text, $2::text, $3::text, coalesce(${timeOf('$4::text')}, clock_timestamp() + ${ms('$5::text')}), $6::text, decode($7::text, 'base64')
-      from (select count(*) from old) after_lock where ${condition}
-      on conflict (key, contract_name, tenant) do update
-        set due_at = excluded.due_at, fired_at = null, message = excluded.message, body = excluded.body)
-    select case when not ${condition} then null
-      when exists (select from old where fired_at is null) then 'rescheduled' else 'scheduled' end as outcome${columns}`
-  const cancelSql: GuardedText = (condition, columns) => `with old as (${locked(condition)}), gone as (
-      delete from ${timer} where ${isTimer} and exists (select from old where fired_at is null))
-    select case when ${condition} then coalesce(
-      (select case when fired_at is null then 'cancelled' else 'alreadyStarted' end from old), 'notFound') end as outcome${columns}`
+  const setSql = evaluate(`${names.fn('timer_change')}(${callArguments},
+    coalesce(${timeOf('$6::text')}, clock_timestamp() + ${ms('$7::text')}), $8::text::uuid, $9::text, decode($10::text, 'base64'))`)
+  const cancelSql = evaluate(`${names.fn('timer_change')}(${callArguments})`)
+  const order = 'order by due_at, set_at nulls first'
   const fireSql = `with due as (
-      select key, contract_name, tenant, due_at, message, body from ${timer}
-      where fired_at is null and due_at <= now() order by due_at limit ${String(timerLimits.batchSize)} for update skip locked
+      select key, contract_name, tenant, due_at, set_at, message, body from ${timer}
+      where fired_at is null and due_at <= now() ${order} limit ${String(timerLimits.batchSize)} for update skip locked
     ), batch as (
-      select * from (select *, sum(octet_length(body)) over (order by due_at rows unbounded preceding) as bytes from due) d
+      select *, case when $1::boolean and ${allInstancesStartTimers(names)} then gen_random_uuid() end as firing_id
+      from (select *, sum(octet_length(body)) over (${order} rows unbounded preceding) as bytes from due) d
       where bytes - octet_length(body) < ${String(batchBytes)}
     ), fired as (
-      update ${timer} t set fired_at = now(), message = null, body = null from batch b
+      update ${timer} t set fired_at = now(), firing_id = b.firing_id, message = null, body = null from batch b
       where (t.key, t.contract_name, t.tenant) = (b.key, b.contract_name, b.tenant)
+    ), firings as (
+      insert into ${timerFiring} (id, fired_at) select firing_id, now() from batch where firing_id is not null
     ), forgotten as (
-      delete from ${timer} where ctid = any (array(select ctid from ${timer}
-        where fired_at < now() - ${ms(timerLimits.firedMs)} limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
-    select message, encode(body, 'base64') from batch order by due_at`
+      delete from ${timer} where ctid = any (array(select ctid from ${timer} t
+        where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id)
+        limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
+    select message, encode(body, 'base64'), firing_id::text from batch ${order}`
+  const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
+  const parkSql = `with q as (
+      delete from ${inbox.queue} where seq = any (array(select seq from ${inbox.message} where id = any ($1::uuid[]))) returning seq, lane)
+    insert into ${inbox.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select seq, now(), 0, true, lane, $2::text, $3::text, now(), jsonb_build_array(${failure} || jsonb_build_object('m', $4::text)) from q`
+  const expire = (table: string, column: string, before: string): string =>
+    `delete from ${table} where ctid = any (array(select ctid from ${table} where ${column} < ${before}
+      order by ${column} limit ${String(pruneBatch)} for update skip locked)) returning 1`
+  // A cancelled firing has to outlast its message, which a pause or a dead letter can hold for any time.
+  const oldestUnfinished = `(select created_at from ${inbox.message}
+    where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
+  const pruneSql = `with calls as (${expire(timerCall, 'called_at', `now() - ${ms(timerLimits.callMs)}`)}),
+      firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)})
+    select greatest((select count(*) from calls), (select count(*) from firings))::text`
 
   return {
-    async set({ key, message, due }, transaction) {
+    async set({ message, due, ...call }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const { body, ...rest } = message
       const times = 'at' in due ? [String(due.at.getTime()), null] : [null, String(due.afterMs)]
       const values = [
-        key,
-        rest.contractName,
-        rest.tenantId ?? '',
+        ...callValues({ ...rest, ...call }),
         ...times,
+        rest.id,
         JSON.stringify(rest),
         Buffer.from(body).toString('base64'),
       ]
-      return (await change(setSql, values, transaction)) as 'scheduled' | 'rescheduled'
+      const [outcome, firstId] = (await change(setSql, values, transaction)).split(' ')
+      if (firstId !== undefined) call.onRepeat?.(firstId)
+      return outcome as 'scheduled' | 'rescheduled'
     },
-    cancel: async ({ key, contractName, tenantId = '' }, transaction) =>
-      (await change(cancelSql, [key, contractName, tenantId], transaction)) as CancelOutcome,
+    cancel: async (call, transaction) =>
+      (await change(cancelSql, callValues(call), transaction)) as CancelOutcome,
+    prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async state() {
       await migrated()
       const [[now, next, schedules] = []] = await read(
         `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where fired_at is null),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
-            'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')})))::text from ${schedule})`,
+            'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')})))::text from ${schedule})`,
         [],
       )
       return {
@@ -122,41 +154,45 @@ export function createTimerStore({
         schedules: JSON.parse(schedules ?? '[]') as ScheduleRow[],
       }
     },
-    async fire(rowsOf) {
+    async fire(rowsOf, { isCancellable = false, ...options } = {}) {
       const fired = await database.transaction('fire timers', async (run) => {
         // One instance at a time, so that the timers of one ordering key enter it in the order of their due times.
         const [turn] = await run('select pg_try_advisory_xact_lock(hashtextextended($1, 0))::text', [timer])
-        const rows = turn?.[0] === 'true' ? await run(fireSql, []) : []
-        const messages = rows.map(([message, body]) => ({
+        const rows = turn?.[0] === 'true' ? await run(fireSql, [isCancellable]) : []
+        const messages = rows.map(([message, body, timerId]) => ({
           ...(JSON.parse(String(message)) as NewMessage),
           body: Buffer.from(String(body), 'base64'),
+          ...(timerId == null ? {} : { timerId }),
         }))
-        if (messages.length > 0)
-          await append(
-            run,
-            messages.flatMap((message) => rowsOf(message)),
-          )
+        await appendTimers(messages, {
+          ...options,
+          rowsOf,
+          append: (batch) => append(run, batch),
+          park: (ids, { category, code, text }) => run(parkSql, [ids, category, code, text]),
+        })
         return messages.length
       })
       if (fired > 0) wake()
       return fired
     },
-    async advance({ name, expression, nextAt, lastAt }, expectedAt, messages) {
+    async advance({ name, expression, nextAt, lastAt, checkedAt }, expectedAt, messages) {
       const isAdvanced = await database.transaction('advance a schedule', async (run) => {
+        // Two expressions of one name may write the same tick.
+        await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [schedule + name])
         const rows = await run(
           `with replaced as (
             delete from ${schedule} where ctid = any (array(select ctid from ${schedule}
               where name = $1 and expression <> $2 and next_at < now() - ${ms(timerLimits.replacedMs)} for update skip locked)))
-          insert into ${schedule} as s (name, expression, next_at, last_at) values ($1, $2, ${timeOf('$3')}, ${timeOf('$4')})
-          on conflict (name, expression) do update set next_at = excluded.next_at, last_at = excluded.last_at
+          insert into ${schedule} as s (name, expression, next_at, last_at, checked_at) values ($1, $2, ${timeOf('$3')}, ${timeOf('$4')}, ${timeOf('$6')})
+          on conflict (name, expression) do update set next_at = excluded.next_at, last_at = excluded.last_at, checked_at = excluded.checked_at
             where s.next_at = ${timeOf('$5')}
           returning null`,
-          [name, expression, nextAt, lastAt ?? null, expectedAt ?? null],
+          [name, expression, nextAt, lastAt ?? null, expectedAt ?? null, checkedAt ?? null],
         )
         if (rows.length > 0 && messages.length > 0) await append(run, messages)
         return rows.length > 0
       })
-      if (isAdvanced) wake()
+      if (isAdvanced && messages.length > 0) wake()
       return isAdvanced
     },
   }

@@ -1,0 +1,125 @@
+import type { Clock, Logger, Transport } from '@litebus/core'
+import { withTimeoutOr } from '@litebus/core/internal'
+import type { Ingress } from '@litebus/ingress'
+
+/** The longest wait of due timers. */
+const limitMs = 30_000
+/** How often the sources are checked while timers wait. */
+export const catchUpCheckMs = 500
+/** After a database outage, other instances take up to five seconds to retry the deliveries that they hold. */
+const heldDeliveriesMs = 6000
+/** A longer delay between two passes means that the process or the database was frozen. */
+const frozenMs = 10_000
+
+/** After an outage, holds timers back until the messages on the broker are in the inbox, so that no timeout overtakes its reply. */
+export interface CatchUp {
+  /** Reports that the store was unavailable. */
+  storeFailed(): void
+  /** Whether timers are due but have to wait. Called on every pass, with the time of the store and the earliest due time. */
+  holds(storeTime: number, dueAt: number): Promise<boolean>
+}
+
+interface CatchUpParts {
+  readonly ingresses: ReadonlyMap<string, Ingress>
+  readonly transport: Transport
+  readonly pollMs: number
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+interface SourceCheck {
+  /** Deliveries that this instance has received so far. */
+  readonly deliveries: number
+  readonly inFlight: number
+  /** Undelivered messages, if the broker counts them exactly. */
+  readonly ready: number | undefined
+  /** Whether the broker reports any messages, if only as an estimate. */
+  readonly hasBacklog: boolean
+}
+
+const isDown = ({ state, pausedBy }: Ingress): boolean =>
+  state === 'paused' ? pausedBy.includes('store') : state !== 'consuming'
+
+/** Whether a source was empty at one check, and all its deliveries were stored by the next. Without an exact count, it must also be silent. */
+function isDrained(before: SourceCheck | undefined, { deliveries, inFlight }: SourceCheck): boolean {
+  if (before === undefined || before.hasBacklog || deliveries - inFlight < before.deliveries) return false
+  return before.ready !== undefined || deliveries === before.deliveries
+}
+
+/** Creates the catch-up of one bus. Its start counts as the end of an outage. */
+export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: CatchUpParts): CatchUp {
+  /** The last sign of an outage, by the store's clock and by the monotonic one. All other times are monotonic. */
+  let outage: { readonly storeTime: number; readonly at: number } | undefined
+  let last: { readonly at: number; readonly checks: readonly SourceCheck[] } | undefined
+  let observedAt = Number.NEGATIVE_INFINITY
+  let failedAt = Number.NEGATIVE_INFINITY
+  let heldSince: number | undefined
+  let hasWarned = false
+
+  const isOverLimit = (since: number | undefined): boolean =>
+    since !== undefined && clock.monotonic() - since >= limitMs
+  const isAnyDown = (): boolean => [...ingresses.values()].some(isDown)
+  const end = (): false => {
+    outage = last = heldSince = undefined
+    hasWarned = false
+    return false
+  }
+  const check = async (
+    [source, ingress]: readonly [string, Ingress],
+    isOverdue: boolean,
+  ): Promise<SourceCheck> => {
+    const ask = async (): Promise<Pick<SourceCheck, 'ready' | 'hasBacklog'>> => {
+      const ready = (await transport.depthOf?.(source))?.ready
+      const depth = ready ?? (isOverdue ? await transport.estimateDepth?.(source) : 0)
+      return { ready, hasBacklog: (depth ?? 0) > 0 }
+    }
+    const answer = await withTimeoutOr(
+      ask(),
+      { clock, limitMs: 2000 },
+      { ready: undefined, hasBacklog: true },
+    )
+    return { ...answer, ...ingress.counts() }
+  }
+  const isCaughtUp = async (isOverdue: boolean): Promise<boolean> => {
+    const now = clock.monotonic()
+    if (isAnyDown() || (isOverdue && now - failedAt < heldDeliveriesMs)) return false
+    const before = last
+    if (before !== undefined && now - before.at < catchUpCheckMs / 2) return false
+    const checks = await Promise.all([...ingresses].map((entry) => check(entry, isOverdue)))
+    last = { at: clock.monotonic(), checks }
+    // A timer that became due after the outage waits only for a backlog that is certain.
+    if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
+    return checks.every((current, index) => isDrained(before?.checks[index], current))
+  }
+  return {
+    storeFailed() {
+      failedAt = clock.monotonic()
+      observedAt = Number.NEGATIVE_INFINITY
+      // No timer could fire when the limit was reached, so the wait starts again.
+      if (isOverLimit(heldSince)) heldSince = undefined
+    },
+    async holds(storeTime, dueAt) {
+      const at = clock.monotonic()
+      if (at - observedAt > pollMs + frozenMs || isAnyDown()) {
+        outage = { storeTime, at }
+        last = undefined
+      }
+      observedAt = at
+      if (outage === undefined) return false
+      if (dueAt > storeTime) {
+        // Other instances have fired the timers, or none was due. The next ones get a wait of their own.
+        last = heldSince = undefined
+        return isOverLimit(outage.at) && end()
+      }
+      heldSince ??= at
+      if (!isOverLimit(heldSince)) return (await isCaughtUp(dueAt <= outage.storeTime)) ? end() : true
+      if (!hasWarned)
+        logger.warn(
+          'timers no longer wait for the messages on the broker: a timeout may overtake its reply',
+          { limitMs },
+        )
+      hasWarned = true
+      return isAnyDown() ? false : end()
+    },
+  }
+}

@@ -1,0 +1,142 @@
+import { isLiteBusError, type Logger } from '@litebus/core'
+import {
+  createMessageWriter,
+  liteBusNamespace,
+  uuidV5,
+  type NewMessage,
+  type ScheduleRow,
+  type TimerStore,
+} from '@litebus/core/adapter'
+import { pick } from '../bus-options.ts'
+import type { BusPlan } from '../plan.ts'
+import type { Subscriptions } from '../subscriptions.ts'
+import { firstOwedTick, graceMs } from './schedule-history.ts'
+import type { ResolvedSchedule } from './schedules.ts'
+
+const maxCountedTicks = 1000
+/** How often an instance records that it follows its expression, while the name has others. */
+const heartbeatMs = 10_000
+
+/** Writes the ticks of one schedule. */
+export interface Ticker {
+  readonly name: string
+  /** Logs the next ticks. Throws for an invalid payload, so that this fails the start and not the first tick. */
+  start(): Promise<void>
+  /** Writes a tick if one is due, and returns the time of the next. */
+  tick(rows: readonly ScheduleRow[], now: number): Promise<number>
+}
+
+interface TickerParts<TTransaction> {
+  readonly timers: TimerStore<TTransaction>
+  readonly subscriptions: Subscriptions
+  readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
+  readonly logger: Logger
+}
+
+/** Creates the ticker of a schedule. */
+export function createTicker<TTransaction>(
+  schedule: ResolvedSchedule,
+  { options, storage: { inbox }, jobs }: BusPlan<TTransaction>,
+  { timers, subscriptions, rowsOf, logger }: TickerParts<TTransaction>,
+): Ticker {
+  const { name, expression, contract } = schedule
+  const writer = createMessageWriter('inbox', {
+    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger'),
+    store: inbox,
+    contracts: jobs,
+  })
+  let savedAt = Number.NEGATIVE_INFINITY
+  /** The first tick after `from`, cached because every pass needs it. */
+  let upcoming = { from: 0, at: 0 }
+
+  /** The id depends on name and time, so that two expressions with a common tick write one message. */
+  const rowsOfTick = async (time: number): Promise<readonly NewMessage[]> => {
+    const at = new Date(time)
+    const messageId = uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time]))
+    const row = await writer.prepare({
+      contract,
+      message: schedule.message(at),
+      options: { messageId, headers: { 'scheduled-at': at.toISOString() } },
+    })
+    return rowsOf({ ...row, idNamesSend: true })
+  }
+  const isRunning = async (history: readonly ScheduleRow[], dueAt: number): Promise<boolean> => {
+    for (const { lastAt } of history) {
+      if (lastAt === undefined || lastAt === dueAt) continue
+      const records = await Promise.all((await rowsOfTick(lastAt)).map(({ id }) => inbox.get(id)))
+      if (records.some((record) => record !== undefined && record.endedAt === undefined)) return true
+    }
+    return false
+  }
+  const isTooFarAhead = ({ nextAt }: ScheduleRow, now: number): boolean => {
+    const from = now + graceMs
+    if (from < upcoming.from || from >= upcoming.at) upcoming = { from, at: schedule.after(from) }
+    return nextAt > upcoming.at
+  }
+  const save = (
+    own: ScheduleRow | undefined,
+    next: Pick<ScheduleRow, 'nextAt' | 'lastAt'>,
+    now: number,
+    messages: readonly NewMessage[] = [],
+  ): Promise<boolean> => {
+    savedAt = now
+    const checkedAt = Math.min(now, next.nextAt - 1)
+    return timers.advance({ ...own, name, expression, ...next, checkedAt }, own?.nextAt, messages)
+  }
+  const warnOfSkipped = (from: number, until: number, reason: string): void => {
+    let count = 0
+    for (let at = from; at < until && count < maxCountedTicks; at = schedule.after(at)) count += 1
+    if (count > 0) logger.warn('ticks of a schedule were skipped', { schedule: name, count, reason })
+  }
+  const write = async (own: ScheduleRow, history: readonly ScheduleRow[], now: number): Promise<number> => {
+    const { nextAt: dueAt } = own
+    const isMissed = now - dueAt > graceMs
+    const isSkipped =
+      (isMissed && schedule.missed === 'skip') ||
+      (schedule.overlap === 'skip' && (await isRunning(history, dueAt)))
+    const nextAt = schedule.after(isMissed ? now - graceMs : dueAt)
+    await subscriptions.refresh()
+    const messages = isSkipped ? [] : await rowsOfTick(dueAt)
+    if (await save(own, { nextAt, lastAt: isSkipped ? own.lastAt : dueAt }, now, messages))
+      warnOfSkipped(isSkipped ? dueAt : schedule.after(dueAt), nextAt, isMissed ? 'missed' : 'overlap')
+    return nextAt
+  }
+  return {
+    name,
+    async start() {
+      let at = options.clock.now()
+      await rowsOfTick(schedule.after(at)).catch((error: unknown) => {
+        if (isLiteBusError(error)) error.message = `schedule ${name}: ${error.message}`
+        logger.error('the message of a schedule cannot be built', { schedule: name })
+        throw error
+      })
+      const ticks = Array.from({ length: 3 }, () => new Date((at = schedule.after(at))).toISOString())
+      const fields = { schedule: name, expression, nextTicks: ticks.join(', ') }
+      logger.info('schedule started', fields)
+      for (const warning of schedule.warnings) logger.warn(warning, fields)
+    },
+    async tick(rows, now) {
+      const history = rows.filter((row) => row.name === name)
+      const own = history.find((row) => row.expression === expression)
+      if (own !== undefined && isTooFarAhead(own, now)) {
+        if (await save(own, { nextAt: schedule.after(now), lastAt: undefined }, now))
+          logger.warn(
+            'the next tick of a schedule was too far ahead, as after a clock jump: it was recomputed',
+            {
+              schedule: name,
+              storedTick: new Date(own.nextAt).toISOString(),
+            },
+          )
+        return schedule.after(now)
+      }
+      const others = history.filter((row) => row !== own)
+      const nextAt = firstOwedTick(schedule, own, others, now)
+      if (nextAt !== own?.nextAt) {
+        if ((await save(own, { nextAt }, now)) && own !== undefined)
+          warnOfSkipped(own.nextAt, nextAt, 'another expression applied')
+      } else if (nextAt <= now) return write(own, history, now)
+      else if (others.length > 0 && now - savedAt >= heartbeatMs) await save(own, { nextAt }, now)
+      return nextAt
+    },
+  }
+}

@@ -1,0 +1,68 @@
+import { expect, it } from '@jest/globals'
+import { StoreUnavailableError, TransportUnavailableError, type Transport } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
+import { contractNamed, fixture, headersOf } from './fixture.ts'
+
+const names = ['reply', 'timeout']
+const reply = { headers: headersOf('reply'), orderingKey: 'k' }
+const timer = (afterMs: number) =>
+  [contractNamed('timeout'), { n: 1 }, { key: 'k', orderingKey: 'k', afterMs }] as const
+
+it('after a restart, an overdue timer runs after the reply on the broker, within a drain', async () => {
+  await using f = fixture()
+  const first = await f.start(names)
+  await first.schedule(...timer(33_000))
+  await f.stop(first)
+  await f.deliver('{"n":1}', reply)
+  const second = await f.start(names)
+  const [handled] = await Promise.all([second.drain().then(() => [...f.handled]), f.clock.advance(3000)])
+  expect(handled).toEqual(['reply 1', 'timeout 1'])
+})
+
+it('after a database outage, an overdue timer runs after the reply that was held', async () => {
+  await using f = fixture()
+  const { inbox, timers } = f.storage
+  let isDown = false
+  const down = () => Promise.reject(new StoreUnavailableError('down'))
+  const bus = await f.start(names, {
+    storage: {
+      ...f.storage,
+      inbox: { ...inbox, append: (...values) => (isDown ? down() : inbox.append(...values)) },
+      timers: { ...timers, state: () => (isDown ? down() : timers.state()) },
+    },
+  })
+  await bus.schedule(...timer(50_000))
+  await f.clock.advance(40_000)
+  isDown = true
+  await f.deliver('{"n":1}', reply)
+  await f.clock.advance(60_000)
+  isDown = false
+  await f.clock.advance(10_000)
+  expect(f.handled).toEqual(['reply 1', 'timeout 1'])
+})
+
+it.each<[string, Partial<Transport>]>([
+  [
+    'an unreachable broker',
+    { consumer: { subscribe: () => Promise.reject(new TransportUnavailableError('down')) } },
+  ],
+  [
+    'the backlog that another instance consumes',
+    { depthOf: () => Promise.resolve({ ready: 9, consumers: 2 }) },
+  ],
+])('a timer waits for %s, but only for 30 seconds', async (_, fault) => {
+  await using f = fixture()
+  const bus = await f.start(names, { transport: { ...memoryTransport({ broker: f.broker }), ...fault } })
+  await bus.schedule(...timer(2000))
+  await f.clock.advance(31_000)
+  expect(f.handled).toEqual([])
+  await f.clock.advance(1500)
+  expect(f.handled).toEqual(['timeout 1'])
+})
+
+it('a timer that becomes due after a start does not wait', async () => {
+  await using f = fixture()
+  await (await f.start(names)).schedule(...timer(2000))
+  await f.clock.advance(2100)
+  expect(f.handled).toEqual(['timeout 1'])
+})

@@ -1,0 +1,49 @@
+import type { HandlerContext } from '@litebus/core'
+import type { Lease, LeasedEnvelope, TimerInbox } from '@litebus/core/adapter'
+import { timerCallsOf } from '@litebus/core/internal'
+import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+
+type Outcome = DispatchOutcome | Promise<DispatchOutcome>
+
+/** Marks the timers among some messages as started, then calls `run` with a test for those that were cancelled before. */
+export type StartTimers = (
+  envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
+  context: DispatchContext,
+  run: (isCancelled: (envelope: LeasedEnvelope) => boolean) => Outcome,
+) => Promise<DispatchOutcome>
+
+/** The start commits before the handler's transaction opens, so a rollback does not make a timer cancellable again. */
+export function createStartTimers(
+  store: TimerInbox,
+  onError: (lease: Lease, error: unknown) => void,
+): StartTimers {
+  return async (envelopes, context, run) => {
+    const ids = envelopes.flatMap(({ message }) => message.timerId ?? [])
+    if (ids.length === 0 || store.startTimers === undefined) return run(() => false)
+    let cancelled: readonly (string | undefined)[] | undefined
+    try {
+      cancelled = await store.startTimers(ids)
+    } catch (error) {
+      onError(envelopes[0].lease, error)
+      return { kind: 'unavailable', delayMs: 1000 }
+    }
+    if (cancelled === undefined || !context.begin()) return { kind: 'unavailable', delayMs: 250 }
+    return run(({ message }) => cancelled.includes(message.timerId))
+  }
+}
+
+/** The run after a `postpone` continues the work instead of repeating it, so its calls for timers count as new. */
+export function forgetCallsIfPostponed(
+  store: TimerInbox,
+  context: HandlerContext,
+  outcome: DispatchOutcome,
+): Outcome {
+  if (outcome.kind !== 'unavailable' || outcome.isPostponed !== true) return outcome
+  const ids = timerCallsOf(context)
+  if (ids.length === 0 || store.forgetTimerCalls === undefined) return outcome
+  // An outage must not use an attempt. The next run then counts as a retry, as it does after a crash.
+  return store
+    .forgetTimerCalls(ids)
+    .catch(() => undefined)
+    .then(() => outcome)
+}

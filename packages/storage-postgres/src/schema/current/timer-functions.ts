@@ -1,0 +1,121 @@
+import { grantFunctionLike } from '../grants.ts'
+import { literal, type Names } from '../names.ts'
+import { isolationGuard } from './function-parts.ts'
+
+/** Plans are cached, and may have been made while the tables were empty. */
+const settings = 'language plpgsql volatile set enable_seqscan = off set jit = off'
+
+/** Creates the functions of timers, for the roles that may renew leases. */
+export function timerFunctions(names: Names): readonly string[] {
+  return [
+    serializeFunction(names),
+    changeFunction(names),
+    startFunction(names),
+    grantFunctionLike(
+      `${names.inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
+      ['timer_serialize', 'timer_change', 'timer_start'].map((name) => names.fn(name)).join(', '),
+    ),
+  ]
+}
+
+/** True unless a running instance would handle the message of a timer without calling `timer_start`. */
+export function allInstancesStartTimers({ instance }: Names): string {
+  return `not exists (select from ${instance} i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true')`
+}
+
+/**
+ * Takes the lock of transactions that change many timers. The lock only prevents deadlocks, so the transaction continues
+ * without it after ten seconds, or if another one waits for it: that may be the holder, for a row of the application.
+ */
+function serializeFunction(names: Names): string {
+  return `create or replace function ${names.fn('timer_serialize')}() returns void
+language plpgsql volatile set lock_timeout = 100
+as $litebus$
+begin
+  for v_attempt in 1..100 loop
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(${literal(names.timer)}, 1));
+      return;
+    exception when lock_not_available or deadlock_detected then
+      exit when exists (select from pg_locks l where not l.granted and pg_backend_pid() = any (pg_blocking_pids(l.pid)));
+    end;
+  end loop;
+end $litebus$`
+}
+
+/** Sets a timer or, without a message, cancels it. Returns the outcome; for a repeated set, also the first message id. */
+function changeFunction(names: Names): string {
+  const { timer, timerFiring, timerCall } = names
+  const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
+  return `create or replace function ${names.fn('timer_change')}(
+  p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean,
+  p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null
+) returns text
+${settings}
+as $litebus$
+declare
+  v_old record;
+  v_exists boolean;
+  v_is_waiting boolean;
+  v_outcome text;
+begin
+  if p_is_serialized then perform ${names.fn('timer_serialize')}(); end if;
+  if p_call is not null then
+    insert into ${timerCall} (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
+    if not found then
+      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from ${timerCall} c where c.id = p_call;
+      if found then return v_outcome; end if;
+    end if;
+  end if;
+  -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
+  loop
+    select t.fired_at, t.firing_id into v_old from ${timer} t where ${isTimer} for update;
+    v_exists := found;
+    exit when v_exists;
+    if p_message is null then
+      exit when not exists (select from ${timer} t where ${isTimer});
+    else
+      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body)
+      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body) on conflict do nothing;
+      exit when found;
+    end if;
+  end loop;
+  v_is_waiting := v_exists and v_old.fired_at is null;
+  if v_old.fired_at is not null then
+    -- The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
+    update ${timerFiring} f set is_cancelled = true
+    where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allInstancesStartTimers(names)};
+    v_is_waiting := found;
+  end if;
+  if p_message is null then
+    if v_is_waiting then delete from ${timer} t where ${isTimer}; end if;
+    v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
+  else
+    if v_exists then
+      update ${timer} t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
+        message = p_message, body = p_body where ${isTimer};
+    end if;
+    v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
+  end if;
+  if p_call is not null then update ${timerCall} c set outcome = v_outcome where c.id = p_call; end if;
+  return v_outcome;
+end $litebus$`
+}
+
+/**
+ * Marks firings as started, and returns the cancelled ones as JSON. Returns null if one stays locked: the wait is shorter
+ * than the default `deadlock_timeout`, so that this call gives way to a transaction that cancels several.
+ */
+function startFunction(names: Names): string {
+  return `create or replace function ${names.fn('timer_start')}(p_ids uuid[]) returns text
+${settings} set lock_timeout = 250
+as $litebus$
+begin
+  ${isolationGuard}
+  delete from ${names.timerFiring} f where f.id = any (p_ids) and not f.is_cancelled;
+  return to_json(array(select f.id from ${names.timerFiring} f where f.id = any (p_ids)))::text;
+exception when lock_not_available or deadlock_detected then
+  return null;
+end $litebus$`
+}
