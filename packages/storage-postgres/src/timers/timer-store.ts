@@ -17,7 +17,7 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
-import { failureRecord } from '../schema/current/function-parts.ts'
+import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
 import { allInstancesStartTimers } from '../schema/current/timer-functions.ts'
 import type { Names } from '../schema/names.ts'
 
@@ -103,7 +103,7 @@ export function createTimerStore({
       insert into ${timerFiring} (id, fired_at) select firing_id, now() from batch where firing_id is not null
     ), forgotten as (
       delete from ${timer} where ctid = any (array(select ctid from ${timer} t
-        where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id)
+        where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})
         limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
     select message, encode(body, 'base64'), firing_id::text from batch ${order}`
   const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
