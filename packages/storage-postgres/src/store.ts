@@ -1,4 +1,4 @@
-import { StoreUnavailableError, type MessageStore, RetentionRequest } from '@litebus/core'
+import { StoreUnavailableError, type MessageStore, type RetentionRequest } from '@litebus/core'
 import {
   axisInstruments,
   gateSuspects,

@@ -36,6 +36,8 @@ export interface ServiceInstance {
   readonly groups?: readonly string[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
+  /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
+  readonly startsTimers?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

@@ -14,6 +14,7 @@ type Metadata = Pick<
   | 'contentType'
   | 'lineage'
   | 'originalId'
+  | 'timerId'
 >
 
 /**
@@ -21,13 +22,15 @@ type Metadata = Pick<
  * back as they were, whatever they contain.
  */
 export function encodeMetadata(message: Metadata): string | null {
-  const { lineage, originalId, topic, correlationId, causationId, headers, sourceId, contentType } = message
+  const { lineage, originalId, timerId, topic, correlationId, causationId, headers, sourceId, contentType } =
+    message
   const group = message.group === defaultGroup ? undefined : message.group
   // SQL reads the group from the start of the text, and the source id from its end.
   const text = JSON.stringify({
     group,
     lineage,
     originalId,
+    timerId,
     topic,
     correlationId,
     causationId,

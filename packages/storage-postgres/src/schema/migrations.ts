@@ -1,5 +1,7 @@
 import { currentFunctions } from './current/functions.ts'
 import { lineageTable } from './current/lineage-table.ts'
+import { timerFunctions } from './current/timer-functions.ts'
+import { timerRecords } from './current/timer-tables.ts'
 import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -108,11 +110,15 @@ export const migrations: readonly Migration[] = [
   },
   {
     version: 4,
+    marker: 'timer.firing_id',
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    relations: 'lineage',
+    relations: 'timer_(firing|call)|lineage',
+    functions: 'timer_(change|serialize|start)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+      ...timerRecords(names),
+      ...timerFunctions(names),
       ...lineageTable(names),
     ],
   },
