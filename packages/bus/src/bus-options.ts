@@ -57,6 +57,11 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly lendsTransactions?: boolean
   /** Runs `work` in a transaction. */
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
+  /**
+   * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
+   * undefined, and runs nothing, for a transaction that it does not know.
+   */
+  savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
 }
@@ -149,7 +154,7 @@ export interface BusOptions<TTransaction> {
   readonly sends?: readonly MessageContract<unknown>[]
   /** Chooses the destination of sent messages. @defaultValue the message's topic, else its contract name */
   readonly routing?: NonNullable<OutboxProcessorOptions<TTransaction>['routing']>
-  /** Rejects a send unless the caller passes a transaction. @defaultValue false */
+  /** Rejects a send outside a transaction, and makes `bus.send` join that of a transactional handler. @defaultValue false */
   readonly requireTransaction?: boolean
   /**
    * Rejects payloads that JSON serialization would silently change, such as a `Map` or `NaN`, and those that their own

@@ -117,7 +117,7 @@ interface WorkerParts<TTransaction> {
  * messages to other groups, and dead-letters unreadable deliveries.
  */
 export function createWorkers<TTransaction>(
-  { options, storage, groups }: BusPlan<TTransaction>,
+  { options, storage, groups, transactions }: BusPlan<TTransaction>,
   { subscriptions, ingresses, extend }: WorkerParts<TTransaction>,
 ): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
@@ -128,7 +128,9 @@ export function createWorkers<TTransaction>(
     const wrapped = withMiddleware(handler, options.middleware)
     const { batch } = wrapped
     const handle: typeof wrapped.handle = (message, context) =>
-      wrapped.handle(message, Object.assign(context, extend(context)))
+      transactions.runHandler(context.transaction, () =>
+        wrapped.handle(message, Object.assign(context, extend(context))),
+      )
     return {
       ...wrapped,
       ...(batch && {
@@ -137,7 +139,7 @@ export function createWorkers<TTransaction>(
           insteadOf: handle,
           handle(items) {
             for (const { context } of items) Object.assign(context, extend(context))
-            return batch.handle(items)
+            return transactions.runHandler(items[0]?.context.transaction, () => batch.handle(items))
           },
         },
       }),

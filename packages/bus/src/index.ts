@@ -10,3 +10,4 @@ export {
   type WorkerOptions,
 } from './bus-options.ts'
 export { type Schedule } from './scheduling/schedules.ts'
+export { type TransactionOptions } from './transactions.ts'

@@ -1,33 +1,104 @@
-import { InvalidOperationError } from '@litebus/core'
-import { createCallScope } from '@litebus/core/internal'
-import type { BusStorage, OutgoingMessage } from './bus-options.ts'
+import { ArgumentError, InvalidOperationError, type HandlerContext, type HandlerReturn } from '@litebus/core'
+import { isolateLogger, optionFaults, toCaller } from '@litebus/core/adapter'
+import { commitOf, createLogThrottle, createTransactionScope } from '@litebus/core/internal'
+import type { BusStorage, OutgoingMessage, ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
 
-/** The transactions that a bus opens. */
+/** Options of `bus.transaction`. */
+export interface TransactionOptions {
+  /**
+   * Commits on its own, even inside another transaction or a transactional handler. It then takes a second connection.
+   * @defaultValue false
+   */
+  readonly independent?: boolean
+}
+
+/** The transactions of a bus and of its handlers. */
 export interface BusTransactions<TTransaction> {
-  /** Runs work in a new transaction. */
-  readonly run: <T>(work: (transaction: TTransaction) => Promise<T>) => Promise<T>
-  /** Adds the transaction of the surrounding `run` to a message that names none. */
+  /** Runs work in a savepoint of the surrounding transaction, or else in a new transaction. */
+  readonly run: <T>(
+    work: (transaction: TTransaction) => Promise<T>,
+    options?: TransactionOptions,
+  ) => Promise<T>
+  /** Runs a handler in the scope of its transaction, if it has one. */
+  runHandler(transaction: TTransaction | undefined, handle: () => HandlerReturn): HandlerReturn
+  /** Adds the transaction of the surrounding `run` to a message that names none, so that middleware sees it. */
   join(outgoing: OutgoingMessage<TTransaction>): OutgoingMessage<TTransaction>
+  /** The innermost send middleware. Decides on the writes for which no other has supplied a transaction. */
+  readonly guard: SendMiddleware<TTransaction>
+}
+
+interface Surrounding<TTransaction> {
+  readonly transaction: TTransaction
+  readonly isOfHandler: boolean
 }
 
 /** Creates the transactions of one bus. */
 export function createTransactions<TTransaction>(
   storage: BusStorage<TTransaction>,
+  { clock, logger: given, requireTransaction }: ResolvedBusOptions<TTransaction>,
 ): BusTransactions<TTransaction> {
-  const current = createCallScope<TTransaction>()
+  const logger = isolateLogger(given)
+  const scope = createTransactionScope<Surrounding<TTransaction>>(clock, logger)
+  const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
+
+  const begin = <T>(
+    work: (transaction: TTransaction) => Promise<T>,
+    outer?: Surrounding<TTransaction>,
+  ): Promise<T> => {
+    if (storage.transaction === undefined)
+      throw new InvalidOperationError(
+        'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
+      )
+    const { promise: committed, resolve } = Promise.withResolvers<boolean>()
+    const enter = (transaction: TTransaction, isNested: boolean): Promise<T> =>
+      scope.run({ value: { transaction, isOfHandler: false }, committed, isNested }, () => work(transaction))
+    const nested = outer && storage.savepoint?.(outer.transaction, () => enter(outer.transaction, true))
+    if (outer !== undefined && nested === undefined && once('savepoint') > 0)
+      logger.warn(
+        'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
+      )
+    const running = nested ?? storage.transaction((transaction) => enter(transaction, false))
+    resolve(
+      running.then(
+        () => true,
+        () => false,
+      ),
+    )
+    return running
+  }
+  const run: BusTransactions<TTransaction>['run'] = async (work, options) => {
+    // As the callback of `map`, this function gets an index.
+    const faults =
+      typeof options === 'object' ? optionFaults('', options, { shape: { independent: 'boolean?' } }) : []
+    if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+    return options?.independent === true ? begin(work) : scope.join((outer) => begin(work, outer))
+  }
   return {
-    async run(work) {
-      if (storage.transaction === undefined)
-        throw new InvalidOperationError(
-          'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
-        )
-      return storage.transaction((transaction) => current.run(transaction, () => work(transaction)))
+    run: (work, options) => toCaller(run(work, options)),
+    runHandler(transaction, handle) {
+      const committed = commitOf(transaction)
+      if (transaction === undefined || committed === undefined) return handle()
+      return scope.run({ value: { transaction, isOfHandler: true }, committed }, handle) as HandlerReturn
     },
     join(outgoing) {
-      const transaction = current.get()
-      return transaction === undefined
-        ? outgoing
-        : { ...outgoing, options: { transaction, ...outgoing.options } }
+      const around = scope.current()
+      if (around === undefined || around.isOfHandler || outgoing.options.transaction !== undefined)
+        return outgoing
+      return { ...outgoing, options: { ...outgoing.options, transaction: around.transaction } }
+    },
+    guard({ kind, contract, options }, next) {
+      const origin = scope.origin()
+      if (origin === undefined || options.transaction !== undefined) return next()
+      const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
+      if (origin.isOfHandler && from?.transaction !== undefined) return scope.join(() => next())
+      if (!origin.isOfHandler || requireTransaction)
+        return scope.join((around) => next(around && { transaction: around.transaction }))
+      if (scope.current() !== undefined && once('handler') > 0)
+        logger.warn(
+          `bus.${kind} in a transactional handler commits on its own, even if the handler rolls back: use context.${kind}, or set requireTransaction to make it join`,
+          { contractName: contract.name },
+        )
+      return next()
     },
   }
 }

@@ -42,3 +42,11 @@ export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
 export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
 export { summaryOf } from './stores/message-summary.ts'
 export { createCallScope, type CallScope } from './handlers/call-scope.ts'
+export {
+  announceCommit,
+  commitOf,
+  createTransactionScope,
+  type ScopedTransaction,
+  type TransactionScope,
+} from './handlers/transaction-scope.ts'
+export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'

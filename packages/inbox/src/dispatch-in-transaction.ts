@@ -1,5 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
 import type { Lease, SettleOptions, SettleResult } from '@litebus/core/adapter'
+import { announceCommit } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** One dispatch whose handler completes its message in a transaction of the store. */
@@ -60,10 +61,12 @@ export async function dispatchInTransaction<TTransaction>({
   signal.addEventListener('abort', endBeforeWork)
   stopping.addEventListener('abort', endBeforeWork)
   givenUp.addEventListener('abort', end)
+  const committed = Promise.withResolvers<boolean>()
   const work = async (transaction: TTransaction): Promise<void> => {
     ending.signal.throwIfAborted()
     if (!context.begin()) throw new RolledBack(cancelled)
     progress.at = 'work'
+    announceCommit(transaction, committed.promise)
     const outcome = await handle(transaction)
     if (outcome.kind !== 'succeeded') throw new RolledBack(outcome)
     const completing = await context.completing?.()
@@ -72,8 +75,10 @@ export async function dispatchInTransaction<TTransaction>({
   }
   try {
     const result = await complete(work, { signal: ending.signal })
+    committed.resolve(result === 'applied')
     return result === 'applied' ? { kind: 'settled' } : { kind: 'leaseLost' }
   } catch (error) {
+    committed.resolve(false)
     if (error instanceof RolledBack) return error.outcome
     if (progress.at === 'beginning' && ending.signal.aborted) return cancelled
     if (progress.at === 'work' || !isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error

@@ -1,21 +1,35 @@
 import type { SendMiddleware } from '@litebus/bus'
-import type { HandlerResult, HandlerReturn, TransactionalWriteOptions } from '@litebus/core'
-import { createCallScope } from '@litebus/core/internal'
+import type { Clock, HandlerResult, HandlerReturn, Logger, TransactionalWriteOptions } from '@litebus/core'
+import { commitOf, createTransactionScope } from '@litebus/core/internal'
 
 type SendDefaults = Pick<TransactionalWriteOptions<unknown>, 'from' | 'transaction'>
 
 /** Makes the injected bus send like a handler's context, in every provider that the handler calls. */
 export interface AttemptScope {
   /** Runs a handler whose sends get these options, unless they have their own. */
-  run(defaults: SendDefaults, handle: () => HandlerReturn): Promise<HandlerResult>
+  run(defaults: SendDefaults, transaction: unknown, handle: () => HandlerReturn): Promise<HandlerResult>
   readonly middleware: SendMiddleware<unknown>
 }
 
 /** Creates the scope of one bus. */
-export function createAttemptScope(): AttemptScope {
-  const current = createCallScope<SendDefaults>()
+export function createAttemptScope(clock: Clock, logger: Logger): AttemptScope {
+  const scope = createTransactionScope<SendDefaults>(clock, logger)
   return {
-    run: (defaults, handle) => current.run(defaults, handle) as Promise<HandlerResult>,
-    middleware: ({ options }, next) => next({ ...current.get(), ...options }),
+    async run(value, transaction, handle) {
+      // A handler without a transaction rolls nothing back, however it ends.
+      const { promise: ended, resolve } = Promise.withResolvers<boolean>()
+      try {
+        return (await scope.run(
+          { value, committed: commitOf(transaction) ?? ended },
+          handle,
+        )) as HandlerResult
+      } finally {
+        resolve(true)
+      }
+    },
+    middleware({ options }, next) {
+      const write = (defaults: SendDefaults | undefined) => next({ ...defaults, ...options })
+      return options.transaction === undefined ? scope.join(write) : write(scope.current())
+    },
   }
 }

@@ -1,5 +1,5 @@
 import type { BusOptions } from '@litebus/bus'
-import { defineBatchHandler, defineHandler, type AnyMessageHandler } from '@litebus/core'
+import { defineBatchHandler, defineHandler, systemClock, type AnyMessageHandler } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
 import type { HandlerMethod } from './discovery.ts'
@@ -14,7 +14,7 @@ export function busOptionsOf(
 ): BusOptions<unknown> {
   const { transactionHost: host = false, logger = nestLogger(), ...options } = module
   const handleInHost = host === false ? undefined : createHandleInHost(host, isolateLogger(logger))
-  const scope = createAttemptScope()
+  const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger))
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
     if (classGroup !== undefined && methods.some((method) => method.options.group === classGroup.name))
@@ -39,11 +39,13 @@ function handlerOf(
   if (isBatch)
     return defineBatchHandler({
       ...options,
-      handle: (items, context) => scope.run({ transaction: context.transaction }, () => call(items, context)),
+      handle: (items, context) =>
+        scope.run({ transaction: context.transaction }, context.transaction, () => call(items, context)),
     })
   const handler = defineHandler({
     ...options,
-    handle: (message, context) => scope.run({ from: context }, () => call(message, context)),
+    handle: (message, context) =>
+      scope.run({ from: context }, context.transaction, () => call(message, context)),
   })
   if (handleInHost === undefined || options.transactional !== true) return handler
   return defineHandler({

@@ -19,5 +19,5 @@ export class LiteBusService<TTransaction = unknown> {
   /** Cancels a timer. */
   readonly cancel: LiteBus<TTransaction>['cancel'] = (...args) => this.unwrap().cancel(...args)
   /** Runs `work` in a transaction of the storage. With an ORM, use the ORM's transactions instead. */
-  readonly transaction: LiteBus<TTransaction>['transaction'] = (work) => this.unwrap().transaction(work)
+  readonly transaction: LiteBus<TTransaction>['transaction'] = (...args) => this.unwrap().transaction(...args)
 }

@@ -9,7 +9,7 @@ import {
   type Logger,
 } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
-import { createLogThrottle, withTimeout } from '@litebus/core/internal'
+import { announceCommit, createLogThrottle, withTimeout } from '@litebus/core/internal'
 import type { MessageContext, TransactionHostLike } from './types.ts'
 
 const checkTimeoutMs = 5000
@@ -33,10 +33,12 @@ export function createHandleInHost(host: TransactionHostLike, logger: Logger): H
   const throttle = createLogThrottle(systemClock)
   return async (context, handle) => {
     const attempt: { isOpen: boolean; result?: HandlerResult } = { isOpen: false }
+    const committed = Promise.withResolvers<boolean>()
     try {
       await host.withTransaction(async () => {
         attempt.isOpen = true
         const transaction = host.tx
+        announceCommit(transaction, committed.promise)
         Object.assign(context, { transaction })
         // The wait for a connection can outlast the attempt, and the providers that the handler needs.
         const isLate = context.signal.aborted || context.stopping.aborted
@@ -44,8 +46,10 @@ export function createHandleInHost(host: TransactionHostLike, logger: Logger): H
         if (attempt.result !== undefined) throw new Error('the handler did not complete its message')
         await context.completeIn(transaction)
       })
+      committed.resolve(true)
       return undefined
     } catch (error) {
+      committed.resolve(false)
       if (attempt.result !== undefined) return attempt.result
       if (attempt.isOpen) throw error
       const count = throttle()

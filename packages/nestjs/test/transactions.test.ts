@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
 import {
   postpone,
@@ -97,6 +98,28 @@ it.each([
   expect(await bus.sent(invoiced)).toEqual([])
   expect(await bus.deadLetters()).toMatchObject(letters)
 })
+
+it.each([{}, { transactionHost: false }])(
+  'lets a late send share the outcome of its handler, with %j',
+  async (options) => {
+    const late = new Map<string, () => Promise<unknown>>()
+    class Branching {
+      @Inject(LiteBusService) bus!: LiteBusService
+      @OnMessage(placed, { transactional: true })
+      issue(order: Order) {
+        late.set(
+          order.id,
+          AsyncLocalStorage.bind(() => this.bus.send(invoiced, order)),
+        )
+        return order.id === 'bad' ? reject({ code: 'BAD' }) : undefined
+      }
+    }
+    await using app = await application([Branching], { options }).start()
+    for (const id of ['good', 'bad']) await getTestBus(app).deliver(placed, { id })
+    await expect(late.get('good')?.()).resolves.toMatchObject({ outcome: 'sent' })
+    await expect(late.get('bad')?.()).rejects.toThrow('rolled back')
+  },
+)
 
 it('has completed the message when the answer to the commit is lost', async () => {
   await using app = await application([Billing]).start()

@@ -13,6 +13,7 @@ import {
 import { AxisState } from './axis-state.ts'
 import { createMemoryControl } from './control-log.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
+import { storeInTurn, timersInTurn } from './in-turn.ts'
 import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
@@ -46,6 +47,11 @@ export interface MemoryStorage extends AsyncDisposable {
   begin(): MemoryTransaction
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
   transaction<T>(work: (transaction: MemoryTransaction) => Promise<T>): Promise<T>
+  /**
+   * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
+   * undefined, and runs nothing, for a transaction that it does not know.
+   */
+  savepoint?<T>(transaction: MemoryTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** A second storage on the same data, with its own suspect gate; simulates another process. */
   another(): MemoryStorage
 }
@@ -84,12 +90,12 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), transactions, resolved.clock)
     return {
-      inbox: store('inbox'),
-      outbox: store('outbox'),
+      inbox: storeInTurn(store('inbox')),
+      outbox: storeInTurn(store('outbox')),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,
       subscriptions,
-      timers,
+      timers: timersInTurn(timers),
       control,
       operations: createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
       forService({ service }) {
@@ -101,13 +107,17 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       async transaction(work) {
         const transaction = transactions.begin()
         try {
-          const result = await work(transaction)
+          const result = await transaction.run(work)
           transaction.commit()
           return result
         } finally {
           transaction.rollback()
         }
       },
+      savepoint: (transaction, work) =>
+        transactions.owns(transaction)
+          ? transactions.use(transaction).savepoint(resolved.clock, work)
+          : undefined,
       another: open,
       [Symbol.asyncDispose]: () => Promise.resolve(),
     }

@@ -179,7 +179,7 @@ async function complete(
 ): Promise<SettleResult> {
   const transaction = transactions.begin()
   try {
-    await untilAborted(work(transaction), signal)
+    await untilAborted(transaction.run(work), signal)
     const rows = leases.map((lease) => fenced(state, lease))
     if (!rows.every((row) => row !== undefined)) return 'leaseLost'
     transaction.commit()

@@ -1,4 +1,5 @@
-import { InvalidOperationError } from '@litebus/core'
+import { InvalidOperationError, type Clock } from '@litebus/core'
+import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 
@@ -17,6 +18,8 @@ interface Pending {
   readonly row: Row
 }
 
+const start = { pending: 0, ends: 0, reservations: 0, turns: 0 }
+
 /** The transactions of one storage, and the locks that they hold. */
 export class Transactions {
   readonly #reserved = new Map<string, OpenTransaction>()
@@ -31,11 +34,23 @@ export class Transactions {
   /** Opens a transaction. */
   begin(): OpenTransaction {
     return new OpenTransaction(this, (transaction, committed) => {
-      for (const name of transaction.reservations) this.#reserved.delete(name)
       if (committed) this.#onCommit(transaction.pending)
-      for (const end of transaction.ends) end(committed)
-      for (const name of transaction.turns) this.#passTurn(name)
+      this.#end(transaction, committed, start)
     })
+  }
+
+  /** Marks what a transaction has done so far, and returns a function that undoes the rest. */
+  mark(transaction: OpenTransaction): () => void {
+    const { pending, ends, reservations, turns } = transaction
+    const mark = {
+      pending: pending.length,
+      ends: ends.length,
+      reservations: reservations.size,
+      turns: turns.size,
+    }
+    return () => {
+      this.#end(transaction, false, mark)
+    }
   }
 
   /** Whether `begin` has returned this handle, and it has not committed. */
@@ -92,6 +107,24 @@ export class Transactions {
     return this.#turns.has(name)
   }
 
+  #end(
+    { pending, ends, reservations, turns }: OpenTransaction,
+    committed: boolean,
+    from: typeof start,
+  ): void {
+    pending.splice(from.pending)
+    for (const name of [...reservations].slice(from.reservations)) {
+      reservations.delete(name)
+      this.#reserved.delete(name)
+    }
+    const due = ends.splice(from.ends)
+    for (const end of committed ? due : due.reverse()) end(committed)
+    for (const name of [...turns].slice(from.turns)) {
+      turns.delete(name)
+      this.#passTurn(name)
+    }
+  }
+
   #passTurn(name: string): void {
     const turn = this.#turns.get(name)
     this.#turns.delete(name)
@@ -105,9 +138,11 @@ export class OpenTransaction implements MemoryTransaction {
   readonly pending: Pending[] = []
   readonly reservations: Set<string> = new Set<string>()
   readonly turns: Set<string> = new Set<string>()
-  /** Callbacks that run when the transaction ends, with whether it committed. */
+  /** Callbacks that run at the commit or, last first, when the transaction or their savepoint rolls back. */
   readonly ends: ((committed: boolean) => void)[] = []
   readonly #end: (transaction: OpenTransaction, committed: boolean) => void
+  readonly #underWay = new Set<Promise<unknown>>()
+  #nested: NestedTransactions | undefined
   #ended: 'committed' | 'rolledBack' | undefined
 
   /** `end` is called once. */
@@ -125,6 +160,34 @@ export class OpenTransaction implements MemoryTransaction {
     return this.#ended
   }
 
+  /** Runs a write of the application, apart from the savepoints that it does not belong to. */
+  write<T>(operation: () => Promise<T>): Promise<T> {
+    const send = (): Promise<T> => {
+      const answer = operation().finally(() => this.#underWay.delete(answer))
+      this.#underWay.add(answer)
+      return answer
+    }
+    return this.#nested?.admit(send) ?? send()
+  }
+
+  /** Runs a nested transaction. */
+  savepoint<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
+    const written = (): Promise<unknown> => Promise.allSettled(this.#underWay)
+    this.#nested ??= new NestedTransactions(clock, async (): Promise<Savepoint> => {
+      await written()
+      const undo = this.owner.mark(this)
+      return { release: written, rollback: () => written().then(undo) }
+    })
+    return this.#nested.run(work)
+  }
+
+  /** Runs the work of the application, and waits for its nested transactions. */
+  async run<T>(work: (transaction: MemoryTransaction) => Promise<T>): Promise<T> {
+    const result = await work(this)
+    if (this.#nested !== undefined) await this.#nested.finish()
+    return result
+  }
+
   commit(): void {
     if (!this.isOpen)
       throw new InvalidOperationError('expected an open transaction, found one that has ended')
@@ -135,6 +198,7 @@ export class OpenTransaction implements MemoryTransaction {
   rollback(): void {
     if (!this.isOpen) return
     this.#ended = 'rolledBack'
+    this.#nested?.abort()
     this.#end(this, false)
   }
 }

@@ -77,6 +77,11 @@ export interface PostgresStorage extends AsyncDisposable {
   /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
   transaction?<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
   /**
+   * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
+   * undefined, and runs nothing, for a transaction that it does not know.
+   */
+  savepoint?<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
+  /**
    * The storage of a named service, on the same pool; a bus calls this. Without an explicit `schema` or `tablePrefix`,
    * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
    */
@@ -323,6 +328,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     ...stores,
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),
+    savepoint: (transaction, work) => database.lentAs(transaction)?.savepoint(work),
     forService,
     timers: createTimerStore({
       database: housekeeping.database,

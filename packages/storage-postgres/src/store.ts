@@ -164,7 +164,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     },
     append,
     appendWhenReady: append,
-    ownsTransaction: (transaction) => parts.database.hasLent(transaction),
+    ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
     async lease(request) {
       await parts.ready(readSchema(context.database))

@@ -92,7 +92,7 @@ export async function createTestBus<TTransaction>(
     now: () => systemClock.now() + offsetMs,
     monotonic: () => systemClock.monotonic() + offsetMs,
   }
-  const { sendMiddleware = [], storage: external } = given
+  const { storage: external } = given
   const base = external ?? (memoryStorage({ clock }) as BusStorage<unknown> as BusStorage<TTransaction>)
   const plan = planBus(
     definedOptions<BusOptions<TTransaction>>({
@@ -103,10 +103,12 @@ export async function createTestBus<TTransaction>(
       transport: undefined,
       source: undefined,
       sendOnly: false,
-      sendMiddleware: [],
     }),
   )
-  const { options, storage } = plan
+  const { storage } = plan
+  const { sendMiddleware } = plan.options
+  // The middleware has to run around the record of a message, and not at all for a delivery.
+  const options = { ...plan.options, sendMiddleware: [] }
   const subscriptions = createSubscriptions(plan)
 
   /** A database does not share the clock, so points in time become delays. */
@@ -135,7 +137,10 @@ export async function createTestBus<TTransaction>(
     const { receipt, status } = await outbox.writeOne(contract, message, write)
     return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
   }
-  const write = withSendMiddleware([...sendMiddleware, toDelay, record], createWrite(plan, subscriptions))
+  const write = withSendMiddleware(
+    [...sendMiddleware, toDelay, record],
+    createWrite({ ...plan, options }, subscriptions),
+  )
   const receive = sendersOf(
     withSendMiddleware(
       [toDelay],

@@ -8,7 +8,7 @@ export interface CallScope<TValue> {
   get(): TValue | undefined
 }
 
-/** Creates a {@link CallScope}. */
+/** Creates a {@link CallScope}. Released versions of `@litebus/bus` and `@litebus/nestjs` import it. */
 export function createCallScope<TValue>(): CallScope<TValue> {
   const current = new AsyncLocalStorage<{ value?: TValue }>()
   return {

@@ -28,8 +28,8 @@ export interface Database {
   ): Promise<T>
   /** Records that handlers of a group may call {@link Database.transactionOf}. */
   expectGroup(group: string): void
-  /** Whether {@link Database.transactionOf} has lent this client to a handler, and has not committed. */
-  hasLent(client: object): boolean
+  /** The transaction for which {@link Database.transactionOf} has lent this client, unless it has committed. */
+  lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /**
@@ -59,7 +59,7 @@ export const isMarked = "current_setting('litebus.work', true) = 'open'"
 export function createDatabase(source: ConnectionSource): Database {
   // Whether the default isolation level is READ COMMITTED; otherwise each statement needs BEGIN and COMMIT around it.
   let readCommitted = true
-  const lentClients = new WeakSet()
+  const lentClients = new WeakMap<object, LentTransaction>()
   const limitMs = Math.ceil(source.statementTimeoutMs)
   const idleMs = String(Math.min(limitMs, longestIdleMs))
   // Sets server-side timeouts too, so that no lock outlives an abandoned statement or a client that vanished between
@@ -94,12 +94,12 @@ export function createDatabase(source: ConnectionSource): Database {
         }
         if (signal?.aborted === true) onAbort()
         signal?.addEventListener('abort', onAbort, { once: true })
-        const lent = lendTransaction(connection.client, () => {
+        const lent = lendTransaction(connection.client, source.clock, () => {
           warn(
             'statement of a handler refused: its transaction had ended; await everything that a handler starts',
           )
         })
-        lentClients.add(lent.client)
+        lentClients.set(lent.client, lent)
         return inTransaction(connection, beginMarked, (run) => work(run, lent))
           .then((result) => {
             lentClients.delete(lent.client)
@@ -118,7 +118,7 @@ export function createDatabase(source: ConnectionSource): Database {
       return untilAborted(semaphore.within(doing, inSlot, group), signal)
     },
     expectGroup: semaphore.expectGroup,
-    hasLent: (client) => lentClients.has(client),
+    lentAs: (client) => lentClients.get(client),
     expectOtherIsolation() {
       readCommitted = false
     },

@@ -1,7 +1,8 @@
-import { InvalidOperationError } from '@litebus/core'
+import { InvalidOperationError, TransactionEndedError, type Clock } from '@litebus/core'
+import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { statement, type Row } from './statement.ts'
-import { sqlStateOf } from './translate-error.ts'
+import { sqlStateOf, translateError } from './translate-error.ts'
 
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {
@@ -25,6 +26,8 @@ export interface LentTransaction {
   readonly client: PostgresTransaction
   /** The last statement error, ignoring "transaction is aborted" errors (25P02). */
   readonly failure: () => unknown
+  /** Runs a nested transaction. */
+  savepoint<T>(work: () => Promise<T>): Promise<T>
   /**
    * Revokes the client after waiting for its running statements. If the handler succeeded, statements chained to those
    * still run, as part of the transaction about to commit.
@@ -38,7 +41,11 @@ export interface LentTransaction {
  * Lends a pooled client to a handler. Without revocation, work that outlives the handler would write outside the
  * transaction, or into that of the client's next user.
  */
-export function lendTransaction(client: PostgresTransaction, onLate: () => void): LentTransaction {
+export function lendTransaction(
+  client: PostgresTransaction,
+  clock: Clock,
+  onLate: () => void,
+): LentTransaction {
   const underWay = new Set<Promise<unknown>>()
   const { promise: settled, resolve: settle } = Promise.withResolvers<undefined>()
   let isOver = false
@@ -51,19 +58,44 @@ export function lendTransaction(client: PostgresTransaction, onLate: () => void)
       () => undefined,
     )
   }
+  let nested: NestedTransactions | undefined
+  let savepoints = 0
+  const beginSavepoint = async (): Promise<Savepoint> => {
+    const name = `litebus_${String((savepoints += 1))}`
+    const run = (text: string): Promise<unknown> =>
+      statement(client, text).catch((error: unknown) => {
+        throw (
+          (sqlStateOf(error) === '25P02' ? failure : undefined) ??
+          translateError(error, 'run a nested transaction')
+        )
+      })
+    await run(`savepoint ${name}`)
+    return {
+      release: () => run(`release ${name}`),
+      rollback: () => run(`rollback to ${name}; release ${name}`),
+    }
+  }
+  const sendInTurn = (values: readonly unknown[]): unknown => {
+    if (nested === undefined) return send(...values)
+    const answer = nested.admit(async () => await send(...values))
+    const [first] = values
+    if (!isSubmittable(first) && !values.some((value) => typeof value === 'function')) return answer
+    answer.catch((error: unknown) => refuse(values, error as Error))
+    return isSubmittable(first) ? first : undefined
+  }
   const query = (...values: unknown[]): unknown => {
     if (isOver) {
       onLate()
       return refuse(values, new LentTransactionOver(readAfterwards))
     }
-    const answer = send(...values)
+    const answer = sendInTurn(values)
     if (!isPromise(answer)) return answer
     underWay.add(answer)
     answer.then(
       () => underWay.delete(answer),
       (error: unknown) => {
         underWay.delete(answer)
-        if (sqlStateOf(error) !== '25P02') failure = error
+        if (sqlStateOf(error) !== '25P02' && !(error instanceof TransactionEndedError)) failure = error
       },
     )
     return answer
@@ -79,8 +111,14 @@ export function lendTransaction(client: PostgresTransaction, onLate: () => void)
   return {
     client: lent,
     failure: () => failure,
+    savepoint: (work) =>
+      isOver
+        ? Promise.reject(new TransactionEndedError())
+        : (nested ??= new NestedTransactions(clock, beginSavepoint)).run(work),
     async takeBack(handler) {
       isOver = handler === 'failed'
+      if (isOver) nested?.abort()
+      else if (nested !== undefined) await nested.finish()
       while (underWay.size > 0) {
         await Promise.allSettled(underWay)
         // Let code that awaited those statements send its next one.

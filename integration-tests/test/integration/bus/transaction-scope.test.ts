@@ -1,0 +1,220 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { afterAll, describe, expect, it, jest } from '@jest/globals'
+import type { BusStorage } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { manualClock } from '@litebus/conformance'
+import {
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  reject,
+  silentLogger,
+  type HandlerReturn,
+} from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { postgres } from '../../../support/services/index.ts'
+
+const database = await (await postgres()).createDatabase()
+afterAll(() => database[Symbol.asyncDispose]())
+const contractOf = (name: string) => defineContract<string>({ name, version: 1 })
+const [effect, single, batch] = [contractOf('effect'), contractOf('single'), contractOf('batch')]
+const fail = () => Promise.reject(new Error('failed'))
+const ended = { name: 'TransactionEndedError' }
+let schemas = 0
+
+async function open(kind: string, { requireTransaction = false, without = {} } = {}) {
+  const clock = manualClock()
+  const storage: BusStorage<unknown> =
+    kind === 'memory'
+      ? memoryStorage({ clock })
+      : postgresStorage({ connection: database.url, schema: `s${String(++schemas)}`, clock, listen: false })
+  const warn = jest.fn()
+  let act: () => HandlerReturn
+  const bus = await createTestBus({
+    storage: { advanceTime: () => Promise.resolve(), ...storage, ...without },
+    requireTransaction,
+    logger: { ...silentLogger, warn },
+    handlers: [
+      defineHandler({ contract: effect, handle: () => undefined }),
+      defineHandler({ contract: single, transactional: true, maxAttempts: 1, handle: () => act() }),
+      defineBatchHandler({ contract: batch, handle: () => act() }),
+    ],
+  })
+  const emit = (text: string) => bus.send(effect, text)
+  return {
+    ...bus,
+    clock,
+    warn,
+    emit,
+    /** A transaction that sends and then throws. */
+    failing: (text: string) => expect(bus.transaction(() => emit(text).then(fail))).rejects.toThrow('failed'),
+    effects: async () => (await bus.sent(effect)).map(({ payload }) => payload).sort(),
+    /** Runs `work` as the handler of two messages. */
+    async handle(contract: typeof single, work: typeof act) {
+      act = work
+      await bus.transaction(() => Promise.all([bus.send(contract, 'a'), bus.send(contract, 'b')]))
+      await bus.runUntilIdle()
+    },
+  }
+}
+
+describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
+  it('code that outlives a rollback cannot write for a minute, unless it asks for independence', async () => {
+    await using bus = await open(kind)
+    let late = AsyncLocalStorage.snapshot()
+    const failing = bus.transaction(() => {
+      late = AsyncLocalStorage.snapshot()
+      return fail()
+    })
+    await expect(failing).rejects.toThrow('failed')
+    for (const write of [
+      () => bus.emit('ghost'),
+      () => bus.schedule(effect, 'ghost', { key: 'k', afterMs: 0 }),
+      () => bus.cancel(effect, { key: 'k' }),
+      () => bus.transaction(() => bus.emit('ghost')),
+    ]) {
+      void late<unknown, []>(write)
+      await expect(late<unknown, []>(write)).rejects.toMatchObject(ended)
+    }
+    await late(() => bus.transaction(() => bus.emit('independent'), { independent: true }))
+    await bus.advance(60_000)
+    await late(() => bus.emit('interval'))
+    expect(await bus.effects()).toEqual(['independent', 'interval'])
+  })
+
+  it('a rollback takes nested transactions with it, but neither independent ones nor those of another bus', async () => {
+    await using bus = await open(kind)
+    await using other = await open('memory')
+    const outer = bus.transaction(async () => {
+      await bus.transaction(() => bus.emit('nested'))
+      await bus.transaction(() => bus.emit('independent'), { independent: true })
+      await other.transaction(() => Promise.all([other.emit('other'), bus.emit('through other')]))
+      void bus.transaction(() => bus.emit('not awaited').then(() => bus.emit('late')))
+      await fail()
+    })
+    await expect(outer).rejects.toThrow('failed')
+    expect([await bus.effects(), await other.effects()]).toEqual([['independent'], ['other']])
+  })
+
+  it('a failed nested transaction undoes only its own writes, whatever runs beside it', async () => {
+    await using bus = await open(kind)
+    await bus.transaction(async () => {
+      await Promise.all([
+        bus.emit('a'),
+        bus.failing('x'),
+        bus.emit('b').then(() => bus.emit('c')),
+        bus.transaction(() => Promise.all([bus.failing('y'), bus.emit('d')])),
+        bus.transaction(() => Promise.all([bus.transaction(() => bus.emit('z')), fail()])).catch(String),
+      ])
+      void bus.failing('not awaited')
+      void bus.transaction(() => bus.emit('e'))
+    })
+    expect(await bus.effects()).toEqual(['a', 'b', 'c', 'd', 'e'])
+  })
+
+  it('a failed nested transaction restores timers and frees idempotency keys', async () => {
+    await using bus = await open(kind)
+    const write = () =>
+      Promise.all([bus.cancel(effect, { key: 'k' }), bus.send(effect, 'a', { idempotency: { key: 'k' } })])
+    await bus.transaction(async () => {
+      await bus.schedule(effect, 'timer', { key: 'k', afterMs: 600_000 })
+      await expect(bus.transaction(() => write().then(fail))).rejects.toThrow('failed')
+      expect(await write()).toMatchObject(['cancelled', { outcome: 'sent' }])
+    })
+  })
+
+  it.each([
+    ['commits', () => undefined, /committed/, ['inner', 'outer']],
+    ['fails it by failing', fail, /whole transaction was rolled back/, []],
+  ])('a nested transaction that waits for a write of the outer one %s', async (_, end, outcome, effects) => {
+    await using bus = await open(kind)
+    const outer = bus.transaction(async () => {
+      const outside = AsyncLocalStorage.snapshot()
+      const inner = bus.transaction(async () => {
+        await bus.emit('inner')
+        await Promise.all([outside(() => bus.emit('outer')), bus.clock.advance(5000)])
+        await end()
+      })
+      await inner.catch(String)
+      return 'committed'
+    })
+    expect(await outer.catch(String)).toMatch(outcome)
+    expect(await bus.effects()).toEqual(effects)
+  })
+
+  it.each([false, true])(
+    'with requireTransaction %s, a handler rolls back what has joined it',
+    async (requireTransaction) => {
+      await using bus = await open(kind, { requireTransaction })
+      for (const contract of [single, batch]) {
+        await bus.handle(contract, async () => {
+          await bus.transaction(() => bus.emit('nested'))
+          await bus.emit('bare')
+          return reject({ code: 'NO' })
+        })
+        await bus.handle(contract, async () => {
+          await Promise.all([bus.failing('failed'), bus.transaction(() => bus.emit(contract.name))])
+        })
+      }
+      const bare = requireTransaction ? [] : ['bare']
+      expect([...new Set(await bus.effects())]).toEqual([...bare, 'batch', 'single'])
+      expect((await bus.deadLetters()).map(({ code }) => code)).toEqual(['NO', 'NO', 'NO', 'NO'])
+      expect(bus.warn.mock.calls.filter(([text]) => String(text).includes('use context.send'))).toHaveLength(
+        bare.length,
+      )
+    },
+  )
+})
+
+it('a nested transaction contains its SQL, including errors and late statements', async () => {
+  await using bus = await open('PostgreSQL')
+  await bus.transaction(async (transaction) => {
+    const sql = transaction as PostgresTransaction
+    const insert = (n: number) => sql.query('insert into numbers values ($1)', [n])
+    await sql.query('create table numbers (n int primary key)')
+    const results = await Promise.allSettled([
+      insert(1),
+      bus.transaction(() => insert(10).then(() => insert(1))),
+      insert(2),
+      bus.transaction(() => insert(1).catch(String)),
+      bus.transaction(() => Promise.all([insert(11).then(() => insert(12)), fail()])),
+      bus.transaction(() => insert(3)),
+    ])
+    const duplicate = { reason: { code: '23505' } }
+    expect(results).toMatchObject([{}, duplicate, {}, duplicate, { status: 'rejected' }, {}])
+    expect((await sql.query('select array_agg(n order by n) n from numbers')).rows).toEqual([
+      { n: [1, 2, 3] },
+    ])
+  })
+})
+
+it('a write that begins during the commit shares its outcome', async () => {
+  await using bus = await open('PostgreSQL')
+  const late: Promise<unknown>[] = []
+  const work = (text: string, second: number) => async () => {
+    await bus.transaction((sql) =>
+      (sql as PostgresTransaction).query(
+        `create temp table t (n int unique initially deferred); insert into t values (1), (${String(second)})`,
+      ),
+    )
+    late.push(new Promise(setImmediate).then(() => bus.transaction(() => bus.emit(text))).catch(String))
+  }
+  await expect(bus.transaction(work('request', 1))).rejects.toMatchObject({ code: '23505' })
+  await bus.handle(single, work('handler', 1))
+  await bus.transaction(work('committed', 2))
+  await Promise.all(late)
+  expect(await bus.effects()).toEqual(['committed'])
+})
+
+it('a storage without savepoints commits a nested transaction on its own, with a warning', async () => {
+  await using bus = await open('memory', { without: { savepoint: undefined } })
+  await bus.transaction(() => Promise.all([bus.failing('x'), bus.transaction(() => bus.emit('a'))]))
+  expect(await bus.effects()).toEqual(['a'])
+  expect(bus.warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('no savepoints')])
+})
+
+it('a misspelt option of a transaction is refused', async () => {
+  await using bus = await open('memory')
+  await expect(bus.transaction(fail, { independant: true } as object)).rejects.toThrow('independent')
+})

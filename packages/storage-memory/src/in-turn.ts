@@ -1,0 +1,28 @@
+import type { MessageStore } from '@litebus/core'
+import type { TimerStore } from '@litebus/core/adapter'
+import { OpenTransaction, type MemoryTransaction } from './transaction.ts'
+
+function inTurn<T>(transaction: MemoryTransaction | undefined, write: () => Promise<T>): Promise<T> {
+  return transaction instanceof OpenTransaction ? transaction.write(write) : write()
+}
+
+/** Makes the writes of a store wait while a savepoint is open that they do not belong to. */
+export function storeInTurn(store: MessageStore<MemoryTransaction>): MessageStore<MemoryTransaction> {
+  const whole = store as Required<typeof store>
+  return {
+    ...store,
+    append: (messages, options) => inTurn(options?.transaction, () => whole.append(messages, options)),
+    appendWhenReady: (messages, options) =>
+      inTurn(options.transaction, () => whole.appendWhenReady(messages, options)),
+    completeIn: (lease, transaction) => inTurn(transaction, () => whole.completeIn(lease, transaction)),
+  }
+}
+
+/** Like {@link storeInTurn}, for timers. */
+export function timersInTurn(timers: TimerStore<MemoryTransaction>): TimerStore<MemoryTransaction> {
+  return {
+    ...timers,
+    set: (...values) => inTurn(values[1], () => timers.set(...values)),
+    cancel: (...values) => inTurn(values[1], () => timers.cancel(...values)),
+  }
+}
