@@ -25,6 +25,7 @@ import { createWrite, sendersOf, type Write } from './sending.ts'
 import { createServicePart, type ServicePart } from './service-part.ts'
 import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions.ts'
+import type { TransactionOptions } from './transactions.ts'
 
 /** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
 const recentMs = 5000
@@ -56,8 +57,11 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
     message: Payload<TInput>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
-  /** Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. */
-  transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
+  /**
+   * Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. Inside another
+   * one, or in a transactional handler, it is a savepoint of that transaction.
+   */
+  transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
   /**
    * Starts the bus if necessary, handles and publishes all stored messages that are due, and returns what is left. It
    * does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and serverless functions.

@@ -62,11 +62,11 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
 
   const routed = remote.filter((contract) => !commands.includes(contract))
   const plan = { options, groups, sources, handled, jobs, commands, routed, sharesSubscriptions }
-  const on = (storage: BusPlan<TTransaction>['storage']) => ({
-    ...plan,
-    storage,
-    transactions: createTransactions(storage),
-  })
+  const on = (storage: BusPlan<TTransaction>['storage']) => {
+    const transactions = createTransactions(storage, options)
+    const sendMiddleware = [...options.sendMiddleware, transactions.guard]
+    return { ...plan, options: { ...options, sendMiddleware }, storage, transactions }
+  }
   if (service === undefined) return { ...on(options.storage), topology: undefined }
   const topology = transport?.topologyOf?.({
     service,

@@ -58,11 +58,13 @@ export function createMemoryTimers(
     await transactions.takeTurn(name, transaction)
     if (transaction.end === 'committed') return replace(name, next)
     if (!transaction.isOpen) throw new TransactionEndedError()
-    const old = (uncommitted.has(name) ? uncommitted : timers).get(name)
+    const isWritten = uncommitted.has(name)
+    const old = (isWritten ? uncommitted : timers).get(name)
     const timer = next(old)
     uncommitted.set(name, timer)
     transaction.ends.push((committed) => {
-      uncommitted.delete(name)
+      if (isWritten && !committed) uncommitted.set(name, old)
+      else uncommitted.delete(name)
       if (!committed) return
       if (timer === undefined) timers.delete(name)
       else timers.set(name, timer)
