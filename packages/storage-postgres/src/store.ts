@@ -177,7 +177,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     },
     append,
     appendWhenReady: append,
-    ownsTransaction: (transaction) => parts.database.hasLent(transaction),
+    ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
     async forward(lease, messages) {
       const result = await leaser.completeInTransaction(lease, async (transaction) => {
