@@ -43,6 +43,8 @@ interface Place {
   readonly context?: BusContext | undefined
   /** The request has been made before: only its messages with an identity are sent again. */
   readonly isRepeat?: boolean
+  /** How often the handler has postponed its message. Each time, its calls for timers start anew. */
+  readonly round?: number
   /** In an independent transaction, a change of a timer could wait for the transaction around it. */
   readonly skipsTimers?: boolean
 }
@@ -109,19 +111,22 @@ export class Instance {
     if ('transaction' in operation) return this.#transact(operation, place)
     if ('send' in operation) return this.#send(operation, place)
     if (place.isRepeat || place.skipsTimers) return
-    const { label, context: caller = this.bus } = place
+    const { context: caller = this.bus, round = 0 } = place
+    const label = round === 0 ? place.label : `${place.label} round ${String(round)}`
     const { service } = this.release
     const timer = contractOf('timer', service)
     const common = { contract: 'timer', receivers: [service] }
     if ('cancel' in operation) {
       const key = operation.cancel
-      return this.#call({ ...common, method: 'cancel', key }, place, () => caller.cancel(timer, { key }))
+      return this.#call({ ...common, method: 'cancel', key }, { ...place, label }, () =>
+        caller.cancel(timer, { key }),
+      )
     }
     const { schedule: key, afterMs } = operation
     const options = { key, afterMs, orderingKey: key, headers: { label } }
     return this.#call(
       { ...common, method: 'schedule', key },
-      place,
+      { ...place, label },
       async () => (await caller.schedule(timer, '', options)).outcome,
     )
   }
@@ -238,14 +243,16 @@ export class Instance {
           group,
           messageId,
           timeMs,
+          storedMs: Number(context.createdAt),
           scope,
           succeeded: false,
         }
         journal.runs.push(run)
         const { followUps = [], busyMs, fails = [], failed } = scripts.get(label) ?? {}
+        const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
         try {
           if (busyMs) await this.#sleep(busyMs)
-          await this.perform(followUps, { label: `${label}>${subscriber.name}`, scope, context })
+          await this.perform(followUps, { label: `${label}>${subscriber.name}`, scope, context, round })
         } catch (error) {
           if (journal.isCalm) this.report(error)
           throw error

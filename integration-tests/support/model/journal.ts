@@ -47,6 +47,8 @@ export interface Run extends Span {
   readonly group: string
   readonly messageId: string
   readonly timeMs: number
+  /** When its message was stored, since the epoch. */
+  readonly storedMs: number
   readonly scope: Scope | undefined
   succeeded: boolean
 }

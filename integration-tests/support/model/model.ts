@@ -127,7 +127,10 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
         yield `${call.label} started, but ${subscriber.name} never handled it`
   for (const [name, calls] of Map.groupBy(changes, ({ service, key }) => `${String(key)} of ${service}`)) {
     const isUncertain = (call: Call): boolean =>
-      call.answer === undefined || (byLabel.get(call.label)?.[1]?.start ?? Infinity) < call.end
+      call.answer === undefined ||
+      // If the postponement was lost in a crash, the next run is a retry.
+      (!isCalm && call.label.includes('round')) ||
+      (byLabel.get(call.label)?.[1]?.start ?? Infinity) < call.end
     if (calls.some(isUncertain)) continue
     const count = (answer: string): number => calls.filter((call) => call.answer === answer).length
     const ended = calls.filter(
@@ -152,18 +155,16 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
   }
 }
 
-/** A schedule never goes back in time, and leaves no gap longer than its longest period. */
+/** While an instance runs, ticks are written on time, and leave no gap longer than the longest period. */
 function* ticks({ runs, isCalm }: Journal) {
-  const all = runs.filter(
-    ({ subscriber, start }) => subscriber.contract === 'tick' && start < subscriber.movedAt,
-  )
-  for (const [{ name }, own] of Map.groupBy(all, ({ subscriber }) => subscriber)) {
-    const seconds = own.map(({ label }) => Number(label.split(' ')[1]))
-    for (const [index, second] of seconds.entries()) {
-      const gap = second - (seconds[index - 1] ?? second)
-      if (isCalm && (gap < 0 || gap > 30)) yield `${name} got a tick ${String(gap)} s after the previous one`
+  const all = runs.filter(({ subscriber }) => isCalm && subscriber.contract === 'tick')
+  const timeOf = ({ label }: Run): number => Number(label.split(' ')[1]) * 1000
+  for (const [{ name, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
+    for (const [index, run] of own.sort((a, b) => timeOf(a) - timeOf(b)).entries()) {
+      if (timeOf(run) - timeOf(own[index - 1] ?? run) > 30_000)
+        yield `${name} lost the tick before ${run.label}`
+      if (run.start < movedAt && run.storedMs - timeOf(run) > 20_000) yield `${name} got ${run.label} late`
     }
-  }
 }
 
 /** The group `mail` runs one handler at a time, or two per second with a burst of two. A paused group starts none. */

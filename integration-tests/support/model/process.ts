@@ -4,7 +4,12 @@ import { StoreUnavailableError, type Clock } from '@litebus/core'
 type Method = (...values: unknown[]) => unknown
 
 /** The storage methods that run the application's work in a transaction. */
-const transactional = new Set(['transaction', 'completeInTransaction', 'completeBatchInTransaction'])
+const transactional = new Set([
+  'transaction',
+  'savepoint',
+  'completeInTransaction',
+  'completeBatchInTransaction',
+])
 const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy'])
 
 /** Stands between a bus and its storage and clock, to crash or freeze it as if it had a process of its own. */

@@ -184,11 +184,14 @@ export async function runHistory(history: History, world: World): Promise<string
       ))
         await togglePause(service, group)
     }
+    const endMs = world.clock.now()
     // A message can pass from one place to the next between two reads, so it takes several quiet rounds.
     for (let waited = 0, quiet = 0; quiet < 3 && waited < patienceMs; waited += 2000) {
       await world.pass(2000)
       for (const service of services) await redrive(service)
-      journal.unfinished = (await Promise.all(services.map((service) => workOf(service, broker)))).flat()
+      journal.unfinished = (
+        await Promise.all(services.map((service) => workOf(service, broker, endMs)))
+      ).flat()
       quiet = journal.unfinished.length === 0 ? quiet + 1 : 0
     }
   } finally {
@@ -200,8 +203,12 @@ export async function runHistory(history: History, world: World): Promise<string
   return judge(journal)
 }
 
-/** The work that a service has not finished. Messages of a removed handler may stay, and ticks never end. */
-async function workOf({ name, storage, current }: Service, broker: MemoryBroker): Promise<string[]> {
+/** The work that a service has not finished. Messages of a removed handler may stay, and ticks continue after `endMs`. */
+async function workOf(
+  { name, storage, current }: Service,
+  broker: MemoryBroker,
+  endMs: number,
+): Promise<string[]> {
   const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
   const { records: outgoing } = await storage.outbox.query({ states, groups: ['service'] })
   const hasEvents = current.handlers.some(({ subscriber }) =>
@@ -218,7 +225,9 @@ async function workOf({ name, storage, current }: Service, broker: MemoryBroker)
   const rows = [
     ...outgoing,
     ...incoming.filter(
-      ({ message }) => message.contractName !== 'tick' && isWanted(message.contractName, message.group),
+      ({ message }) =>
+        (message.contractName !== 'tick' || Number(message.createdAt) < endMs) &&
+        isWanted(message.contractName, message.group),
     ),
   ].map(
     ({ message, state }) =>

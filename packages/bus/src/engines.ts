@@ -162,10 +162,19 @@ export function createWorkers<TTransaction>(
   }
   const retainsByGroup =
     storage.inbox.runGroupRetention !== undefined && groupsWithOwnRetention({ groups }).length > 0
+  const throttle = createLogThrottle(options.clock, 60_000)
   const replaceUnhandled = async (message: StoredMessage): Promise<ReturnType<typeof replacementOf>> => {
     if (message.contractName === unreadable.contract.name) return undefined
     await subscriptions.refresh()
-    return replacementOf(message, { groups }, subscriptions)
+    const rows = replacementOf(message, { groups }, subscriptions)
+    const { id: messageId, contractName, group = defaultGroup } = message
+    const count = rows?.length === 0 ? throttle(group) : 0
+    if (count > 0)
+      isolateLogger(options.logger).warn(
+        'a stored message or timer is completed without a handler, because its contract is ignored',
+        { messageId, contractName, group, count },
+      )
+    return rows
   }
   return groups.flatMap(({ name, handlers, options: more }) => {
     const isDefault = name === defaultGroup

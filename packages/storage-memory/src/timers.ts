@@ -133,6 +133,13 @@ export function createMemoryTimers(
         const { contractName, tenantId = '' } = message
         return { contractName, key, ...(tenantId === '' ? {} : { tenantId }), dueAt: new Date(at) }
       }),
+    countPending() {
+      const counts = new Map<string, number>()
+      for (const { message } of timers.committed.values())
+        if (message !== undefined)
+          counts.set(message.contractName, (counts.get(message.contractName) ?? 0) + 1)
+      return Promise.resolve(counts)
+    },
     state() {
       let nextTimerAt: number | undefined
       for (const { at, message } of timers.committed.values())

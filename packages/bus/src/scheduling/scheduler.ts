@@ -41,7 +41,7 @@ export function createScheduler<TTransaction>(
   const throttle = createLogThrottle(clock, 60_000)
   const stopping = new AbortController()
   let pruneAt = Number.NEGATIVE_INFINITY
-  let running: Promise<void> | undefined
+  let running: Promise<unknown> | undefined
 
   const rowsOf = (message: NewMessage): readonly NewMessage[] => {
     const groups = subscriptions.groupsOf(message.contractName)
@@ -116,6 +116,18 @@ export function createScheduler<TTransaction>(
     pruneAt = clock.monotonic() + pruneEveryMs
     if ((await timers.prune?.()) === true) pruneAt = clock.monotonic()
   }
+  const warnOfIgnoredTimers = async (): Promise<void> => {
+    if ((options.ignore ?? options.ingress?.ignore ?? plan.groups[0]?.options.ignore) === undefined) return
+    for (const [contractName, count] of (await timers.countPending?.()) ?? [])
+      if (
+        plan.groups[0]?.unsubscribes(contractName) === true &&
+        subscriptions.groupsOf(contractName).length === 0
+      )
+        logger.warn(
+          'an ignored contract has pending timers, which will be dropped when they are due: keep its handler until litebus timers lists none',
+          { contractName, count },
+        )
+  }
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       const waitMs = Math.min(pollMs, await pass().catch(timersFailed))
@@ -136,7 +148,7 @@ export function createScheduler<TTransaction>(
     start: () =>
       inFreshContext(async () => {
         for (const ticker of tickers) await ticker.start()
-        running = run()
+        running = Promise.all([warnOfIgnoredTimers().catch(report), run()])
       }),
     async stop(budget) {
       stopping.abort()

@@ -49,10 +49,13 @@ export function createTicker<TTransaction>(
   /** The first tick after `from`, cached because every pass needs it. */
   let upcoming = { from: 0, at: 0 }
 
-  /** The id depends on name and time, so that two expressions with a common tick write one message. */
-  const rowsOfTick = async (time: number): Promise<readonly NewMessage[]> => {
+  /** Two expressions with a common tick write one message. Two services do not, or their follow-ups would collide. */
+  const rowsOfTick = async (
+    time: number,
+    scope = [options.service ?? []].flat(),
+  ): Promise<readonly NewMessage[]> => {
     const at = new Date(time)
-    const messageId = uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time]))
+    const messageId = uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time, ...scope]))
     const row = await writer.prepare({
       contract,
       message: schedule.message(at),
@@ -63,7 +66,9 @@ export function createTicker<TTransaction>(
   const isRunning = async (history: readonly ScheduleRow[], dueAt: number): Promise<boolean> => {
     for (const { lastAt } of history) {
       if (lastAt === undefined || lastAt === dueAt) continue
-      const records = await Promise.all((await rowsOfTick(lastAt)).map(({ id }) => inbox.get(id)))
+      // The tick may have been written without the name of the service.
+      const rows = [...(await rowsOfTick(lastAt)), ...(await rowsOfTick(lastAt, []))]
+      const records = await Promise.all(rows.map(({ id }) => inbox.get(id)))
       if (records.some((record) => record !== undefined && record.endedAt === undefined)) return true
     }
     return false

@@ -79,6 +79,8 @@ export interface TimerStore<TTransaction = unknown> {
   state(): Promise<TimerState>
   /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */
   fire(rowsOf: (message: NewMessage) => readonly NewMessage[], options?: FireOptions): Promise<number>
+  /** The number of pending timers by contract name. Reads all of them. */
+  countPending?(): Promise<ReadonlyMap<string, number>>
   /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */
   prune?(): Promise<boolean>
   /**

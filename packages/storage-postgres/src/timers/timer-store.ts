@@ -140,6 +140,14 @@ export function createTimerStore({
     cancel: async (call, transaction) =>
       (await change(cancelSql, callValues(call), transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
+    async countPending() {
+      await migrated()
+      const rows = await read(
+        `select contract_name, count(*)::text from ${timer} where fired_at is null group by 1`,
+        [],
+      )
+      return new Map(rows.map(([contract, count]) => [String(contract), Number(count)]))
+    },
     async state() {
       await migrated()
       const [[now, next, schedules] = []] = await read(
