@@ -147,6 +147,13 @@ CREATE TABLE litebus.instance (
   PRIMARY KEY (id)
 );
 
+CREATE TABLE litebus.lineage (
+  contract_name text COLLATE "C" NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  lineage text NOT NULL,
+  PRIMARY KEY (contract_name, group_name)
+);
+
 CREATE TABLE litebus.migration (
   version integer NOT NULL,
   name text NOT NULL,

@@ -10,6 +10,7 @@ import {
   postpone,
   reject,
   retry,
+  silentLogger,
   type TimerReceipt,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
