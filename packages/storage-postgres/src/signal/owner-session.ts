@@ -24,10 +24,13 @@ interface LockedConnection extends DirectConnection {
   readonly backend: string
   /** Whether the owners are registered under this session. From then on they are safe while the connection lasts. */
   isRegistered: boolean
-  hasNewOwners: boolean
+  /** Whether the table lacks a new owner, or may have rows without a lock. */
+  isOutdated: boolean
   /** The sign of life in flight. */
   pending: { readonly done: Promise<void>; ticks: number } | undefined
 }
+
+type RegisterStatement = (holdsLock: boolean) => OwnerStatement
 
 const ticksPerTimeout = 10
 /** A sign of life is trusted for this many ticks. That leaves one tick to notice its expiry, and one for handlers to end. */
@@ -57,6 +60,8 @@ export class OwnerSession {
   readonly #tickMs: number
   readonly #owners = new Set<string>()
   #connection: LockedConnection | undefined
+  /** The session of the listening connection, from before its lock is taken: a write that is sent then may arrive later. */
+  #locked: string | undefined
   #throughPool: Promise<void> | undefined
   /** Infinite until the first registration is sent: the leases of an unregistered owner only expire. */
   #trustedUntil = Infinity
@@ -91,13 +96,14 @@ export class OwnerSession {
     if (this.#owners.size >= rememberedOwners && oldest !== undefined) this.#owners.delete(oldest)
     this.#owners.add(owner)
     if (this.#connection === undefined) return
-    this.#connection.hasNewOwners = true
+    this.#connection.isOutdated = true
     void this.#beat(this.#connection)
   }
 
   /** Takes the advisory lock on a new connection; rejects if that fails. */
   async begin(direct: DirectConnection): Promise<void> {
     const session = this.#table.nextSession()
+    this.#locked = session
     const result = await direct.query(
       `select pg_advisory_lock($1::bigint), set_config('default_transaction_isolation', 'read committed', false), ${backendColumn}`,
       [session],
@@ -109,11 +115,12 @@ export class OwnerSession {
       session,
       backend,
       isRegistered: false,
-      hasNewOwners: false,
+      isOutdated: false,
       pending: undefined,
     }
     direct.ended.addEventListener('abort', () => {
       this.#connection = undefined
+      this.#locked = undefined
       this.#revokeIfExpired()
     })
     if (this.#timer === undefined) this.#scheduleTick()
@@ -164,12 +171,12 @@ export class OwnerSession {
   }
 
   async #confirm(connection: LockedConnection): Promise<void> {
-    if (!connection.isRegistered || connection.hasNewOwners) {
-      connection.hasNewOwners = false
+    if (!connection.isRegistered || connection.isOutdated) {
+      connection.isOutdated = false
       // No rows precede the first registration, so the connection protects the leases from the start.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
-        connection.query(...statement).catch((error: unknown) => {
+        connection.query(...statement(true)).catch((error: unknown) => {
           // `listen` may name a role without privileges on the tables.
           if (sqlStateOf(error) !== insufficientPrivilege) throw error
           return this.#writeThroughPool(statement)
@@ -191,20 +198,21 @@ export class OwnerSession {
       this.#writeThroughPool(statement),
     ).finally(() => {
       this.#throughPool = undefined
+      if (this.#connection !== undefined) this.#connection.isOutdated = true
     }))
   }
 
-  #writeThroughPool(statement: OwnerStatement): Promise<unknown> {
-    return this.#options.database.run('register lease owners', ...statement)
+  #writeThroughPool(statement: RegisterStatement): Promise<unknown> {
+    return this.#options.database.run('register lease owners', ...statement(false))
   }
 
-  async #register(session: string, write: (statement: OwnerStatement) => Promise<unknown>): Promise<void> {
+  async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
     // The statement may take effect even if its response is lost.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
-    const locked = this.#connection?.session
-    await write(this.#table.register({ owners: [...this.#owners], session, locked, awaitsTakeovers }))
+    const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
+    await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
     // A new row says nothing about the time before it, so it cannot save leases whose trust has expired.
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return

@@ -9,15 +9,18 @@ export type OwnerStatement = readonly [text: string, values: unknown[]]
 interface Registration {
   readonly owners: readonly string[]
   readonly session: string
-  /** The session whose lock this process holds, if any. Its rows are kept. */
+  /** The session whose lock this process holds or is taking, if any. Its rows are kept. */
   readonly locked: string | undefined
+  /** Whether the statement runs on the connection that holds the lock of `session`. */
+  readonly holdsLock: boolean
   /** Whether to wait for transactions that may have seen these owners as dead. */
   readonly awaitsTakeovers: boolean
 }
 
 /**
  * Builds one process's statements on the owner table. Its sessions are numbered consecutively and a registration deletes
- * only earlier ones, so a statement that arrives late cannot undo a newer one.
+ * only earlier ones, so a statement that arrives late cannot undo a newer one. One that holds its lock proves the
+ * process alive when it runs, so it replaces all sessions that were numbered before it was sent.
  */
 export class OwnerTable {
   readonly #names: Names
@@ -38,13 +41,13 @@ export class OwnerTable {
   }
 
   /** Registers owners under a session. Also deletes rows that have been dead for a day. */
-  register({ owners, session, locked, awaitsTakeovers }: Registration): OwnerStatement {
+  register({ owners, session, locked, holdsLock, awaitsTakeovers }: Registration): OwnerStatement {
     const { owner } = this.#names
     return [
       `with past as (
         delete from ${owner} where ctid = any (array(
           select ctid from ${owner}
-          where (session >= $1::bigint and session < $2::bigint and session is distinct from $3::bigint)
+          where (session >= $1::bigint and session < $7::bigint and session is distinct from $3::bigint)
             or missed_at + coalesce(timeout, '0') < clock_timestamp() - interval '1 day'
           for update skip locked))
       ) insert into ${owner} (owner, session, timeout, server_started_at)
@@ -52,7 +55,15 @@ export class OwnerTable {
       from unnest($5::text[]) u(owner)
       where case when $6::boolean then pg_advisory_xact_lock(${takeoverLock(this.#names)})::text = '' else true end
       on conflict do nothing`,
-      [String(this.#first), session, locked ?? null, this.#timeoutMs, owners, awaitsTakeovers],
+      [
+        String(this.#first),
+        session,
+        locked ?? null,
+        this.#timeoutMs,
+        owners,
+        awaitsTakeovers,
+        holdsLock ? String(this.#last + 1n) : session,
+      ],
     ]
   }
 
