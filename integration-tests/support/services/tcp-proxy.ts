@@ -10,6 +10,8 @@ export interface TcpProxy extends AsyncDisposable {
   through(url: string): string
   /** Resets every open connection; new ones are still accepted. */
   cut(): void
+  /** Closes every open connection for its client, while the server keeps its side. */
+  cutClients(): void
   /** Holds all bytes in both directions without closing anything, as a dead network does. */
   stall(): void
   /** Holds all bytes of the connections that are open now; new ones work, as behind a firewall that forgot the old. */
@@ -61,7 +63,9 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
   }
   const cut = (): void => {
     // Node cannot reset a socket that is shutting down: its handle stays open, and the process never exits.
-    eachSocket((socket) => (socket.writableEnded ? socket.destroy() : socket.resetAndDestroy()))
+    eachSocket((socket) =>
+      socket.writableEnded || socket.destroyed ? socket.destroy() : socket.resetAndDestroy(),
+    )
   }
   return {
     port: ownPort,
@@ -75,6 +79,9 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
       return own.href
     },
     cut,
+    cutClients() {
+      for (const [client] of pairs) client.removeAllListeners('close').destroy()
+    },
     stall() {
       stalled = true
       eachSocket((socket) => socket.pause())

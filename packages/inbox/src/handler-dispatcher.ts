@@ -15,6 +15,7 @@ import {
 import { isPostponed, reasonOfResult } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
+import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
@@ -55,6 +56,7 @@ export function createHandlerDispatcher<TTransaction>({
   onUnknownContract,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
   const lines = createBoundedLines({ clock })
+  const waitIfDuplicate = createDuplicateWaits(clock, givenUp)
   /** Report it explicitly: leasing still works while other handlers hold the connections, so nothing else would show it. */
   const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
@@ -76,7 +78,7 @@ export function createHandlerDispatcher<TTransaction>({
         context,
         handle: inTransaction,
         onNoTransaction,
-      })
+      }).catch((error: unknown) => waitIfDuplicate(envelope.message.id, error))
     }
     const own = contextOf(call)
     const result = handler.handle(message, own)

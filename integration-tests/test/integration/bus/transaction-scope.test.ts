@@ -16,7 +16,7 @@ import { postgresStorage, type PostgresTransaction } from '@litebus/storage-post
 import { postgres } from '../../../support/services/index.ts'
 
 const database = await (await postgres()).createDatabase()
-afterAll(() => database[Symbol.asyncDispose]())
+afterAll(async () => database[Symbol.asyncDispose]())
 const contractOf = (name: string) => defineContract<string>({ name, version: 1 })
 const [effect, single, batch] = [contractOf('effect'), contractOf('single'), contractOf('batch')]
 const fail = () => Promise.reject(new Error('failed'))

@@ -4,6 +4,7 @@ import { createLogThrottle } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
 import { createConnectionSemaphore } from './connection-semaphore.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
+import { createOrphans } from './orphans.ts'
 import type { Row, Run } from './statement.ts'
 import { sqlStateOf } from './translate-error.ts'
 
@@ -49,8 +50,10 @@ export interface Database {
 const begin = 'begin isolation level read committed'
 /** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
 const longestIdleMs = 10_000
+/** Application work may be idle for long. With the usual nine probes, the server notices a vanished host within a minute. */
+const keepAlive = 'set local tcp_keepalives_idle = 20; set local tcp_keepalives_interval = 4'
 /* A transaction-local marker: application work may end the transaction and begin another, which will not have it. */
-const beginMarked = `${begin}; set local litebus.work = 'open'`
+const beginMarked = `${begin}; ${keepAlive}; set local litebus.work = 'open'`
 
 /** Whether the transaction in which a statement runs is the one that {@link Database.transactionOf} has begun. */
 export const isMarked = "current_setting('litebus.work', true) = 'open'"
@@ -71,10 +74,17 @@ export function createDatabase(source: ConnectionSource): Database {
     if (count > 0) source.logger.warn(text, { count })
   }
   const semaphore = createConnectionSemaphore({ ...source, limitMs: source.connectTimeoutMs })
+  const orphans = createOrphans(source.logger)
+  const connected = <T>(doing: string, work: (connection: OwnConnection) => Promise<T>): Promise<T> =>
+    withConnection(
+      source,
+      doing,
+      (connection) => orphans.end(connection)?.then(() => work(connection)) ?? work(connection),
+    )
   const read: Database['read'] = (doing, text, values) =>
-    withConnection(source, doing, async ({ run }) => (await run(text, values)).rows)
+    connected(doing, async ({ run }) => (await run(text, values)).rows)
   const transaction: Database['transaction'] = (doing, work) =>
-    withConnection(source, doing, (connection) => inTransaction(connection, beginBounded, work))
+    connected(doing, (connection) => inTransaction(connection, beginBounded, work))
   return {
     read,
     transaction,
@@ -100,7 +110,8 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         })
         lentClients.set(lent.client, lent)
-        return inTransaction(connection, beginMarked, (run) => work(run, lent))
+        return orphans
+          .watch(connection, () => inTransaction(connection, beginMarked, (run) => work(run, lent)))
           .then((result) => {
             lentClients.delete(lent.client)
             return result
@@ -113,7 +124,7 @@ export function createDatabase(source: ConnectionSource): Database {
       // The slot is freed once the caller stops waiting, even if the work never ends.
       const inSlot = (): ReturnType<typeof work> => {
         signal?.throwIfAborted()
-        return untilAborted(withConnection(source, doing, inConnection), signal)
+        return untilAborted(connected(doing, inConnection), signal)
       }
       return untilAborted(semaphore.within(doing, inSlot, group), signal)
     },

@@ -29,6 +29,10 @@ export interface OwnConnection {
   readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
   /** Closes the connection at once, whatever runs on it; the server rolls back what was open. */
   breakOff(reason: Error): void
+  /** Whether it was lost or closed. */
+  isBroken(): boolean
+  /** Sets the callback that runs if it is closed instead of returned to the pool. */
+  onBroken(callback: () => void): void
 }
 
 /**
@@ -78,6 +82,7 @@ export async function withConnection<T>(
   const { clock, statementTimeoutMs } = source
   let broken: Error | undefined
   let isOut = true
+  let onBroken: (() => void) | undefined
   // Only recorded here: a lost connection also rejects the running statement.
   const onError = (error: Error): void => {
     broken = error
@@ -89,6 +94,7 @@ export async function withConnection<T>(
     if (!isOut) return
     isOut = false
     client.off('error', onError)
+    if (broken !== undefined) onBroken?.()
     giveBack(client, broken)
   }
   const breakOff = (reason: Error): void => {
@@ -117,7 +123,15 @@ export async function withConnection<T>(
     }
   }
   try {
-    return await work({ client, run, breakOff })
+    return await work({
+      client,
+      run,
+      breakOff,
+      isBroken: () => broken !== undefined,
+      onBroken(callback) {
+        onBroken = callback
+      },
+    })
   } catch (error) {
     throw translateError(error, doing)
   } finally {

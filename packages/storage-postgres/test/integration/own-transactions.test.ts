@@ -124,6 +124,8 @@ it('takes three round trips for a handler with one statement, whatever the owner
     (client as unknown as pg.Client).connection.on('readyForQuery', () => (roundTrips += 1)),
   )
   await counted.inbox.probe()
+  // The first transaction of a connection also identifies its session.
+  await counted.transaction(() => Promise.resolve())
   roundTrips = 0
   await counted.inbox.completeInTransaction(leased.lease, async (transaction) => {
     await transaction.query('select $1::int', [1])
