@@ -146,6 +146,10 @@ export function createWorkers<TTransaction>(
       handle,
     }
   }
+  const sharedBudget = {}
+  const withOwnBudget = Object.entries(options.groups)
+    .filter(([, { maxHeldBytes }]) => maxHeldBytes !== undefined)
+    .map(([label, { storedAs = label }]) => storedAs)
   return groups.flatMap(({ name, handlers, options: more, ignores }) => {
     const isDefault = name === defaultGroup
     if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
@@ -155,6 +159,7 @@ export function createWorkers<TTransaction>(
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
       ...(storage.control && { control: storage.control }),
+      ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...more,
       ...(Array.isArray(more.contracts)
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }

@@ -1,21 +1,105 @@
 import type { HeldLeases } from './held-work.ts'
 
-/** The share of `maxHeldBytes` that one batch of the loop may take, so that leasing overlaps with dispatching. */
-const batchShare = 1 / 4
-
-/** The byte limit of the loop's next lease call. */
-export function nextBatchBytes(held: HeldLeases, maxHeldBytes: number): number {
-  return Math.min(Math.ceil(maxHeldBytes * batchShare), maxHeldBytes - held.bytes)
+/** One processor's part of `maxHeldBytes`. */
+export interface ByteShare {
+  /** Whether it may lease more. If not, `onRoom` is called when that has changed. */
+  hasRoom(): boolean
+  /** How many bytes it may hold now. */
+  limit(): number
+  /** The byte limit of the loop's next lease call. */
+  nextBatchBytes(): number
+  /**
+   * Whether unstarted rows take the bytes of a whole batch. Only one row per ordering key is leased then; otherwise the rows
+   * behind a few slow handlers would use up the share and stall all other keys.
+   */
+  hasLargeQueue(): boolean
+  /** Keeps other processors from claiming the bytes that a lease call may return. */
+  claim<T>(bytes: number, lease: () => Promise<T>): Promise<T>
+  /** Has to be called after a row was removed. */
+  freed(): void
+  /** Leaves its part to the others. */
+  close(): void
 }
 
-/**
- * Whether unstarted rows take the bytes of a whole batch. Only one row per ordering key is leased then; otherwise the rows
- * behind a few slow handlers would use up `maxHeldBytes` and stall all other keys.
- */
-export function hasLargeQueue(held: HeldLeases, maxHeldBytes: number): boolean {
-  const batchBytes = maxHeldBytes * batchShare
-  if (held.bytes < batchBytes) return false
-  return (
-    held.all().reduce((sum, { stage, bytes }) => (stage === 'queued' ? sum + bytes : sum), 0) >= batchBytes
-  )
+interface Member {
+  readonly held: HeldLeases
+  claimed: number
+}
+
+interface Budget {
+  readonly members: Set<Member>
+  /** One callback for each member that has found no room. */
+  readonly waiting: Set<() => void>
+}
+
+const budgets = new WeakMap<object, Budget>()
+
+/** The part of its limit that one batch of the loop may take, so that leasing overlaps with dispatching. */
+const batchShare = 1 / 4
+/** The part of a budget that is divided evenly and never lent, since a hung handler does not give bytes back. */
+const reservedShare = 1 / 2
+
+/** Joins a budget. A processor that is alone in it has all of `maxHeldBytes`. */
+export function createByteShare(
+  { maxHeldBytes, sharedBudget = {} }: { readonly maxHeldBytes: number; readonly sharedBudget?: object },
+  held: HeldLeases,
+  onRoom: () => void,
+): ByteShare {
+  const budget: Budget = budgets.get(sharedBudget) ?? { members: new Set(), waiting: new Set() }
+  budgets.set(sharedBudget, budget)
+  const { members, waiting } = budget
+  const own: Member = { held, claimed: 0 }
+  members.add(own)
+
+  const limit = (): number => {
+    const reserve = Math.ceil((maxHeldBytes * reservedShare) / Math.max(1, members.size))
+    let left = maxHeldBytes
+    let borrowers = 1
+    for (const other of members) {
+      if (other === own) continue
+      left -= Math.max(reserve, other.held.bytes + other.claimed)
+      if (other.held.bytes >= reserve) borrowers += 1
+    }
+    return Math.max(reserve, Math.min(left, Math.floor(maxHeldBytes / borrowers)))
+  }
+  const wakeIfRoom = (): void => {
+    if (held.bytes >= limit()) return
+    waiting.delete(wakeIfRoom)
+    onRoom()
+  }
+  const freed = (): void => {
+    for (const wake of waiting) wake()
+  }
+  return {
+    limit,
+    freed,
+    hasRoom() {
+      if (held.bytes < limit()) return true
+      waiting.add(wakeIfRoom)
+      return false
+    },
+    nextBatchBytes: () => Math.max(1, Math.min(Math.ceil(limit() * batchShare), limit() - held.bytes)),
+    hasLargeQueue() {
+      const batchBytes = limit() * batchShare
+      if (held.bytes < batchBytes) return false
+      return (
+        held.all().reduce((sum, { stage, bytes }) => (stage === 'queued' ? sum + bytes : sum), 0) >=
+        batchBytes
+      )
+    },
+    async claim(bytes, lease) {
+      own.claimed += bytes
+      try {
+        return await lease()
+      } finally {
+        own.claimed -= bytes
+        freed()
+      }
+    },
+    close() {
+      members.delete(own)
+      waiting.delete(wakeIfRoom)
+      freed()
+    },
+  }
 }

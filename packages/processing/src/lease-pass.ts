@@ -7,7 +7,7 @@ import {
   type LeaseGuard,
 } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
-import { hasLargeQueue } from './byte-limits.ts'
+import type { ByteShare } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
@@ -35,6 +35,8 @@ export interface LeasePassOptions<TTransaction> {
   readonly terms: WorkTerms
   /** Rows that this processor holds. */
   readonly held: HeldLeases
+  /** Limits their size. */
+  readonly bytes: ByteShare
   /** Rows to run. */
   readonly queue: RunQueue
   /** Renews held leases. */
@@ -65,6 +67,7 @@ export async function leasePass<TTransaction>(
     owner,
     terms,
     held,
+    bytes,
     queue,
     heartbeat,
     watch,
@@ -83,10 +86,7 @@ export async function leasePass<TTransaction>(
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey:
-      hasGroupLimit(options) || hasLargeQueue(held, options.maxHeldBytes)
-        ? 1
-        : demand.mostPerKey(queue.behind),
+    maxPerKey: hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
     ...leaseFeaturesOf(options),
     ...(tenants === undefined ? {} : { tenants }),

@@ -47,10 +47,12 @@ export interface ProcessorTuning {
   readonly batchSize?: number
   /**
    * No further message is leased while the bodies of the leased ones add up to this many bytes. A larger message is still
-   * processed.
+   * processed. The handler groups of a bus share the value of `worker`, except those that set their own.
    * @defaultValue 32 MiB
    */
   readonly maxHeldBytes?: number
+  /** Processors that are given the same object, such as one `{}`, share `maxHeldBytes`. @defaultValue not shared */
+  readonly sharedBudget?: object
   /** Maximum number of concurrent dispatches. @defaultValue 8 */
   readonly concurrency?: number
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
@@ -190,6 +192,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
   batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
   maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
+  sharedBudget: 'object?',
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(
@@ -254,6 +257,7 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
 
 type WithoutDefault =
   | 'control'
+  | 'sharedBudget'
   | 'tenants'
   | 'contracts'
   | 'classifier'

@@ -3,7 +3,7 @@ import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
 import { hasGroupLimit, withTimeoutOr } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
-import { nextBatchBytes } from './byte-limits.ts'
+import { createByteShare } from './byte-limits.ts'
 import { createDemand } from './demand.ts'
 import { createDispatchPolicies } from './dispatch-policies.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
@@ -94,6 +94,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const held = createHeldLeases()
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
+  const bytes = createByteShare(options, held, () => {
+    if (awaitsRoom) wakeUp.wake()
+  })
   const pollDelay = createPollDelay(options)
   const idle = createIdleWaiters()
   const drains = createDrains()
@@ -133,7 +136,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const leasable = (): number =>
     hasGroupLimit(options) ? options.concurrency - runner.running - queue.startable : Infinity
   const hasRoom = (): boolean => {
-    if (held.bytes >= options.maxHeldBytes || leasable() <= 0) return false
+    if (!bytes.hasRoom() || leasable() <= 0) return false
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
@@ -167,6 +170,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (stopping.signal.aborted) unpersisted.push(work)
     },
     onDone: (keyed) => {
+      bytes.freed()
       if (isIdle()) idle.release()
       if (keyed || held.size === 0 || hasRoom()) wakeUp.wake()
     },
@@ -191,14 +195,30 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
-  const lease = async (limits: BatchLimits): Promise<LeasedPass> => {
+  const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operatorPause.isKnown) await operatorPause.read()
       if (operatorPause.isOn || !mayLeaseAgain())
         return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
-      const parts = { options, owner, terms, held, queue, heartbeat, watch, demand, errorLog, onDeadLetters }
+      const parts = {
+        options,
+        owner,
+        terms,
+        held,
+        bytes,
+        queue,
+        heartbeat,
+        watch,
+        demand,
+        errorLog,
+        onDeadLetters,
+      }
+      // No await may separate this from the claim, or several processors would count on the same bytes.
+      const limits = limitsNow()
       const limit = Math.max(1, Math.min(limits.limit, leasable()))
-      const leased = await leaseCalls.run(() => leasePass(parts, { ...limits, limit }))
+      const leased = await leaseCalls.run(() =>
+        bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
+      )
       backlog.leased(leased.batch)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
@@ -222,7 +242,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
    */
   const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
     for (let calls = 1; ; calls += 1) {
-      const leased = await lease({ limit, maxBytes: options.maxHeldBytes })
+      const leased = await lease(() => ({ limit, maxBytes: bytes.limit() }))
       const { more, envelopes, parked } = leased.batch
       const isSearching = more && envelopes.length === 0 && parked === 0
       if (!isSearching || calls === mostSearchCalls || !mayLeaseAgain()) return leased
@@ -251,6 +271,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     )
     hasEnded = true
     idle.release()
+    bytes.close()
     metrics.dispose()
     gauges.close()
     backlog.close()
@@ -289,10 +310,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       void operatorPause.follow(stopping.signal)
       loop = runLoop({
         lease: () =>
-          lease({
+          lease(() => ({
             limit: demand.limit(clock.monotonic()),
-            maxBytes: nextBatchBytes(held, options.maxHeldBytes),
-          }),
+            maxBytes: bytes.nextBatchBytes(),
+          })),
         hasRoom: () => {
           awaitsRoom = !hasRoom()
           return !awaitsRoom

@@ -31,6 +31,8 @@ export interface Runner {
 export interface RunnerOptions extends DispatchOptions {
   /** Maximum number of concurrent dispatches. */
   readonly concurrency: number
+  /** The rate limit of the group. */
+  readonly rateLimit?: object
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
@@ -249,6 +251,10 @@ export function createRunner(options: RunnerOptions): Runner {
       finishBatch(batch, outcome)
     })
   }
+  const releaseToRunAlone = (batch: RunningBatch): void => {
+    isolate(batch, isolated)
+    for (const head of splitBatch(batch, queue)) conclude(head, { kind: 'unavailable', delayMs: 0 })
+  }
   const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
     const { first, works, runs } = batch
     if (!runningBatches.delete(batch) || first.stage !== 'running') return
@@ -264,8 +270,7 @@ export function createRunner(options: RunnerOptions): Runner {
       for (const work of works) conclude(work, outcome)
     } else if (outcome?.kind === 'persistFailed') {
       // One message may be the cause. The release changes nothing if the batch did commit.
-      isolate(batch, isolated)
-      for (const head of splitBatch(batch, queue)) conclude(head, { kind: 'unavailable', delayMs: 0 })
+      releaseToRunAlone(batch)
     } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
     } else {
@@ -273,7 +278,9 @@ export function createRunner(options: RunnerOptions): Runner {
       // An error that needs several messages would otherwise never show.
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         options.errorLog.report('a batch, now retried in smaller ones,', outcome.error)
-      queue.putFirst(splitBatch(batch, queue))
+      // Only a lease takes a token of the rate limit.
+      if (options.rateLimit === undefined) queue.putFirst(splitBatch(batch, queue))
+      else releaseToRunAlone(batch)
       if (options.releasesQueued()) releaseQueued()
     }
     pump()

@@ -39,8 +39,11 @@ export function appendCall(
       `the store refuses a batch of ${String(total)} bytes, expected at most ${String(batchBytes)}: split it`,
     )
   }
+  // The rows of a message's handler groups share one body, which is sent once.
+  const bodies = [...new Set(messages.map(({ body }) => body))]
   let offset = 1
-  const offsets = lengths.map((length) => (offset += length) - length)
+  const offsetOf = new Map(bodies.map((body) => [body, (offset += body.byteLength) - body.byteLength]))
+  const offsets = messages.map(({ body }) => offsetOf.get(body) ?? 1)
   return {
     name: waits ? 'append_waiting' : 'append',
     values: [
@@ -57,7 +60,7 @@ export function appendCall(
       sparse(messages, (message) => afterMs(message)?.toString() ?? null),
       plainArray(offsets),
       plainArray(lengths),
-      Buffer.concat(messages.map((message) => message.body)),
+      Buffer.concat(bodies),
       messages.some(isGiven) ? plainArray(messages.map(isGiven)) : null,
       messages.some((message) => locksOf(message) > 0) && !isLarge(messages),
       waits,
