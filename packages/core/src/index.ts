@@ -12,6 +12,7 @@ export {
   type MessageContract,
   type ContractWithInput,
   type Payload,
+  type PayloadOf,
   type ReadonlyDeep,
 } from './contracts/message-contract.ts'
 export { type IgnoredContracts } from './contracts/ignored-contracts.ts'

@@ -11,7 +11,8 @@ import type { ContractWithInput, MessageContract } from './message-contract.ts'
  */
 export function defineContract<T, TInput>(
   contract: Omit<MessageContract<T>, 'schema'> & { readonly schema: StandardSchemaV1<TInput, T> },
-): ContractWithInput<T, unknown extends TInput ? T : TInput>
+  // In a generic wrapper the condition stays unresolved. It would accept neither type; its property accepts both.
+): ContractWithInput<T, (unknown extends TInput ? { type: T } : { type: TInput })['type']>
 /** Declares a contract whose senders and handlers use the same type. */
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T>
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T> {

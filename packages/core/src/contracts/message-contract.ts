@@ -46,3 +46,16 @@ export type ReadonlyDeep<T> = T extends string | number | boolean | bigint | ((.
 
 /** The payload of a write. It takes no part in type inference, so that a wrong payload cannot widen the contract. */
 export type Payload<T> = NoInfer<T> | NoInfer<ReadonlyDeep<T>>
+
+/**
+ * The payload of a contract, or of any member of a union of contracts. That of an untyped contract is `any`, so that a
+ * decorator can pass its message on to a function that takes a {@link Payload}.
+ */
+export type PayloadOf<TContract> =
+  TContract extends ContractWithInput<infer T, infer TInput>
+    ? '~input' extends keyof TContract
+      ? Payload<TInput>
+      : unknown extends T
+        ? any // eslint-disable-line @typescript-eslint/no-explicit-any
+        : Payload<T>
+    : never
