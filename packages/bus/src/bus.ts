@@ -6,6 +6,7 @@ import {
   type Logger,
   type MessageContract,
   type Payload,
+  type PayloadOf,
   type SendReceipt,
   type Timers,
   type TransactionalWriteOptions,
@@ -39,9 +40,9 @@ export interface BusStopReport extends ShutdownReport {
 /** The part of a {@link LiteBus} that sends, starts and stops. */
 export interface Bus<TTransaction> extends Host {
   /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
-  send<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-    message: Payload<TInput>,
+  send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
 }
@@ -51,9 +52,9 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event: every subscriber gets it, and having none is no error. */
-  publish<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-    message: Payload<TInput>,
+  publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<SendReceipt>
   /** Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. */

@@ -1,4 +1,4 @@
-import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
+import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { TransactionalWriteOptions } from '../ports/writers.ts'
 import type { TransactionalContext } from './message-handler.ts'
 import type { Timers } from './timers.ts'
@@ -12,9 +12,9 @@ export interface SendReceipt {
 }
 
 /** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
-export type SendMessage<TTransaction> = <T, TInput = T>(
-  contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-  message: Payload<TInput>,
+export type SendMessage<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
+  contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+  message: Payload<TInput> | PayloadOf<TContract>,
   options?: TransactionalWriteOptions<TTransaction>,
 ) => Promise<SendReceipt>
 

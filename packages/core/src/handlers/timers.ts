@@ -1,4 +1,4 @@
-import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
+import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { Visibility } from '../messages/new-message.ts'
 import type { CancelOutcome } from '../ports/timer-store.ts'
 import type { TransactionalWriteOptions, WriteOptions } from '../ports/writers.ts'
@@ -28,9 +28,9 @@ export interface TimerReceipt {
 /** Messages for the service's own handlers that are due later, and can be moved or cancelled until then. */
 export interface Timers<TTransaction = unknown> {
   /** Sets or moves a timer. Its message joins its ordering key only when it is due. */
-  readonly schedule: <T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-    message: Payload<TInput>,
+  readonly schedule: <T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
     options: ScheduleOptions<TTransaction>,
   ) => Promise<TimerReceipt>
   /** Cancels a timer, if it is still pending. */

@@ -1,4 +1,4 @@
-import type { ContractWithInput, MessageContract, Payload } from '../contracts/message-contract.ts'
+import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import type { Idempotency, MessageMetadata, Visibility } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
@@ -92,9 +92,9 @@ export interface Inbox<TTransaction = unknown> {
   /** Whether each write requires the caller's transaction, which an ingress does not have. @defaultValue false */
   readonly requiresTransaction?: boolean
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
-  accept<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-    message: Payload<TInput>,
+  accept<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<InboxReceipt>
   /** Stores all messages or none, in one statement; one receipt per slot. */
@@ -107,9 +107,9 @@ export interface Inbox<TTransaction = unknown> {
 /** Writes into the outbox. */
 export interface Outbox<TTransaction = unknown> {
   /** Validates, serializes and stores one message. See `MessageAppender.append` for the errors. */
-  enqueue<T, TInput = T>(
-    contract: MessageContract<T> | ContractWithInput<unknown, TInput>,
-    message: Payload<TInput>,
+  enqueue<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<OutboxReceipt>
   /** Stores all messages or none, in one statement; one receipt per slot. */
