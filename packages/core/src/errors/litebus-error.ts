@@ -3,9 +3,24 @@ import type { LiteBusErrorCode } from './error-code.ts'
 
 const brand = Symbol.for('@litebus/error')
 
-/** Sets the name of an error class, which a minifier would otherwise change. */
+/** The error classes of this package, as opposed to subclasses that others declare. */
+const ownClasses = new WeakSet()
+
+/** Sets the name of an error class, which a minifier would otherwise change. It identifies the class in every copy. */
 export function keepName(errorClass: object, name: string): void {
   Object.defineProperty(errorClass, 'name', { value: name })
+  ownClasses.add(errorClass)
+}
+
+/** `instanceof` that also accepts an error of the same class in another copy of this package. */
+function hasInstance(this: typeof LiteBusError, value: unknown): boolean {
+  const inherits = (errorClass: object): boolean =>
+    Function.prototype[Symbol.hasInstance].call(errorClass, value)
+  if (inherits(LiteBusError)) return inherits(this)
+  if (!ownClasses.has(this) || !isLiteBusError(value)) return false
+  for (let link = Reflect.getPrototypeOf(value); link !== null; link = Reflect.getPrototypeOf(link))
+    if (link.constructor.name === this.name) return true
+  return false
 }
 
 /** Optional details of an error. */
@@ -17,12 +32,13 @@ export interface LiteBusErrorOptions {
 }
 
 /**
- * The base class of every error that LiteBus throws. Catch by {@link isLiteBusError} and {@link LiteBusError.code}:
- * unlike `instanceof`, both work across duplicate installs of this package.
+ * The base class of every error that LiteBus throws. `instanceof`, {@link isLiteBusError} and
+ * {@link LiteBusError.code} all work across duplicate installs of this package.
  */
 export class LiteBusError extends Error {
   static {
     keepName(this, 'LiteBusError')
+    Object.defineProperty(this, Symbol.hasInstance, { value: hasInstance })
   }
 
   /** Machine-readable error code. */

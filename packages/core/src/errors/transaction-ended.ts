@@ -1,5 +1,5 @@
 import { InvalidOperationError } from './errors.ts'
-import { isLiteBusError } from './litebus-error.ts'
+import { isLiteBusError, keepName } from './litebus-error.ts'
 
 const name = 'TransactionEndedError'
 
@@ -8,6 +8,10 @@ const name = 'TransactionEndedError'
  * it. Nothing was written.
  */
 export class TransactionEndedError extends InvalidOperationError {
+  static {
+    keepName(this, name)
+  }
+
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
@@ -24,6 +28,10 @@ const byHandler = 'TransactionEndedByHandlerError'
  * could duplicate them, so its message is dead-lettered.
  */
 export class TransactionEndedByHandlerError extends InvalidOperationError {
+  static {
+    keepName(this, byHandler)
+  }
+
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
