@@ -38,7 +38,7 @@ export function readGroups<TTransaction>(
   const origins = [...configured.values()].flatMap(({ movedFrom }) => movedFrom ?? [])
   const labels = new Set([
     defaultGroup,
-    ...bus.handlers.map(({ group = defaultGroup }) => group),
+    ...bus.handlers.map(copyHandler).map(({ group = defaultGroup }) => group),
     ...configured.keys(),
     ...origins,
   ])
@@ -46,8 +46,9 @@ export function readGroups<TTransaction>(
   const groups = [...labels].map((label) => {
     const { storedAs: name = label, removed = false, movedFrom: origin, ...own } = configured.get(label) ?? {}
     const handlers = bus.handlers
+      .map(copyHandler)
       .filter(({ group = defaultGroup }) => group === label)
-      .map((handler) => ({ ...copyHandler(handler), group: name }))
+      .map((handler) => ({ ...handler, group: name }))
     const ignoreLists = [bus.ignore, bus.ingress?.ignore, bus.worker?.ignore, own.ignore].filter(
       (list) => list !== undefined,
     )

@@ -1,4 +1,5 @@
 import { createHandlerRegistry, resolveRetryProfile, createTimeoutBudget } from '@litebus/core/adapter'
+import { copyHandler } from '@litebus/core/internal'
 import {
   headerRuleOf,
   createDeliveryPipeline,
@@ -61,7 +62,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   // Store and handlers agree on the transaction type; the code in between never inspects a transaction.
   const options = resolveConsumerOptions(given as unknown as ConsumerOptions)
   const handlers = createHandlerRegistry(options.handlers)
-  for (const { contract, maxAttempts, backoff, timeoutMs } of options.handlers) {
+  for (const { contract, maxAttempts, backoff, timeoutMs } of options.handlers.map(copyHandler)) {
     if ((maxAttempts ?? backoff ?? timeoutMs) === undefined) continue
     options.logger.warn(
       "a consumer ignores a handler's maxAttempts, backoff and timeoutMs: set retry and executionBudgetMs on the consumer",
