@@ -18,15 +18,27 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   handle: 'function',
 }
 
+/** Options whose names the class of a handler may also use for its own methods. */
+const methodNames: ReadonlySet<string> = new Set(['group', 'maxAttempts', 'backoff', 'timeoutMs', 'batch'])
+
+/** The rules of one handler, without those whose name is a method of its class. */
+function shapeOf(given: unknown): OptionShape<object> {
+  const handler = Object(given) as Readonly<Record<string, unknown>>
+  const isMethod = (name: string): boolean =>
+    methodNames.has(name) && !Object.hasOwn(handler, name) && typeof handler[name] === 'function'
+  return Object.fromEntries(Object.entries(handlerShape).filter(([name]) => !isMethod(name)))
+}
+
 /** Copies a handler, also one whose `handle` is a method of its class. */
 export function copyHandler<T extends object>(handler: T): T {
-  const { batch, ...copy } = optionsOf<object>(handler, handlerShape) as MessageHandler<unknown>
+  const { batch, ...copy } = optionsOf<object>(handler, shapeOf(handler)) as MessageHandler<unknown>
   // If `handle` was replaced, for example by a permission check, batches must not bypass it.
   return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
 }
 
 /** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
 export function handlerFaults(given: unknown): readonly string[] {
-  const faults = optionFaults('handler.', given as MessageHandler<unknown>, { shape: handlerShape })
-  return faults.length > 0 ? faults : rangeFaults('handler.', given as MessageHandler<unknown>, handlerShape)
+  const shape = shapeOf(given)
+  const faults = optionFaults('handler.', given as object, { shape })
+  return faults.length > 0 ? faults : rangeFaults('handler.', given as object, shape)
 }
