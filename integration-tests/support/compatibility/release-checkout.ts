@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { linkModules } from '../readmes/link-modules.ts'
+import { linkModules, linkThirdParty } from '../readmes/link-modules.ts'
 import { runCommand } from '../services/run-command.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -11,6 +11,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 export const releases = {
   first: '2c1a59f5ccfb539a32a2bf8da2495b541cea1eaf',
   second: '5d27c64a403cd293511a1ab2a75c9b532118b755',
+  third: 'cc33ec99e16909d8b606c628a2fe6be6005b2532',
 } as const
 
 /** The packages, examples and documentation of a release, in a temporary folder. */
@@ -21,7 +22,7 @@ export interface ReleaseCheckout extends AsyncDisposable {
 
 /**
  * Extracts a release from the git history. Its packages import each other, and take third-party modules from the
- * devDependencies of `integration-tests`.
+ * current package of the same name, or else from `integration-tests`.
  */
 export async function checkOutRelease(commit: string): Promise<ReleaseCheckout> {
   await requireCommit(commit)
@@ -34,6 +35,10 @@ export async function checkOutRelease(commit: string): Promise<ReleaseCheckout> 
     await runCommand('tar', ['-xf', archive], { cwd: folder })
     await markVersions(folder)
     await linkModules(folder, folder)
+    for (const name of await readdir(join(folder, 'packages'))) {
+      const modules = join('packages', name, 'node_modules')
+      await linkThirdParty(join(root, modules), join(folder, modules))
+    }
   } catch (error) {
     await remove()
     throw error

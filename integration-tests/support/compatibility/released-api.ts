@@ -36,14 +36,29 @@ export function entryPointsOf({ folder }: ReleaseCheckout): readonly EntryPoint[
  * A program that compiles only if the entry point is still compatible: every name is exported, every value is
  * assignable to its released type, no interface has lost a member, and released options are still accepted.
  */
-export function compatibilityProgram({ specifier, source, declarations }: EntryPoint): string {
+export function compatibilityProgram(entry: EntryPoint): string {
+  return programOf(entry, (statement) => checksOf(statement, entry.specifier))
+}
+
+/**
+ * A program that compiles only if fakes, decorators and adapters of the release still do: no type or result of a function
+ * has gained a required member, and options read back as their released types.
+ */
+export function implementationProgram(entry: EntryPoint): string {
+  return programOf(entry, implementationChecksOf)
+}
+
+function programOf(
+  { specifier, source, declarations }: EntryPoint,
+  checks: (statement: ts.Statement) => readonly string[],
+): string {
   const { statements } = ts.createSourceFile('api.d.ts', declarations, ts.ScriptTarget.Latest, true)
   return [
     `import type * as Released from '${source}'`,
     `import * as Now from '${specifier}'`,
     'declare function released<T>(): T',
     'released<keyof typeof Released>() satisfies keyof typeof Now',
-    ...new Set(statements.flatMap((statement) => checksOf(statement, specifier))),
+    ...new Set(statements.flatMap(checks)),
   ].join('\n')
 }
 
@@ -75,9 +90,28 @@ function checksOf(node: ts.Statement, specifier: string): readonly string[] {
     throw new Error(`expected a known kind of declaration in ${specifier}, found: ${node.getText()}`)
   }
   const name = node.name.text
-  const type = node.typeParameters ? `${name}<${node.typeParameters.map(() => 'any').join(', ')}>` : name
+  const type = typeOf(node)
   // Assignability alone would not notice that an optional member is gone.
   const members = `released<keyof Released.${type}>() satisfies keyof Now.${type}`
   const accepted = `released<Released.${type}>() satisfies Now.${type}`
   return [exists(name), members, ...(name.endsWith('Options') ? [accepted] : [])]
+}
+
+function implementationChecksOf(node: ts.Statement): readonly string[] {
+  if (!node.getText().startsWith('export ')) return []
+  if (ts.isFunctionDeclaration(node) && node.name) {
+    const { text } = node.name
+    return [`released<ReturnType<typeof Released.${text}>>() satisfies ReturnType<typeof Now.${text}>`]
+  }
+  if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) return []
+  // It holds a `SuspectGate`, which is compared by identity.
+  if (node.name.text === 'SuspectGating') return []
+  const type = typeOf(node)
+  const implemented = `released<Released.${type}>() satisfies Now.${type}`
+  const read = `released<Now.${type}>() satisfies Released.${type}`
+  return node.name.text.endsWith('Options') ? [read] : [implemented]
+}
+
+function typeOf({ name, typeParameters }: ts.InterfaceDeclaration | ts.TypeAliasDeclaration): string {
+  return typeParameters ? `${name.text}<${typeParameters.map(() => 'any').join(', ')}>` : name.text
 }

@@ -1,8 +1,9 @@
 import { globSync } from 'node:fs'
-import { cp, mkdir, readdir, symlink } from 'node:fs/promises'
+import { cp, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExampleProject } from '../readmes/example-project.ts'
+import { linkThirdParty } from '../readmes/link-modules.ts'
 import { readExamples, type Example } from '../readmes/read-examples.ts'
 import type { ReleaseCheckout } from './release-checkout.ts'
 
@@ -29,11 +30,7 @@ export async function addExampleApplications(
   await cp(join(release.folder, 'examples'), join(project.folder, 'src'), { recursive: true })
   const application = join(project.folder, 'src/orders-and-billing')
   const modules = join(root, 'examples/orders-and-billing/node_modules')
-  await mkdir(join(application, 'node_modules'))
-  for (const name of await readdir(modules)) {
-    if (name !== '@litebus')
-      await symlink(join(modules, name), join(application, 'node_modules', name), 'dir')
-  }
+  await linkThirdParty(modules, join(application, 'node_modules'))
   const scope = join(project.folder, 'node_modules/@litebus')
   await symlink(application, join(scope, 'example-orders-and-billing'), 'dir')
   await symlink(join(root, 'integration-tests'), join(scope, 'integration-tests'), 'dir')

@@ -11,7 +11,13 @@ export async function linkModules(project: string, workspace: string): Promise<v
   for (const name of await readdir(join(workspace, 'packages'))) {
     await symlink(join(workspace, 'packages', name), join(modules, '@litebus', name), 'dir')
   }
-  for (const name of await readdir(sdks)) {
-    if (!/^\.|^@litebus$/.test(name)) await symlink(join(sdks, name), join(modules, name), 'dir')
+  await linkThirdParty(sdks, modules)
+}
+
+/** Links everything but the LiteBus packages from one `node_modules` into another. */
+export async function linkThirdParty(source: string, target: string): Promise<void> {
+  await mkdir(target, { recursive: true })
+  for (const name of await readdir(source)) {
+    if (!/^\.|^@litebus$/.test(name)) await symlink(join(source, name), join(target, name), 'dir')
   }
 }

@@ -1,28 +1,50 @@
+import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { comparableOutput } from '../../../support/compatibility/comparable-output.ts'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
-import { compatibilityProgram, entryPointsOf } from '../../../support/compatibility/released-api.ts'
+import {
+  compatibilityProgram,
+  entryPointsOf,
+  implementationProgram,
+} from '../../../support/compatibility/released-api.ts'
 import { addExampleApplications, releasedExamples } from '../../../support/compatibility/released-examples.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
+import { root } from '../../../support/readmes/pages.ts'
 import { prismaClient } from '../../../support/readmes/transaction-examples.ts'
 
-const release = await checkOutRelease(releases.second)
+const second = await checkOutRelease(releases.second)
+const third = await checkOutRelease(releases.third)
 afterAll(async () => {
-  await release[Symbol.asyncDispose]()
+  for (const release of [second, third]) await release[Symbol.asyncDispose]()
 })
 
-const withoutServices = [
-  ...(await releasedExamples(release, 'packages/*/README.md')),
-  ...(await releasedExamples(release, 'docs/how-to/!(your-transaction|bring-your-own-broker).md')),
-]
-const withServices = await releasedExamples(release, '{README,docs/how-to/your-transaction}.md')
-
-describe('the second release', () => {
+describe.each([
+  {
+    name: 'second',
+    release: second,
+    entryPointCount: 28,
+    withoutServices: await releasedExamples(
+      second,
+      '{packages/*/README,docs/how-to/!(your-transaction|bring-your-own-broker)}.md',
+    ),
+    withServices: await releasedExamples(second, '{README,docs/how-to/your-transaction}.md'),
+  },
+  {
+    name: 'third',
+    release: third,
+    entryPointCount: 34,
+    withoutServices: await releasedExamples(
+      third,
+      '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
+    ),
+    withServices: await releasedExamples(third, '{README,docs/guides/{transactions,components}}.md'),
+  },
+])('the $name release', ({ name, release, entryPointCount, withoutServices, withServices }) => {
   it('has an API that the current packages still satisfy', async () => {
     await using project = await createExampleProject()
     const entryPoints = entryPointsOf(release)
-    expect(entryPoints).toHaveLength(28)
+    expect(entryPoints).toHaveLength(entryPointCount)
     for (const entry of entryPoints)
       await project.add({ name: entry.specifier, code: compatibilityProgram(entry) })
     await expect(project.check()).resolves.toBeUndefined()
@@ -34,6 +56,23 @@ describe('the second release', () => {
     await addExampleApplications(project, release)
     await expect(project.check()).resolves.toBeUndefined()
   }, 150_000)
+
+  it.each([
+    ['its own', release.folder],
+    ['the current', undefined],
+  ])(
+    'has wrappers and decorators that type-check on %s packages',
+    async (_, workspace) => {
+      await using project = await createExampleProject(workspace)
+      for (const file of ['contracts.ts', `${name}.ts`])
+        await cp(
+          join(root, 'integration-tests/fixtures/released-programs', file),
+          join(project.folder, 'src', file),
+        )
+      await expect(project.check()).resolves.toBeUndefined()
+    },
+    150_000,
+  )
 
   it.each(withoutServices.filter(({ runnable }) => runnable))(
     'has an example $name with unchanged output',
@@ -47,15 +86,23 @@ describe('the second release', () => {
   )
 })
 
+// Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
+it('the public types of the third release can still be implemented and wrapped', async () => {
+  await using project = await createExampleProject()
+  for (const entry of entryPointsOf(third).filter(({ specifier }) => !specifier.endsWith('/internal')))
+    await project.add({ name: entry.specifier, code: implementationProgram(entry) })
+  await expect(project.check()).resolves.toBeUndefined()
+}, 150_000)
+
 describe('a release checkout', () => {
   it('runs programs on the released packages', async () => {
-    await using project = await createExampleProject(release.folder)
+    await using project = await createExampleProject(second.folder)
     const code = `
       import '@litebus/bus'
       import '@litebus/cli'
       console.log(import.meta.resolve('@litebus/bus'))`
     await project.add({ name: 'resolve', code })
-    expect(await project.run('resolve')).toContain(join(release.folder, 'packages/bus'))
+    expect(await project.run('resolve')).toContain(join(second.folder, 'packages/bus'))
   })
 
   it('says how to fetch a commit that the clone lacks', async () => {
@@ -74,4 +121,16 @@ it.each([
   const code = compatibilityProgram({ specifier: '@litebus/core', source: './released.ts', declarations })
   await project.add({ name: 'comparison', code })
   await expect(project.check()).rejects.toThrow(/comparison\.ts.*gone/)
+})
+
+it.each([
+  ['a new required member', 'export interface Logger { info(): void }'],
+  ['a result that has grown', 'export declare function defineContract(): { name: string }'],
+  ['a widened option', "export interface WriteOptions { readonly orderingKey?: 'one' | undefined }"],
+])('the comparison for implementers detects %s', async (_, declarations) => {
+  await using project = await createExampleProject()
+  await project.add({ name: 'released', code: declarations })
+  const code = implementationProgram({ specifier: '@litebus/core', source: './released.ts', declarations })
+  await project.add({ name: 'comparison', code })
+  await expect(project.check()).rejects.toThrow(/comparison\.ts.*(?:missing|does not satisfy)/)
 })

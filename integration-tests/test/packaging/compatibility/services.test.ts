@@ -30,12 +30,13 @@ await describeWithServices(
       })
       afterAll(() => resources.disposeAsync())
 
-      it('still carry an order to its invoice as the README shows', async () => {
+      it('still carry an order to its invoice as the manual shows', async () => {
         const quickStart: QuickStartProject = {
           add: (name, code) => project.add({ name, code }),
           run: (name, env) => project.run(name, env),
         }
-        const code = await readQuickStart(`${release.folder}/README.md`)
+        const page = commit === releases.third ? 'docs/guides/components.md' : 'README.md'
+        const code = await readQuickStart(`${release.folder}/${page}`)
         expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
       })
 

@@ -48,79 +48,83 @@ await pool.end()
 console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('blocked')) }))
 `
 
-test('an instance of the second release works beside a new service under load across the migration', async () => {
-  await using scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
-  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
-  await pool.query(
-    'create table effects (at serial, release text, n int); create table samples (id text, record json); create table finish ()',
-  )
-  const project = scope.use(
-    await createExampleProject(scope.use(await checkOutRelease(releases.second)).folder),
-  )
-  await project.add({ name: 'old', code: oldInstance })
-  const running = project.run('old', { DATABASE_URL: url })
-  const finish = () => pool.query('insert into finish default values').then(() => running)
-  scope.defer(async () => {
-    await finish()
-  })
-  const countOf = async (release: string) =>
-    (await pool.query('select from effects where release = $1', [release])).rows.length
-  const untilMoreBy = async (release: string) => {
-    const before = await countOf(release)
+test.each(['second', 'third'] as const)(
+  'an instance of the %s release works beside a new service under load across the migration',
+  async (name) => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await server.createDatabase())
+    const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
+    await pool.query(
+      'create table effects (at serial, release text, n int); create table samples (id text, record json); create table finish ()',
+    )
+    const project = scope.use(
+      await createExampleProject(scope.use(await checkOutRelease(releases[name])).folder),
+    )
+    await project.add({ name: 'old', code: oldInstance })
+    const running = project.run('old', { DATABASE_URL: url })
+    const finish = () => pool.query('insert into finish default values').then(() => running)
+    scope.defer(async () => {
+      await finish()
+    })
+    const countOf = async (release: string) =>
+      (await pool.query('select from effects where release = $1', [release])).rows.length
+    const untilMoreBy = async (release: string) => {
+      const before = await countOf(release)
+      await eventually(
+        async () => {
+          expect(await countOf(release)).toBeGreaterThan(before + 50)
+        },
+        { expectation: `the ${release} instance to work`, timeoutMs: 60_000 },
+      )
+    }
+    await untilMoreBy('old')
+
+    const mail = defineContract<number>({ name: 'mail', version: 1 })
+    const mailed: number[] = []
+    const step = defineTransactionalHandler<number, PostgresTransaction>({
+      contract: defineContract({ name: 'step', version: 1 }),
+      async handle(n, { transaction, send, schedule }) {
+        await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
+        await (n % 2 === 0
+          ? send(mail, n, { orderingKey: String(n % 5) })
+          : schedule(mail, n, { key: String(n), afterMs: 0 }))
+      },
+    })
+    const handlers = [
+      step,
+      // The service adopts the tables because it handles every contract in them.
+      defineHandler({ contract: defineContract({ name: 'sample', version: 1 }), handle: () => undefined }),
+      defineHandler({ contract: mail, group: 'mail', handle: (n) => void mailed.push(n) }),
+    ]
+    const bus = scope.use(
+      createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }),
+    )
+    await bus.start()
+    await untilMoreBy('new')
+    await untilMoreBy('old')
+    const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: unknown[] }
+    // It would have logged a row of the group as skipped.
+    expect(lines).toEqual([])
+
     await eventually(
       async () => {
-        expect(await countOf(release)).toBeGreaterThan(before + 50)
+        const byNew = await countOf('new')
+        expect([byNew + (await countOf('old')), mailed.length]).toEqual([sent, byNew])
       },
-      { expectation: `the ${release} instance to work`, timeoutMs: 60_000 },
+      { expectation: 'each message to be handled once' },
     )
-  }
-  await untilMoreBy('old')
-
-  const mail = defineContract<number>({ name: 'mail', version: 1 })
-  const mailed: number[] = []
-  const step = defineTransactionalHandler<number, PostgresTransaction>({
-    contract: defineContract({ name: 'step', version: 1 }),
-    async handle(n, { transaction, send, schedule }) {
-      await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
-      await (n % 2 === 0
-        ? send(mail, n, { orderingKey: String(n % 5) })
-        : schedule(mail, n, { key: String(n), afterMs: 0 }))
-    },
-  })
-  const handlers = [
-    step,
-    // The service adopts the tables because it handles every contract in them.
-    defineHandler({ contract: defineContract({ name: 'sample', version: 1 }), handle: () => undefined }),
-    defineHandler({ contract: mail, group: 'mail', handle: (n) => void mailed.push(n) }),
-  ]
-  const bus = scope.use(
-    createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }),
-  )
-  await bus.start()
-  await untilMoreBy('new')
-  await untilMoreBy('old')
-  const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: unknown[] }
-  // It would have logged a row of the group as skipped.
-  expect(lines).toEqual([])
-
-  await eventually(
-    async () => {
-      const byNew = await countOf('new')
-      expect([byNew + (await countOf('old')), mailed.length]).toEqual([sent, byNew])
-    },
-    { expectation: 'each message to be handled once' },
-  )
-  const handled = (await pool.query<{ n: number }>('select n from effects order by at')).rows.map(
-    ({ n }) => n,
-  )
-  expect(new Set(handled).size).toBe(sent)
-  for (const key of [1, 2, 3, 4]) {
-    const ofKey = handled.filter((n) => n % 5 === key)
-    expect(ofKey).toEqual(ofKey.toSorted((a, b) => a - b))
-  }
-  const { rows: samples } = await pool.query<{ id: string; record: unknown }>('select * from samples')
-  const records = await Promise.all(samples.map(({ id }) => bus.storage.inbox.get(id)))
-  expect(records).toHaveLength(4)
-  expect(JSON.parse(JSON.stringify(records))).toEqual(samples.map(({ record }) => record))
-}, 180_000)
+    const handled = (await pool.query<{ n: number }>('select n from effects order by at')).rows.map(
+      ({ n }) => n,
+    )
+    expect(new Set(handled).size).toBe(sent)
+    for (const key of [1, 2, 3, 4]) {
+      const ofKey = handled.filter((n) => n % 5 === key)
+      expect(ofKey).toEqual(ofKey.toSorted((a, b) => a - b))
+    }
+    const { rows: samples } = await pool.query<{ id: string; record: unknown }>('select * from samples')
+    const records = await Promise.all(samples.map(({ id }) => bus.storage.inbox.get(id)))
+    expect(records).toHaveLength(4)
+    expect(JSON.parse(JSON.stringify(records))).toEqual(samples.map(({ record }) => record))
+  },
+  180_000,
+)
