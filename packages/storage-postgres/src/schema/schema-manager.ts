@@ -1,4 +1,4 @@
-import { StoreUnavailableError } from '@litebus/core'
+import { silentLogger, StoreUnavailableError } from '@litebus/core'
 import {
   definedOptions,
   optional,
@@ -13,6 +13,8 @@ import { migrations as released, type Migration } from './migrations.ts'
 import { literal, type Names } from './names.ts'
 import { repairSequences, sequenceFaults } from './sequences.ts'
 import { refuseServer } from './server.ts'
+import { readTables } from './table-locks.ts'
+import { yieldingTransaction, type LockWaiting } from './yielding-transaction.ts'
 
 /** What a validation found. */
 export interface SchemaValidation {
@@ -44,7 +46,8 @@ export function resolveMigrateOptions(given: MigrateOptions | null | undefined):
 export interface SchemaManager {
   /**
    * Brings the schema to the expected version, and sequences ahead of their tables; safe when any number of instances
-   * start at once.
+   * start at once. It waits up to `maintenanceTimeoutMs` for long transactions on its tables, such as a backup, and lets
+   * other traffic continue meanwhile.
    *
    * The overload without options allows use as a callback that receives another argument, as in `then(migrate)`.
    *
@@ -62,8 +65,10 @@ export interface SchemaManager {
   version(): Promise<SchemaInfo>
 }
 
-/** A schema manager without retries. */
-export type PlainSchemaManager = Omit<SchemaManager, 'migrate'> & { migrate(): Promise<SchemaInfo> }
+/** A schema manager that does not wait for an unavailable database. */
+export type PlainSchemaManager = Omit<SchemaManager, 'migrate'> & {
+  migrate(waiting?: LockWaiting): Promise<SchemaInfo>
+}
 
 /**
  * Builds the schema manager of an installation, with the migrations of this package. An older package still works with
@@ -78,8 +83,8 @@ export function createSchemaManager(
   const expected = migrations.at(-1)?.version ?? 0
   return {
     version: async () => ({ installed: (await readInstalled(read, names)).version, expected }),
-    migrate: () =>
-      database.transaction('migrate the schema', async (run) => {
+    migrate: (waiting = { logger: silentLogger, limitMs: 60_000 }) =>
+      yieldingTransaction(database, waiting, async (run, lock) => {
         await run('select pg_advisory_xact_lock($1::bigint)', [names.migrationLock])
         await refuseServer(run)
         const found = await readInstalled(run, names)
@@ -87,6 +92,9 @@ export function createSchemaManager(
           throw new StoreUnavailableError(String(versionFault(found, expected, names)))
         const restored = found.version === 0 ? await restoredVersion(run, names, migrations) : 0
         if (found.version + restored === 0) refuseForeign(await readManifest(run, names, migrations), names)
+        // With every table locked beforehand, no statement of any migration waits for one while it blocks others.
+        else if (found.version + restored < expected)
+          await lock(await readTables(run, names, migrations.slice(0, found.version + restored)))
         for (const text of statementsFrom(migrations, { recorded: found.version, restored }, names))
           await run(text, [])
         await keepManifests(run, names, migrations)
