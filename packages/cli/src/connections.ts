@@ -1,4 +1,4 @@
-import { silentLogger, type Transport } from '@litebus/core'
+import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { isDatabaseUrl } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
@@ -8,7 +8,10 @@ import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** Opens the configured storage. */
-export function openStorage({ database, schema, tablePrefix }: Settings): PostgresStorage {
+export function openStorage(
+  { database, schema, tablePrefix }: Settings,
+  logger: Logger = silentLogger,
+): PostgresStorage {
   if (database === undefined) {
     throw new UsageError(
       'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL; --database postgres:// uses PGHOST, PGUSER and the other PG variables',
@@ -20,7 +23,7 @@ export function openStorage({ database, schema, tablePrefix }: Settings): Postgr
   return postgresStorage({
     connection: database,
     listen: false,
-    logger: silentLogger,
+    logger,
     ...(schema === undefined ? {} : { schema }),
     ...(tablePrefix === undefined ? {} : { tablePrefix }),
   })

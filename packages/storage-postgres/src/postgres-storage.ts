@@ -113,11 +113,12 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
   const manager = createSchemaManager(maintenance, names)
+  const waiting = { logger, limitMs: resolved.maintenanceTimeoutMs, signal: closed.signal }
   const schema: SchemaManager = {
     ...manager,
     async migrate(given: MigrateOptions | null = null) {
-      if (!resolveMigrateOptions(given).wait) return manager.migrate()
-      return absenceOf(pool, resolved).retry(() => manager.migrate(), {
+      if (!resolveMigrateOptions(given).wait) return manager.migrate(waiting)
+      return absenceOf(pool, resolved).retry(() => manager.migrate(waiting), {
         message: 'the schema cannot be brought up to date yet: trying again',
         signal: closed.signal,
       })

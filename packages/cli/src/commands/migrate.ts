@@ -1,3 +1,4 @@
+import { silentLogger } from '@litebus/core'
 import { openStorage } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, type Terminal } from '../terminal.ts'
@@ -16,7 +17,12 @@ export async function migrate(
     )
     return
   }
-  await using storage = openStorage(settings)
+  await using storage = openStorage(settings, {
+    ...silentLogger,
+    warn(text, fields = {}) {
+      terminal.err(`${text} ${toJson(fields)}`)
+    },
+  })
   if (sql) {
     terminal.out(await storage.schema.sql())
     return
