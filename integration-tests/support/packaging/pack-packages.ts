@@ -25,6 +25,12 @@ export async function packPackages(target: string): Promise<ReadonlyMap<string, 
   return new Map((await Promise.all(packed)).map((one) => [one.name, one]))
 }
 
+/** Writes the tarballs of `pnpm tarballs` into a folder, and returns their paths. Needs a build. */
+export async function writeTarballs(folder: string): Promise<readonly string[]> {
+  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder], { timeoutMs: 120_000 })
+  return (await readdir(folder)).map((name) => join(folder, name))
+}
+
 /** Names of the folders in `packages/`, each of which must have a build. */
 export async function builtPackages(): Promise<readonly string[]> {
   const folders = await readdir(join(root, 'packages'))
