@@ -25,28 +25,24 @@ jobs:
     environment: npm
     permissions:
       contents: write # Tags.
-      id-token: write # Provenance.
+      id-token: write # Trusted publishing and provenance.
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-          package-manager-cache: false
-      - run: npx --yes pnpm@12 install --frozen-lockfile
+      - uses: ./.github/actions/setup
       - if: inputs.channel == 'canary'
         run: npx --yes pnpm@12 release:prepare canary --no-checks
       - name: Publish
         env:
           CHANNEL: ${{ inputs.channel }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          LITEBUS_TEST_DOCKER: '0'
+          # npm accepts provenance only from public repositories.
+          pnpm_config_provenance: ${{ !github.event.repository.private }}
         run: |
           git config user.name 'github-actions[bot]'
           git config user.email 'github-actions[bot]@users.noreply.github.com'
-          registry=$(npm config get registry)
-          echo "${registry#https:}:_authToken=$NPM_TOKEN" >> ~/.npmrc
-          npx --yes pnpm@12 release:publish "$CHANNEL"
+          .ci/tools npx --yes pnpm@12 release:publish "$CHANNEL"
       - name: Push the tags of the published packages
         if: ${{ !cancelled() && inputs.channel == 'stable' }}
         run: git push origin --tags

@@ -1,12 +1,13 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** What a release reads and writes of a package.json. */
+/** What a release reads of a package.json. */
 export interface Manifest {
   readonly name: string
   readonly version: string
   readonly private?: boolean
-  readonly repository?: object
+  readonly files: readonly string[]
+  readonly dependencies?: Readonly<Record<string, string>>
 }
 
 /** A package that is released. */
@@ -28,12 +29,7 @@ export async function readReleasedPackages(root: string): Promise<readonly Relea
   return packages.filter(({ manifest }) => manifest.private !== true)
 }
 
-/** Replaces fields in the package.json of a package. */
-export async function changeManifest(
-  root: string,
-  { folder, manifest }: ReleasedPackage,
-  fields: Partial<Manifest>,
-): Promise<void> {
-  const text = `${JSON.stringify({ ...manifest, ...fields }, undefined, 2)}\n`
-  await writeFile(join(root, folder, 'package.json'), text)
+/** The file name that npm and pnpm give to the tarball of a package. */
+export function tarballName({ name, version }: Manifest): string {
+  return `${name.slice(1).replace('/', '-')}-${version}.tgz`
 }

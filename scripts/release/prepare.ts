@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { readChannel } from './channels.ts'
+import { refuse, tagOf, unreleasedChanges } from './guards.ts'
 import { readReleasedPackages } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
 
@@ -44,10 +45,12 @@ const newChangelogs = (await readReleasedPackages(root))
 await runOrExit(['changeset', ['version', ...snapshot]], { cwd: root })
 // `git checkout .` would leave these, and the next train would go on from the canary.
 if (channel === 'canary') for (const file of newChangelogs) await rm(file, { force: true })
+const packages = await readReleasedPackages(root)
+const tagged = packages.filter(({ manifest }) => tagOf(root, manifest) !== undefined)
+refuse(unreleasedChanges(root, tagged))
 if (!process.argv.includes('--no-checks'))
   await runOrExit([process.execPath, ['scripts/test.ts', 'all']], { cwd: root })
-for (const { manifest } of await readReleasedPackages(root))
-  console.log(`${manifest.name} ${manifest.version}`)
+for (const { manifest } of packages) console.log(`${manifest.name} ${manifest.version}`)
 console.log(
   channel === 'stable'
     ? 'next: read and commit this, then `npx pnpm@12 release:publish`'

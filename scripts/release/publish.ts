@@ -1,7 +1,17 @@
-/* `pnpm release:publish [stable|canary]`: builds, and publishes each package whose version the registry does not have. */
+/*
+ * `pnpm release:publish [stable|canary]`: packs each package whose version the registry does not have, checks the train,
+ * and publishes the tarballs that were checked.
+ */
+import { existsSync, rmSync } from 'node:fs'
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { readChannel, type Channel } from './channels.ts'
-import { changeManifest, readReleasedPackages, type ReleasedPackage } from './packages.ts'
+import { refuse, unfrozenMigrations, unreleasedChanges } from './guards.ts'
+import { linkTarballs } from './link-tarballs.ts'
+import { readReleasedPackages, tarballName, type ReleasedPackage } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
+import { runTrialInstalls } from './trial-installs.ts'
 
 const root = process.cwd()
 
@@ -18,27 +28,34 @@ function expectVersions(channel: Channel, packages: readonly ReleasedPackage[]):
   process.exit(1)
 }
 
-/*
- * Provenance says from which commit and by which run a package was built. Only a run that can identify itself to the
- * registry can sign it, and the registry compares the repository with the one in package.json.
- */
-async function provenance(packages: readonly ReleasedPackage[]): Promise<NodeJS.ProcessEnv> {
-  const { ACTIONS_ID_TOKEN_REQUEST_URL, GITHUB_SERVER_URL, GITHUB_REPOSITORY } = process.env
-  if (ACTIONS_ID_TOKEN_REQUEST_URL === undefined || GITHUB_REPOSITORY === undefined) {
-    console.warn('without provenance: it takes a GitHub workflow with the permission `id-token: write`')
-    return {}
-  }
-  const url = `git+${GITHUB_SERVER_URL ?? 'https://github.com'}/${GITHUB_REPOSITORY}.git`
-  for (const one of packages)
-    await changeManifest(root, one, { repository: { type: 'git', url, directory: one.folder } })
-  return { pnpm_config_provenance: 'true', npm_config_provenance: 'true' }
+/** Changesets takes the npm tag of packed tarballs only from its plan. */
+async function tagAsCanary(planFile: string): Promise<void> {
+  const { plan, ...rest } = JSON.parse(await readFile(planFile, 'utf8')) as { plan: object[][] }
+  const tagged = plan.map((releases) => releases.map((release) => ({ ...release, tag: 'canary' })))
+  await writeFile(planFile, JSON.stringify({ ...rest, plan: tagged }))
 }
 
 const channel = readChannel(process.argv.slice(2))
 const packages = await readReleasedPackages(root)
 expectVersions(channel, packages)
 await runOrExit(['tsc', ['-b']], { cwd: root })
+refuse(await unfrozenMigrations())
 await runOrExit([process.execPath, ['scripts/commonjs.js']], { cwd: root })
-const tags = channel === 'canary' ? ['--tag', 'canary', '--no-git-tag'] : []
-const env = { ...process.env, ...(await provenance(packages)) }
-await runOrExit(['changeset', ['publish', ...tags]], { cwd: root, env })
+
+const packed = await mkdtemp(join(tmpdir(), 'litebus-train-'))
+process.on('exit', () => {
+  rmSync(packed, { recursive: true })
+})
+await runOrExit(['changeset', ['pack', '--out-dir', packed]], { cwd: root })
+const tarballs = join(packed, 'packages')
+const all = packages.map(({ manifest }) => manifest)
+const unpublished = all.filter((manifest) => existsSync(join(tarballs, tarballName(manifest))))
+if (unpublished.length === 0) process.exit()
+const published = packages.filter(({ manifest }) => !unpublished.includes(manifest))
+refuse(unreleasedChanges(root, published))
+await linkTarballs(root, tarballs)
+await runTrialInstalls(root, { all, unpublished, tarballs })
+
+if (channel === 'canary') await tagAsCanary(join(packed, 'publish-plan.json'))
+const flags = channel === 'canary' ? ['--no-git-tag'] : []
+await runOrExit(['changeset', ['publish', '--from-pack-dir', packed, ...flags]], { cwd: root })

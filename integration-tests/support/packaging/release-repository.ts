@@ -1,5 +1,7 @@
-import { appendFile, mkdir, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
+import { currentChecksums } from '../../../packages/storage-postgres/test/migration-checksums.ts'
+import { git } from '../../../scripts/release/git.ts'
 import { pnpmCommand } from '../../../scripts/release/pnpm.ts'
 import { findProgram } from '../services/find-program.ts'
 import { runCommand } from '../services/run-command.ts'
@@ -11,6 +13,14 @@ import type { PackageRegistry } from './start-registry.ts'
 export interface ReleaseRepository {
   /** Changes a package in a way that its users can see, with the changeset for it. */
   readonly change: (folder: string, code: string) => Promise<void>
+  /** Commits an edit to a file, without a changeset. */
+  readonly edit: (file: string, change: (text: string) => string) => Promise<void>
+  /** Records the checksums of all migrations. */
+  readonly freezeMigrations: () => Promise<void>
+  /** Returns to the current commit when it is disposed. */
+  readonly checkpoint: () => Disposable
+  /** Publishes the versions as they are. */
+  readonly publish: () => Promise<unknown>
   /** Prepares and publishes a train, as CONTRIBUTING says, without the checks. */
   readonly release: (channel: 'stable' | 'canary') => Promise<void>
 }
@@ -23,20 +33,43 @@ export async function createReleaseRepository(
   await mkdir(folder, { recursive: true })
   await snapshotRepository(folder)
   await writeFile(join(folder, '.git/info/exclude'), '.npmrc\n')
-  // Changesets calls pnpm by name.
-  const PATH = [userEnvironment['PATH'], dirname(findProgram('pnpm') ?? '')].join(delimiter)
+  // The remote appears in links and is never contacted. Tags need an author.
+  git(folder, 'remote', 'add', 'origin', 'git@git.test:acme/litebus.git')
+  git(folder, 'config', 'user.name', 'test')
+  git(folder, 'config', 'user.email', 'test@localhost')
+  // Changesets calls pnpm by name, and trial installs start servers.
+  const PATH = [userEnvironment['PATH'], dirname(findProgram('pnpm') ?? ''), '/usr/sbin'].join(delimiter)
   const pnpm = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> =>
     runCommand(...pnpmCommand(args), {
       cwd: folder,
       env: { ...userEnvironment, PATH, ...env },
-      timeoutMs: 200_000,
+      timeoutMs: 800_000,
     })
   await pnpm(['install', '--frozen-lockfile', '--prefer-offline'])
   await writeFile(join(folder, '.npmrc'), registry.settings)
   const here = { pnpm_config_registry: registry.url }
   const used = (await pnpm(['config', 'get', 'registry'], here)).trim()
   if (used !== registry.url) throw new Error(`expected pnpm to publish to ${registry.url}, found ${used}`)
+  const edit: ReleaseRepository['edit'] = async (file, change) => {
+    await writeFile(join(folder, file), change(await readFile(join(folder, file), 'utf8')))
+    await commitAll(folder, `Edit ${file}`)
+  }
   return {
+    edit,
+    freezeMigrations: () =>
+      edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
+        text.replace(/= \{[^}]*\}/, `= ${JSON.stringify(currentChecksums)}`),
+      ),
+    checkpoint() {
+      const commit = git(folder, 'rev-parse', 'HEAD')
+      return {
+        [Symbol.dispose]() {
+          git(folder, 'reset', '--hard', commit)
+          git(folder, 'clean', '--force')
+        },
+      }
+    },
+    publish: () => pnpm(['release:publish'], here),
     async change(name, code) {
       await appendFile(join(folder, 'packages', name, 'src/index.ts'), code)
       const changeset = `---\n'@litebus/${name}': minor\n---\n\nA change for the second train.\n`

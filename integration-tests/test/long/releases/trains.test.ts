@@ -47,18 +47,65 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     home = await createOwnedHome('litebus-trains-')
     registry = await startRegistry(home)
     repository = await createReleaseRepository(join(home.path, 'repository'), registry)
-  }, 400_000)
+  }, 900_000)
   afterAll(async () => {
     await home[Symbol.asyncDispose]()
   }, 200_000)
 
+  test('refuse a migration that is not frozen', async () => {
+    using _ = repository.checkpoint()
+    await repository.edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
+      text.replace(/^ {2}3: .*\n/m, ''),
+    )
+    await expect(repository.release('stable')).rejects.toThrow('expected migration 3 to be frozen')
+    expect(await registry.versionsOf(changed)).toEqual([])
+  }, 900_000)
+
   test('begin with every package at 1.0.0', async () => {
+    await repository.freezeMigrations()
     await repository.release('stable')
     expect(await versions()).toEqual(Object.fromEntries(names.map((name) => [name, ['1.0.0']])))
     first = await install('first')
     second = await install('second')
     expect(await runQuickStart(await readQuickStart(), first, services)).toEqual(['7'])
-  }, 400_000)
+  }, 900_000)
+
+  test('ship a changelog, and links to the manual of their commit', async () => {
+    const read = (file: string): Promise<string> =>
+      readFile(join(first.folder, 'node_modules', changed, file), 'utf8')
+    expect(await read('CHANGELOG.md')).toContain('## 1.0.0')
+    expect(await read('README.md')).toMatch(/\(https:\/\/git\.test\/acme\/litebus\/blob\/\w{40}\/docs\//)
+    expect(JSON.parse(await read('package.json'))).toMatchObject({
+      homepage: 'https://git.test/acme/litebus#readme',
+      repository: { url: 'git+https://git.test/acme/litebus.git', directory: 'packages/transport-amqp' },
+    })
+  })
+
+  test('refuse an adapter that needs a change of core without a changeset', async () => {
+    using _ = repository.checkpoint()
+    await repository.edit('packages/core/src/internal.ts', (text) => `${text}export const helper = 5\n`)
+    await repository.change('transport-amqp', "export { helper } from '@litebus/core/internal'\n")
+    await expect(repository.release('stable')).rejects.toThrow(
+      /release:prepare.*a new version of @litebus\/core/s,
+    )
+    await expect(repository.publish()).rejects.toThrow('a new version of @litebus/core')
+    expect(await registry.versionsOf(changed)).toEqual(['1.0.0'])
+  }, 900_000)
+
+  test('refuse a core that breaks the published version of a package in the same train', async () => {
+    using _ = repository.checkpoint()
+    await repository.edit('packages/core/src/internal.ts', (text) =>
+      text.replace('handlerFaults', 'handlerFaults as renamed'),
+    )
+    await repository.edit('packages/bus/src/groups.ts', (text) =>
+      text.replace('handlerFaults', 'renamed as handlerFaults'),
+    )
+    for (const name of ['core', 'bus']) await repository.change(name, '')
+    await expect(repository.release('stable')).rejects.toThrow(
+      "does not provide an export named 'handlerFaults'",
+    )
+    expect(await registry.versionsOf('@litebus/core')).toEqual(['1.0.0'])
+  }, 900_000)
 
   test('release only the adapter that changed, and only projects that update it get it', async () => {
     await repository.change('transport-amqp', "export const train = 'second' as const\n")
@@ -73,14 +120,14 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
       'true\n',
     ])
     expect(await runQuickStart(await readQuickStart(), second, services)).toEqual(['7'])
-  }, 400_000)
+  }, 900_000)
 
   test('are unaffected by a canary release, which is installed only on request', async () => {
     await repository.change('transport-amqp', "export const canary = 'yes' as const\n")
     await repository.release('canary')
     expect(await registry.taggedVersion(changed, 'canary')).toMatch(/^1\.2\.0-canary\.\d+$/)
     expect(await registry.taggedVersion(changed, 'latest')).toBe('1.1.0')
-  }, 200_000)
+  }, 900_000)
 
   test(
     'work side by side on one database and one broker: nothing is lost or done twice, and the order is kept',
@@ -165,5 +212,5 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     })
     expect(await Promise.all(cores)).toEqual(['1.0.0', '1.1.0'])
     expect(await runQuickStart(await readQuickStart(), mixed, services)).toEqual(['7'])
-  }, 400_000)
+  }, 900_000)
 })

@@ -1,9 +1,9 @@
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { busProgram, entryPointsProgram } from '../../../support/packaging/installed-programs.ts'
 import { consoleProgram, consoleOutput } from '../../../support/packaging/console-program.ts'
 import {
   createInstalledProject,
@@ -11,7 +11,7 @@ import {
   type InstalledProject,
 } from '../../../support/packaging/installed-project.ts'
 import { memoryPlace, transportOf } from '../../../support/packaging/open-place.ts'
-import { builtPackages } from '../../../support/packaging/pack-packages.ts'
+import { builtPackages, writeTarballs } from '../../../support/packaging/pack-packages.ts'
 import { snapshotRepository } from '../../../support/packaging/snapshot-repository.ts'
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
@@ -19,19 +19,18 @@ import { runCommand } from '../../../support/services/run-command.ts'
 import { describeTransports } from '../../../support/transports/describe-transports.ts'
 import { testedTransports } from '../../../support/transports/tested-transports.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 
 let work: string
-/** Has all packages from their tarballs. */
+/** Has all packages from their tarballs, or as `release:publish` selects them for the tests of "installed packages". */
 let project: InstalledProject
 
 beforeAll(async () => {
   work = await mkdtemp(join(tmpdir(), 'litebus-installs-'))
-  const folder = join(work, 'tarballs')
-  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder])
-  const tarballs = (await readdir(folder)).map((name) => join(folder, name))
-  project = await createInstalledProject(join(work, 'from-tarballs'), [...tarballs, 'pg', 'amqplib'])
+  const selected = process.env['LITEBUS_TEST_INSTALL']
+  const packages =
+    selected === undefined ? await writeTarballs(join(work, 'tarballs')) : (JSON.parse(selected) as string[])
+  project = await createInstalledProject(join(work, 'from-tarballs'), [...packages, 'pg', 'amqplib'])
 }, 150_000)
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
@@ -61,6 +60,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     await mkdir(repository)
     await snapshotRepository(repository)
     const fromGit = await createInstalledProject(join(work, 'from-git'), [
+      '--allow-git=root',
       `git+file://${repository}`,
       'pg',
       'amqplib',
@@ -87,6 +87,16 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
 })
 
 describe('installed packages', () => {
+  test('can be imported by every entry point', async () => {
+    await project.add('entry-points', entryPointsProgram)
+    expect(await project.run('entry-points', {})).toContain('@litebus/core/internal\n')
+  }, 60_000)
+
+  test('pass an event through a bus', async () => {
+    await project.add('bus', busProgram)
+    expect(await project.run('bus', {})).toBe('handled\n')
+  })
+
   test('serve the console with its charts and assets', async () => {
     expect(await serveConsoleFrom(project, '@litebus')).toEqual([consoleOutput, consoleOutput])
   })

@@ -1,0 +1,19 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+
+/** What a git command prints. Throws if it fails. */
+export function git(root: string, ...args: readonly string[]): string {
+  return execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
+}
+
+/** The web address of the remote `origin`, without credentials; undefined if there is none, or if it is a path. */
+export function repositoryUrl(root: string): string | undefined {
+  const { status, stdout } = spawnSync('git', ['remote', 'get-url', 'origin'], {
+    cwd: root,
+    encoding: 'utf8',
+  })
+  if (status !== 0) return undefined
+  const remote = URL.parse(stdout.trim().replace(/^[\w.-]+@([\w.-]+):/, 'ssh://$1/'))
+  if (remote === null || remote.hostname === '') return undefined
+  const origin = remote.protocol.startsWith('http') ? remote.origin : `https://${remote.hostname}`
+  return origin + remote.pathname.replace(/(?:\.git)?\/?$/, '')
+}
