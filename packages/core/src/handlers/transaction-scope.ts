@@ -6,6 +6,7 @@ import type { Logger } from '../ports/logger.ts'
 
 /** A transaction, as the code that runs in it sees it. */
 export interface ScopedTransaction<TValue> {
+  /** What writes in the transaction get. */
   readonly value: TValue
   /** Resolves when the transaction has ended, with whether it is known to have committed. */
   readonly committed: Promise<boolean>

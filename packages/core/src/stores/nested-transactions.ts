@@ -5,7 +5,9 @@ import type { Clock, Timer } from '../ports/clock.ts'
 
 /** An open savepoint. Like its creation, both methods take effect after the statements that were already sent. */
 export interface Savepoint {
+  /** Keeps the statements since the savepoint. */
   release(): Promise<unknown>
+  /** Undoes them. */
   rollback(): Promise<unknown>
 }
 
