@@ -1593,7 +1593,7 @@ begin
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1644,6 +1644,7 @@ begin
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
+  if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
   if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome where c.id = p_call; end if;
   return v_outcome;
 end $function$;

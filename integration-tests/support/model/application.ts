@@ -45,6 +45,8 @@ interface Place {
   readonly isRepeat?: boolean
   /** How often the handler has postponed its message. Each time, its calls for timers start anew. */
   readonly round?: number
+  /** The run of a handler, with the timers that it has set so far and those that its script cancels. */
+  readonly run?: { readonly id: number; readonly set: Set<string>; readonly cancels: readonly string[] }
   /** In an independent transaction, a change of a timer could wait for the transaction around it. */
   readonly skipsTimers?: boolean
 }
@@ -55,6 +57,12 @@ const isEvent = (name: string): boolean => name === 'placed' || name === 'paid'
 function contractOf(name: ContractName, receiver: string) {
   const route = name === 'command' ? { name: `command-${receiver}`, receiver } : { name }
   return defineContract<string>({ ...route, version: 1, ...(isEvent(name) && { stream: 'orders' }) })
+}
+
+function cancelsOf(operations: readonly Operation[]): string[] {
+  return operations.flatMap((one) =>
+    'transaction' in one ? cancelsOf(one.transaction) : 'cancel' in one ? one.cancel : [],
+  )
 }
 
 export class Instance {
@@ -111,24 +119,24 @@ export class Instance {
     if ('transaction' in operation) return this.#transact(operation, place)
     if ('send' in operation) return this.#send(operation, place)
     if (place.isRepeat || place.skipsTimers) return
-    const { context: caller = this.bus, round = 0 } = place
-    const label = round === 0 ? place.label : `${place.label} round ${String(round)}`
+    const { context: caller = this.bus, round = 0, run } = place
     const { service } = this.release
     const timer = contractOf('timer', service)
-    const common = { contract: 'timer', receivers: [service] }
-    if ('cancel' in operation) {
-      const key = operation.cancel
-      return this.#call({ ...common, method: 'cancel', key }, { ...place, label }, () =>
+    const key = 'cancel' in operation ? operation.cancel : operation.schedule
+    // A handler that cancels its own timer starts over on a retry, so these calls count per run.
+    const isPerRun = 'cancel' in operation ? run?.set.has(key) : run?.cancels.includes(key)
+    const label = `${place.label}${round > 0 ? ` round ${String(round)}` : ''}${isPerRun ? ` run ${String(run?.id)}` : ''}`
+    const common = { contract: 'timer', receivers: [service], key }
+    if ('cancel' in operation)
+      return this.#call({ ...common, method: 'cancel' }, { ...place, label }, () =>
         caller.cancel(timer, { key }),
       )
-    }
-    const { schedule: key, afterMs } = operation
-    const options = { key, afterMs, orderingKey: key, headers: { label } }
-    return this.#call(
-      { ...common, method: 'schedule', key },
-      { ...place, label },
-      async () => (await caller.schedule(timer, '', options)).outcome,
-    )
+    run?.set.add(key)
+    const options = { key, afterMs: operation.afterMs, orderingKey: key, headers: { label } }
+    return this.#call({ ...common, method: 'schedule' }, { ...place, label }, async () => {
+      const { outcome, isRepeat } = await caller.schedule(timer, '', options)
+      return isPerRun && isRepeat ? 'refused' : outcome
+    })
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
@@ -250,9 +258,16 @@ export class Instance {
         journal.runs.push(run)
         const { followUps = [], busyMs, fails = [], failed } = scripts.get(label) ?? {}
         const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
+        const timers = { id: run.start, set: new Set<string>(), cancels: cancelsOf(followUps) }
         try {
           if (busyMs) await this.#sleep(busyMs)
-          await this.perform(followUps, { label: `${label}>${subscriber.name}`, scope, context, round })
+          await this.perform(followUps, {
+            label: `${label}>${subscriber.name}`,
+            scope,
+            context,
+            round,
+            run: timers,
+          })
         } catch (error) {
           if (journal.isCalm) this.report(error)
           throw error

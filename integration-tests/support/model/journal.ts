@@ -26,7 +26,7 @@ export interface Call extends Span {
   readonly key: string | undefined
   readonly scope: Scope | undefined
   endMs: number
-  /** The outcome; `refused` for an error; absent after a crash. */
+  /** The outcome; `refused` if it reported no effect; absent after a crash. */
   answer?: string
 }
 

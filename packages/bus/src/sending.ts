@@ -81,7 +81,9 @@ function createRoutedWrite<TTransaction>(
   const { options, storage, jobs, commands, routed } = plan
   const { publishes, transport } = options
   const { groupsOf, lineageOf } = subscriptions
-  const refresh = plan.sharesSubscriptions ? subscriptions.refresh : () => undefined
+  // Even a bus with one group reads them once: its handlers may have moved there.
+  const refresh: Subscriptions['refresh'] = (transaction) =>
+    plan.sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const settings = pick(
     options,
     'requireTransaction',

@@ -59,6 +59,17 @@ export function createServicePart<TTransaction>(
       )
     }
   }
+  const warnOfOldPeers = (): void => {
+    const hasMoved = [...subscriptions.views.values()].some((view) =>
+      view.own.some(({ group, lineage }) => group !== lineage),
+    )
+    const old = others.find((other) => other.subscriptions === undefined)
+    if (hasMoved && old !== undefined && throttle(' old peer') > 0)
+      logger.warn(
+        'an instance on an earlier LiteBus version derives other ids for a moved handler, so a duplicate can run twice: upgrade it',
+        { host: old.host ?? 'unknown' },
+      )
+  }
   /** Returns the time until the next check. */
   const check = async (): Promise<number> => {
     try {
@@ -76,6 +87,7 @@ export function createServicePart<TTransaction>(
       if (own.handles.length > 0) warnOfIdleGroups()
       // Also without `service`: another process may publish to these handlers.
       await subscriptions.reconcile(findPeers)
+      warnOfOldPeers()
       const until = clock.monotonic() + renewMs
       while (await forwardStranded(plan, subscriptions, [own, ...others]))
         if (stopping.signal.aborted || clock.monotonic() > until) return 0

@@ -82,11 +82,16 @@ function viewOf(
     const rest = others.filter((other) => other !== row)
     if (rest.some((other) => other.lineage === row.lineage || isMove(row, other))) others = rest
   }
+  /** Until it is recorded, a handler whose lineage has gone to another group may be an outdated copy of that one. */
+  const isOutdated = (row: Subscription): boolean =>
+    !recorded.some(({ group }) => group === row.group) &&
+    others.some(({ lineage }) => lineage === withLineage(row).lineage) &&
+    !foreign.some(({ lineage }) => lineage === row.lineage)
   return {
     own,
     recorded,
     obsolete,
-    current: [...own, ...others].sort(
+    current: [...own.filter((row) => !isOutdated(row)), ...others].sort(
       (a, b) => Number(b.group === defaultGroup) - Number(a.group === defaultGroup),
     ),
     groupsOf: (lineage) =>

@@ -30,6 +30,8 @@ export interface Subscriptions {
   readonly isRemoved: IsRemoved
   /** Whether deliveries of a contract are acked without being stored. */
   readonly isIgnored: (contractName: string) => boolean
+  /** Whether the recorded subscriptions have been read at least once. */
+  readonly isLoaded: boolean
   /** Recorded groups that this instance does not have. */
   readonly foreignGroups: readonly string[]
   /**
@@ -75,6 +77,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   let views = viewsOf(handlers, { subscriptions: [] }, isRemoved)
   let readAt = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
+  const readsByTransaction = new WeakMap<object, Promise<void>>()
   let isAdded = false
   const all = (part: 'own' | 'recorded' | 'current' | 'obsolete'): Subscription[] =>
     [...views.values()].flatMap((view) => view[part])
@@ -132,6 +135,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     lineageOf: (contract, group) => currentOf(contract).find((row) => row.group === group)?.lineage ?? group,
     isRemoved,
     isIgnored: (contract) => currentOf(contract).length === 0 && matchesIgnore(contract),
+    get isLoaded() {
+      return Number.isFinite(readAt)
+    },
     get foreignGroups() {
       return [...new Set(all('current').map(({ group }) => group))].filter(
         (group) => !groups.some(({ name }) => name === group),
@@ -145,10 +151,21 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
       if (transaction === undefined) return shared
       shared.catch(() => undefined)
       if (store.read === undefined) return Number.isFinite(readAt) ? undefined : shared
-      // The snapshot of the transaction may be old, so this read does not count for later calls.
-      return snapshot(transaction).then((found) => {
-        if (readAt <= oldest) views = viewsOf(handlers, found, isRemoved)
-      })
+      const readOwn = (): Promise<void> => {
+        // The snapshot of the transaction may be old, so this read does not count for later calls.
+        const own = snapshot(transaction).then((found) => {
+          if (readAt <= oldest) views = viewsOf(handlers, found, isRemoved)
+        })
+        // Once the shared read has arrived, later writes no longer wait, and must not overtake this one.
+        return Promise.race([own, shared.catch(() => own)])
+      }
+      // A handle may be a proxy for several transactions, so the failure of one read says nothing about the next.
+      const handle = Object(transaction) as object
+      const pending = readsByTransaction.get(handle)
+      if (pending !== undefined) return pending.catch(readOwn)
+      const first = readOwn().finally(() => readsByTransaction.delete(handle))
+      readsByTransaction.set(handle, first)
+      return first
     },
     reconcile,
     async record(signal, findPeers) {

@@ -30,6 +30,15 @@ export interface BusTransactions<TTransaction> {
 interface Surrounding<TTransaction> {
   readonly transaction: TTransaction
   readonly isOfHandler: boolean
+  /** The outcomes of its nested transactions. */
+  readonly nested: Promise<boolean>[]
+}
+
+/** The commit waits for nested transactions, so the scope stays open as long: they may be waiting for one of its writes. */
+async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
+  const result = await work
+  while (nested.length > 0) await Promise.all(nested.splice(0))
+  return result
 }
 
 /** Creates the transactions of one bus. */
@@ -50,13 +59,16 @@ export function createTransactions<TTransaction>(
         'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
       )
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
-    const enter = (transaction: TTransaction, isNested: boolean): Promise<T> =>
-      scope.run({ value: { transaction, isOfHandler: false }, committed, isNested }, () => work(transaction))
+    const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
+      const value = { transaction, isOfHandler: false, nested: [] }
+      return scope.run({ value, committed, isNested }, () => withNested(value.nested, work(transaction)))
+    }
     const nested = outer && storage.savepoint?.(outer.transaction, () => enter(outer.transaction, true))
     if (outer !== undefined && nested === undefined && once('savepoint') > 0)
       logger.warn(
         'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
       )
+    if (nested !== undefined) outer?.nested.push(committed)
     const running = nested ?? storage.transaction((transaction) => enter(transaction, false))
     resolve(
       running.then(
@@ -78,7 +90,8 @@ export function createTransactions<TTransaction>(
     runHandler(transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()
-      return scope.run({ value: { transaction, isOfHandler: true }, committed }, handle) as HandlerReturn
+      const value = { transaction, isOfHandler: true, nested: [] }
+      return scope.run({ value, committed }, () => withNested(value.nested, handle())) as HandlerReturn
     },
     join(outgoing) {
       const around = scope.current()
@@ -90,7 +103,11 @@ export function createTransactions<TTransaction>(
       const origin = scope.origin()
       if (origin === undefined || options.transaction !== undefined) return next()
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
-      if (origin.isOfHandler && from?.transaction !== undefined) return scope.join(() => next())
+      if (origin.isOfHandler && from?.transaction != null) {
+        // The store admits a write that is chained to a statement of the handler, even after the handler has returned.
+        const isOpen = !scope.hasRolledBack() && storage.inbox.ownsTransaction?.(from.transaction) === true
+        return isOpen ? next() : scope.join(() => next())
+      }
       if (!origin.isOfHandler || requireTransaction)
         return scope.join((around) => next(around && { transaction: around.transaction }))
       if (scope.current() !== undefined && once('handler') > 0)

@@ -12,7 +12,7 @@ export interface AttemptScope {
 }
 
 /** Creates the scope of one bus. */
-export function createAttemptScope(clock: Clock, logger: Logger): AttemptScope {
+export function createAttemptScope(clock: Clock, logger: Logger, hasHost: boolean): AttemptScope {
   const scope = createTransactionScope<SendDefaults>(clock, logger)
   return {
     async run(value, transaction, handle) {
@@ -29,7 +29,9 @@ export function createAttemptScope(clock: Clock, logger: Logger): AttemptScope {
     },
     middleware({ options }, next) {
       const write = (defaults: SendDefaults | undefined) => next({ ...defaults, ...options })
-      return options.transaction === undefined ? scope.join(write) : write(scope.current())
+      // Without a host, the bus itself guards the writes of a handler's context.
+      const isGuarded = options.transaction !== undefined || (!hasHost && options.from !== undefined)
+      return isGuarded ? write(scope.current()) : scope.join(write)
     },
   }
 }

@@ -14,7 +14,7 @@ export function busOptionsOf(
 ): BusOptions<unknown> {
   const { transactionHost: host = false, logger = nestLogger(), ...options } = module
   const handleInHost = host === false ? undefined : createHandleInHost(host, isolateLogger(logger))
-  const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger))
+  const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger), host !== false)
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
     if (classGroup !== undefined && methods.some((method) => method.options.group === classGroup.name))

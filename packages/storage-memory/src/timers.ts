@@ -80,6 +80,7 @@ export function createMemoryTimers(
     const first = callId === undefined ? undefined : calls.latest(callId)
     if (first?.messageId !== undefined) call.onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
+    for (const id of call.undoes ?? []) calls.write(id, undefined, transaction)
     const found = withdraw(timers.latest(name), transaction)
     if (next !== undefined || found === 'cancelled') timers.write(name, next, transaction)
     if (callId !== undefined)

@@ -139,3 +139,21 @@ it('a thawed publisher reaches a new group from a transaction on its only connec
   const { records } = await other.inbox.query({})
   expect(records.map(({ message }) => message.group).sort()).toEqual(['crm', 'crm', 'mail'])
 })
+
+it.each(['default', 'mail'])(
+  'an unstarted sender with the handler in %s follows a finished move',
+  async (group) => {
+    const storage = memoryStorage()
+    await storage.subscriptions.add([{ contract: charge.name, group: 'default', lineage: 'mail' }])
+    const busWith = (name: string) =>
+      createBus({
+        storage,
+        handlers: [defineHandler({ contract: charge, group: name, handle: () => undefined })],
+      })
+    await using worker = busWith('default')
+    await worker.start()
+    await worker.send(charge, 'a', once)
+    expect(await busWith(group).send(charge, 'a', once)).toMatchObject({ outcome: 'alreadySent' })
+    expect((await storage.inbox.query({})).records).toHaveLength(1)
+  },
+)

@@ -80,6 +80,24 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     ])
   })
 
+  it('a retry sets a timer again that the failed attempt has cancelled', async () => {
+    await using scope = new AsyncDisposableStack()
+    const seen: string[] = []
+    const handler = defineHandler({
+      contract: placed,
+      async handle(_, { schedule, cancel, attempt }) {
+        await schedule(remind, String(attempt), { key: 'k', afterMs: hour })
+        if (attempt === 3) return undefined
+        await cancel(remind, { key: 'k' })
+        return retry({ code: 'AGAIN' })
+      },
+    })
+    const bus = await testBus(scope, { handlers: [handler, recorder(seen)] })
+    await bus.deliver(placed, '')
+    await bus.advance(day)
+    expect(seen).toEqual(['3'])
+  })
+
   it('timers that two attempts set under different keys both run', async () => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []

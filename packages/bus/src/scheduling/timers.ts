@@ -73,7 +73,7 @@ export function createTimers<TTransaction>({
       from !== undefined &&
       (transaction === undefined || transaction !== (from as HandlerContext).transaction)
     return {
-      callId: mayRepeat ? nextTimerCall(from, kind, timer) : undefined,
+      ...(mayRepeat && nextTimerCall(from, kind, timer)),
       isSerialized: transaction != null && mustSerialize(transaction, timer.key),
     }
   }

@@ -1,23 +1,34 @@
 import { idOfSend } from '../ids/deterministic-ids.ts'
-import type { TimerKey } from '../ports/timer-store.ts'
+import type { TimerCall, TimerKey } from '../ports/timer-store.ts'
 import type { HandlerIdentity } from './handler-context.ts'
 
 const prefix = 'timer call '
 
-/** Identifies a handler's next call for a timer, alike in each attempt. Payload and time often differ, so they are left out. */
+/**
+ * Identifies a handler's call by its timer and by the number of earlier calls for that timer, so that a retry repeats
+ * the id whatever its payload or time. A handler that cancels its own timer, as when it cleans up after a failure, has
+ * undone its calls: they are forgotten, and the later ones of that attempt are not recorded.
+ */
 export function nextTimerCall(
   from: HandlerIdentity,
   kind: 'schedule' | 'cancel',
-  { contractName, key, tenantId = '' }: TimerKey,
-): string {
-  const counted = JSON.stringify([kind, contractName, tenantId, key])
-  const occurrence = from.sent.get(counted) ?? 0
-  const id = idOfSend({ from, contractName, body: new Uint8Array(), sendKey: counted + String(occurrence) })
-  from.sent.set(counted, occurrence + 1).set(prefix + id, 1)
-  return id
+  { key, contractName, tenantId = '' }: TimerKey,
+): Pick<TimerCall, 'callId' | 'undoes'> {
+  const nameOf = (what: string): string => JSON.stringify([what, contractName, tenantId, key])
+  const countOf = (what: string): number => from.sent.get(nameOf(what)) ?? 0
+  const idOf = (what: string, index: number): string =>
+    idOfSend({ from, contractName, body: new Uint8Array(), sendKey: nameOf(what) + String(index) })
+  // The first `schedule` may also be that of an earlier attempt.
+  const length = kind === 'cancel' ? Math.max(1, countOf('schedule')) : 0
+  const undoes = Array.from({ length }, (_, index) => idOf('schedule', index))
+  if (kind === 'cancel' && countOf('schedule') > 0) from.sent.set(nameOf('undone'), 1)
+  if (countOf('undone') > 0) return { undoes }
+  const callId = idOf(kind, countOf(kind))
+  from.sent.set(nameOf(kind), countOf(kind) + 1).set(prefix + callId, 1)
+  return { callId, undoes }
 }
 
-/** The ids that {@link nextTimerCall} has returned in this run of a handler. */
+/** The ids of the calls that an attempt has made. */
 export function timerCallsOf({ sent }: HandlerIdentity): string[] {
   return [...sent.keys()].filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length))
 }

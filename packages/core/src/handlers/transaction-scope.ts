@@ -22,6 +22,8 @@ export interface TransactionScope<TValue> {
   current(): TValue | undefined
   /** The value of the transaction that started the calling code, even if it has ended. */
   origin(): TValue | undefined
+  /** Whether that transaction, or one around it, has rolled back. */
+  hasRolledBack(): boolean
   /**
    * Calls `write` at once with the value of the surrounding transaction. If that is ending, its outcome is awaited first.
    * After a commit there is no value.
@@ -106,6 +108,7 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
       return around[0]?.isWorking === true && !around.some(isRolledBack) ? around[0].value : undefined
     },
     origin: () => frames.getStore()?.value,
+    hasRolledBack: () => uncommitted().some(isRolledBack),
     join,
   }
 }

@@ -41,6 +41,8 @@ export interface TimerState {
 export interface TimerCall {
   /** A UUID. A later call with the same one changes nothing, and returns the outcome of the first. */
   readonly callId?: string | undefined
+  /** Values of `callId` to forget, unless this call is a repeat. */
+  readonly undoes?: readonly string[]
   /** Called if the `callId` of a `set` is known, with the message id of the first call. */
   readonly onRepeat?: (messageId: string) => void
   /** First waits for the other transactions that have set this, since they lock many timers in any order. */

@@ -8,6 +8,7 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { appendTimers, timerLimits } from '@litebus/core/internal'
+import { textArray } from '../database/array-literal.ts'
 import {
   evaluate,
   HeldTransactionEnded,
@@ -41,14 +42,22 @@ const timeOf = (value: string): string => `to_timestamp(${value}::float8 / 1000)
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
 const pruneBatch = 2000
 /** The first arguments of `timer_change`. All are sent as text, which every library passes on unchanged. */
-const callArguments = '$1::text, $2::text, $3::text, $4::text::uuid, $5::text::boolean'
+const callArguments = '$1::text, $2::text, $3::text, $4::text::uuid, $5::text::boolean, $6::text::uuid[]'
 const callValues = ({
   key,
   contractName,
   tenantId = '',
   callId,
   isSerialized = false,
-}: TimerKey & TimerCall): unknown[] => [key, contractName, tenantId, callId ?? null, String(isSerialized)]
+  undoes = [],
+}: TimerKey & TimerCall): unknown[] => [
+  key,
+  contractName,
+  tenantId,
+  callId ?? null,
+  String(isSerialized),
+  textArray(undoes),
+]
 
 /** Builds the timers and schedules of an installation. */
 export function createTimerStore({
@@ -86,7 +95,7 @@ export function createTimerStore({
     }
   }
   const setSql = evaluate(`${names.fn('timer_change')}(${callArguments},
-    coalesce(${timeOf('$6::text')}, clock_timestamp() + ${ms('$7::text')}), $8::text::uuid, $9::text, decode($10::text, 'base64'))`)
+    coalesce(${timeOf('$7::text')}, clock_timestamp() + ${ms('$8::text')}), $9::text::uuid, $10::text, decode($11::text, 'base64'))`)
   const cancelSql = evaluate(`${names.fn('timer_change')}(${callArguments})`)
   const order = 'order by due_at, set_at nulls first'
   const fireSql = `with due as (

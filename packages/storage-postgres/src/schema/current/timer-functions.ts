@@ -49,7 +49,7 @@ function changeFunction(names: Names): string {
   const { timer, timerFiring, timerCall } = names
   const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
   return `create or replace function ${names.fn('timer_change')}(
-  p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean,
+  p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null
 ) returns text
 ${settings}
@@ -98,6 +98,7 @@ begin
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
+  if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;
   if p_call is not null then update ${timerCall} c set outcome = v_outcome where c.id = p_call; end if;
   return v_outcome;
 end $litebus$`
