@@ -62,11 +62,18 @@ function programOf(
   ].join('\n')
 }
 
+function publicMembersCheck(name: string, typeArguments = ''): string {
+  const type = name + typeArguments
+  return `new Now.${type}(...released<ConstructorParameters<typeof Released.${type}>>()) satisfies Omit<Released.${type}, never>`
+}
+
 /** Checks for the values that TypeScript does not find assignable even to an identical copy. */
 const specialChecks: Readonly<Record<string, string>> = {
   // A class with private fields is compared by identity.
-  SuspectGate:
-    'new Now.SuspectGate(...released<ConstructorParameters<typeof Released.SuspectGate>>()) satisfies Omit<Released.SuspectGate, never>',
+  SuspectGate: publicMembersCheck('SuspectGate'),
+  LiteBusHealthIndicator: publicMembersCheck('LiteBusHealthIndicator'),
+  PendingPublish: publicMembersCheck('PendingPublish', '<string>'),
+  createPublishCall: '(Now.createPublishCall<any>) satisfies typeof Released.createPublishCall<any>',
   gateSuspects:
     "Now.gateSuspects satisfies <T>(store: Released.SeparateLeaser<T>, gating: Omit<Released.SuspectGating, 'gate'> & { gate: Now.SuspectGate }) => Released.MessageLeaser<T>",
   // Its second type parameter cannot be inferred.

@@ -30,7 +30,9 @@ await describeWithServices('the program of the README', ['postgres'], ({ postgre
     await writeTarballs(join(home.path, 'vendor'))
     await snapshotRepository(join(home.path, 'checkout'))
   }, 200_000)
-  afterAll(() => home[Symbol.asyncDispose]())
+  afterAll(async () => {
+    await home[Symbol.asyncDispose]()
+  })
 
   describe.each(['11.19.1', '12.2.3'])('on npm %s', (version) => {
     test.each([

@@ -53,7 +53,8 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
   }, 200_000)
 
   test('refuse a migration that is not frozen', async () => {
-    using _ = repository.checkpoint()
+    using scope = new DisposableStack()
+    scope.use(repository.checkpoint())
     await repository.edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
       text.replace(/^ {2}3: .*\n/m, ''),
     )
@@ -82,7 +83,8 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
   })
 
   test('refuse an adapter that needs a change of core without a changeset', async () => {
-    using _ = repository.checkpoint()
+    using scope = new DisposableStack()
+    scope.use(repository.checkpoint())
     await repository.edit('packages/core/src/internal.ts', (text) => `${text}export const helper = 5\n`)
     await repository.change('transport-amqp', "export { helper } from '@litebus/core/internal'\n")
     await expect(repository.release('stable')).rejects.toThrow(
@@ -93,7 +95,8 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
   }, 900_000)
 
   test('refuse a core that breaks the published version of a package in the same train', async () => {
-    using _ = repository.checkpoint()
+    using scope = new DisposableStack()
+    scope.use(repository.checkpoint())
     await repository.edit('packages/core/src/internal.ts', (text) =>
       text.replace('handlerFaults', 'handlerFaults as renamed'),
     )

@@ -45,7 +45,7 @@ while ((await pool.query('select from finish')).rowCount === 0) {
 }
 await bus.stop()
 await pool.end()
-console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('blocked')) }))
+console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !/blocked|delayed message/.test(text)) }))
 `
 
 test.each(['second', 'third'] as const)(

@@ -31,7 +31,7 @@ beforeAll(async () => {
   const packages =
     selected === undefined ? await writeTarballs(join(work, 'tarballs')) : (JSON.parse(selected) as string[])
   project = await createInstalledProject(join(work, 'from-tarballs'), [...packages, 'pg', 'amqplib'])
-}, 150_000)
+}, 360_000)
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
 })

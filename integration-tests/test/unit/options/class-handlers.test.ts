@@ -15,7 +15,7 @@ it.each(['group', 'maxAttempts', 'backoff', 'timeoutMs', 'batch'])(
         return 'called'
       }
       handle(): void {
-        results.push((Reflect.get(this, name) as () => string)())
+        results.push((Reflect.get(this, name) as () => unknown)())
       }
     }
     await using bus = createBus({ storage: memoryStorage(), handlers: [new Handler()] })

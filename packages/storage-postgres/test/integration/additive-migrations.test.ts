@@ -5,7 +5,7 @@ import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { migrations, type Migration } from '../../src/schema/migrations.ts'
 import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager, type SchemaManager } from '../../src/schema/schema-manager.ts'
+import { createSchemaManager, type PlainSchemaManager } from '../../src/schema/schema-manager.ts'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { loadNextPackage } from '../next-package.ts'
 import { additiveAfter } from '../planted-migration.ts'
@@ -22,7 +22,7 @@ let schema: string
 let pool: pg.Pool
 let storage: PostgresStorage
 
-const managerWith = (...planted: readonly Migration[]): SchemaManager => {
+const managerWith = (...planted: readonly Migration[]): PlainSchemaManager => {
   const limits = { connectTimeoutMs: 5000, statementTimeoutMs: 60_000 }
   const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
   return createSchemaManager(database, namesOf(schema, ''), [...migrations, ...planted])
