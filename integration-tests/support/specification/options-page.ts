@@ -16,6 +16,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     MessageHandler: '`defineHandler` and `defineTransactionalHandler`',
     BatchHandlerOptions: '`defineBatchHandler`',
     HandlerContext: 'the second argument of a handler',
+    HandlingContext: 'the second argument of a handler in an inbox',
     BusContext: 'the second argument of a handler on a bus',
     TransactionalWriteOptions: '`send`, `publish`, `enqueue` and `accept`',
     BackoffOptions: '`backoff` and `reconnect`',
@@ -87,7 +88,7 @@ const introduction = `# Options
 A \`?\` marks an optional member. Names that end in \`Ms\` are in milliseconds. A factory reports all invalid or unknown options in
 one \`OptionsError\`, and treats \`undefined\` as omitted.
 
-A bus overrides these defaults of its components: \`retention: true\`, \`unknownContractWaitMs\` of 24 hours,
+A bus overrides these defaults of its components: \`retention: true\`, \`unknownContractWaitMs\`,
 \`identity: 'message'\`, \`storeEverything: true\`, and the [stop times](../guides/lifecycle.md#stop).`
 
 const entryOf = (name: string): string =>
@@ -163,7 +164,8 @@ function membersOf(program: ts.Program, name: string, type: string): readonly ts
   const members = symbol === undefined ? [] : checker.getDeclaredTypeOfSymbol(symbol).getProperties()
   if (members.length === 0)
     throw new Error(`expected @litebus/${name} to export ${type} with members, found none`)
-  return members.filter((member) => /^[a-z]/i.test(member.name))
+  // `sent` is the library's own record in a handler's context.
+  return members.filter((member) => /^[a-z]/i.test(member.name) && member.name !== 'sent')
 }
 
 function declarationOf(member: ts.Symbol): ts.Node | undefined {

@@ -11,8 +11,7 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** Contract in the version that the handler knows; older stored versions are upcast to it. */
   readonly contract: MessageContract<T>
   /**
-   * Name, unique within the service. Ids of what the handler sends depend on it, so it also has to differ between services
-   * that handle one message and send the same contract.
+   * Name, unique within the service. Ids of what the handler sends depend on it.
    * @defaultValue the contract name
    */
   readonly name?: string

@@ -12,7 +12,7 @@ export interface MessageFilter {
   readonly contracts?: readonly string[]
   /** Any of these tenants; the empty string is the unscoped partition. */
   readonly tenants?: readonly string[]
-  /** Any of these handler groups. `default` also matches every message whose payload retention has deleted. */
+  /** Any of these handler groups. Once its payload is deleted, a message counts as `default`, unless its group has its own retention. */
   readonly groups?: readonly string[]
   /** This ordering key. */
   readonly orderingKey?: string
