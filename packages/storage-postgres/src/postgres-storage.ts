@@ -78,11 +78,6 @@ export interface PostgresStorage extends AsyncDisposable {
   /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
   transaction?<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
   /**
-   * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
-   * undefined, and runs nothing, for a transaction that it does not know.
-   */
-  savepoint?<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
-  /**
    * The storage of a named service, on the same pool; a bus calls this. Without an explicit `schema` or `tablePrefix`,
    * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
    */
@@ -95,6 +90,11 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly schema: SchemaManager
   /** Ends the listener and, where the storage made it, the pool. Idempotent. */
   close(): Promise<void>
+}
+
+/** `BusStorage.savepoint`. In {@link PostgresStorage}, it would become a required member of what `postgresStorage` returns. */
+interface Savepoints {
+  savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
 }
 
 /**
@@ -328,7 +328,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     }
     return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }
-  const storage: Required<PostgresStorage> = {
+  const storage: Required<PostgresStorage> & Savepoints = {
     ...stores,
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),
