@@ -5,7 +5,7 @@
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 105,
   '@litebus/cli': 135,
-  '@litebus/conformance': 240,
+  '@litebus/conformance': 350,
   '@litebus/console': 130,
   '@litebus/consumer': 80,
   '@litebus/core': 540,

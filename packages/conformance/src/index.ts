@@ -29,3 +29,9 @@ export { dedupConformance, type DedupBinding } from './dedup/dedup-conformance.t
 export { type DedupFixture } from './dedup/dedup-fixture.ts'
 export { operationsConformance, type OperationsBinding } from './operations/operations-conformance.ts'
 export { type OperationsFixture } from './operations/operations-fixture.ts'
+export { busStorageConformance, type BusStorageBinding } from './bus/bus-storage-conformance.ts'
+export {
+  type BusStorageCapabilities,
+  type BusStorageFixture,
+  type StorageUnderTest,
+} from './bus/bus-storage-fixture.ts'

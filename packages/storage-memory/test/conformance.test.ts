@@ -1,12 +1,19 @@
 import { describe, it } from '@jest/globals'
 import {
+  busStorageConformance,
   dedupConformance,
   operationsConformance,
   registerSuite,
   storeConformance,
 } from '@litebus/conformance'
-import { memoryBinding, memoryDedupBinding, memoryOperationsBinding } from './memory-fixture.ts'
+import {
+  memoryBinding,
+  memoryBusBinding,
+  memoryDedupBinding,
+  memoryOperationsBinding,
+} from './memory-fixture.ts'
 
 registerSuite(storeConformance(memoryBinding), { describe, it })
 registerSuite(dedupConformance(memoryDedupBinding), { describe, it })
 registerSuite(operationsConformance(memoryOperationsBinding), { describe, it })
+registerSuite(busStorageConformance(memoryBusBinding), { describe, it })

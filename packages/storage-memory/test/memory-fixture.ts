@@ -1,5 +1,6 @@
 import {
   manualClock,
+  type BusStorageBinding,
   type CallersTransaction,
   type DedupBinding,
   type OperationsBinding,
@@ -87,5 +88,39 @@ export const memoryOperationsBinding: OperationsBinding = {
   open() {
     const clock = manualClock()
     return Promise.resolve({ ...memoryStorage({ clock }), pass: (ms: number) => clock.advance(ms) })
+  },
+}
+
+/** The whole storage. Its injected clock takes the place of `advanceTime`. */
+export const memoryBusBinding: BusStorageBinding = {
+  adapter: 'memory',
+  capabilities: {
+    callersTransactions: true,
+    transaction: true,
+    savepoint: true,
+    completeIn: true,
+    ownsTransaction: true,
+    batchCompletion: true,
+    forward: true,
+    groupRetention: true,
+    forService: true,
+    instances: true,
+    subscriptions: true,
+    lineages: true,
+    timers: true,
+    startTimers: true,
+    timerCalls: true,
+    countTimers: true,
+    pruneTimers: true,
+  },
+  open() {
+    const clock = manualClock()
+    const storage = memoryStorage({ clock })
+    return Promise.resolve({
+      storage,
+      another: () => Promise.resolve(storage.another()),
+      ...transactionsOf(storage),
+      pass: (ms: number) => clock.advance(ms),
+    })
   },
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import pg from 'pg'
 import type {
+  BusStorageBinding,
   CallersTransaction,
   DedupBinding,
   OperationsBinding,
@@ -178,5 +179,51 @@ export const postgresOperationsBinding: OperationsBinding = {
   async open(scope) {
     const { storage, pass } = await openSchema(scope, { owner: databaseUrl() })
     return { ...storage, pass }
+  },
+}
+
+/** The whole storage, likewise. */
+export const postgresBusBinding: BusStorageBinding = {
+  adapter: 'postgres',
+  capabilities: {
+    callersTransactions: true,
+    transaction: true,
+    savepoint: true,
+    completeIn: true,
+    ownsTransaction: true,
+    batchCompletion: true,
+    forward: true,
+    groupRetention: true,
+    forService: true,
+    instances: true,
+    subscriptions: true,
+    lineages: true,
+    timers: true,
+    startTimers: true,
+    timerCalls: true,
+    countTimers: true,
+    pruneTimers: true,
+    advanceTime: true,
+    redriveAudit: true,
+    redriveOutcomes: true,
+  },
+  async open(scope) {
+    const { open, ...rest } = await openSchema(scope, { owner: databaseUrl() })
+    return { ...rest, another: () => Promise.resolve(open()) }
+  },
+}
+
+/** Without an explicit schema, a second service gets its own instead of being refused. */
+export const postgresServicesBinding: BusStorageBinding = {
+  adapter: 'postgres with a schema per service',
+  capabilities: { forService: true },
+  async open(scope) {
+    const { url } = scope.use(await service.createDatabase())
+    const open = (): PostgresStorage => scope.use(postgresStorage({ connection: url }))
+    return {
+      ...(await openSchema(scope, { owner: url })),
+      storage: open(),
+      another: () => Promise.resolve(open()),
+    }
   },
 }

@@ -47,14 +47,3 @@ describe.each(['repeatable read', 'serializable'])('a transaction of the applica
     expect((await inbox.get(lease.id))?.state).toBe('awaiting')
   })
 })
-
-it('completes nothing under an older lease of the same owner', async () => {
-  const stale = await leased()
-  await inbox.release([stale])
-  const { envelopes } = await inbox.lease({ owner: stale.owner, limit: 2, leaseMs: 60_000, maxAttempts: 3 })
-  expect(envelopes.map(({ lease }) => lease.id)).toEqual([stale.id])
-  await client.query('begin')
-  expect(await inbox.completeIn?.(stale, client)).toBeUndefined()
-  await client.query('commit')
-  expect((await inbox.get(stale.id))?.state).toBe('leased')
-})

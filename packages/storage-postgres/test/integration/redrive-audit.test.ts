@@ -36,16 +36,6 @@ async function all(records: AsyncIterable<RedriveRecord>): Promise<readonly Redr
   return read
 }
 
-it('returns the records of redrives in write order, filtered by place and redrive', async () => {
-  const many = Array.from({ length: 2300 }, (_, index) => record(index))
-  const other = record(1, { redriveId: 'r2', place: 'inbox', outcome: 'ABSORBED', target: 'orders' })
-  await storage.redriveAudit.append(many)
-  await storage.redriveAudit.append([other])
-  expect(await all(storage.redriveAudit.read({ place: 'orders.dead' }))).toEqual(many)
-  expect(await all(storage.redriveAudit.read({ redriveId: 'r2' }))).toEqual([other])
-  expect(await all(storage.redriveAudit.read({}))).toHaveLength(2301)
-})
-
 it('finds messages and counts redrives by index, however long it is', async () => {
   const place = 'many'
   const many = Array.from({ length: 3000 }, (_, index) =>
@@ -57,9 +47,6 @@ it('finds messages and counts redrives by index, however long it is', async () =
     }),
   )
   await storage.redriveAudit.append([...many, record(9000, { place, groupId: 'g2', step: 'intended' })])
-  const asked = { place, messageIds: ['m7', "m'8", 'm2999'] }
-  expect(await all(storage.redriveAudit.read(asked))).toEqual([many[7], many[2999]])
-  expect(await storage.redriveAudit.countRedrives(place, ['g0', 'g2'])).toEqual(new Map([['g0', 3]]))
   const client = new pg.Client({ connectionString: databaseUrl() })
   await client.connect()
   const explained = async (condition: string): Promise<string> =>
@@ -74,17 +61,6 @@ it('finds messages and counts redrives by index, however long it is', async () =
   expect(await explained("message_id = any ('{m7,m8}')")).toContain('redrive_message')
   expect(await explained("group_id = 'g9' and step = 'settled'")).toContain('redrive_group')
   await client.end()
-})
-
-it('deletes only old records', async () => {
-  const place = 'old'
-  const old = Array.from({ length: 5200 }, (_, index) => record(index, { place, at: new Date(1000 + index) }))
-  const young = record(1, { place })
-  await storage.redriveAudit.append([...old, young])
-  await storage.redriveAudit.forget(new Date(Date.UTC(2100, 0)))
-  await storage.redriveAudit.append([...old, young])
-  expect(await storage.redriveAudit.forget(new Date(1_000_000))).toBe(5200)
-  expect(await all(storage.redriveAudit.read({}))).toEqual([young])
 })
 
 describe.each([

@@ -1,0 +1,28 @@
+import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts'
+import type { BusStorageCapabilities, BusStorageFixture } from './bus-storage-fixture.ts'
+import { busCompletionCases } from './cases/completion.ts'
+import { groupRetentionCases } from './cases/group-retention.ts'
+import { redriveAuditCases } from './cases/redrive-audit.ts'
+import { scheduleCases } from './cases/schedules.ts'
+import { busServiceCases } from './cases/services.ts'
+import { subscriptionCases } from './cases/subscriptions.ts'
+import { timerCases } from './cases/timers.ts'
+import { transactionCases } from './cases/transactions.ts'
+
+/** Options for running the suite against the storage of a bus. */
+export type BusStorageBinding = SuiteBinding<BusStorageFixture, BusStorageCapabilities>
+
+/** Binds the suite of bus storages: what a bus relies on beyond {@link storeConformance}. */
+export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
+  const cases = [
+    ...transactionCases,
+    ...busCompletionCases,
+    ...busServiceCases,
+    ...subscriptionCases,
+    ...groupRetentionCases,
+    ...timerCases,
+    ...scheduleCases,
+    ...redriveAuditCases,
+  ]
+  return bindSuite('bus storage', cases, binding)
+}

@@ -1,0 +1,76 @@
+import { deepStrictEqual, ok } from 'node:assert/strict'
+import type { GroupSubscription } from '@litebus/core/adapter'
+import { aMessage, leaseAll, only } from '../../store/support.ts'
+import { allOf, having, type BusCase } from '../support.ts'
+
+const concern = 'subscriptions'
+
+const mail = { contract: 'a', group: 'mail' }
+const audit = { contract: 'a', group: 'audit' }
+const namesOf = (rows: readonly GroupSubscription[]): string[] =>
+  rows.map(({ contract, group }) => `${contract} ${group}`).sort()
+
+/** All releases of a service see which groups get a contract. */
+export const subscriptionCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('subscriptions'),
+    title: 'are added once, and removed by contract and group',
+    async run(fixture) {
+      const { subscriptions } = having(fixture.storage, 'subscriptions')
+      const other = having(await fixture.another(), 'subscriptions').subscriptions
+      await Promise.all([
+        subscriptions.add([mail, audit]),
+        other.add([audit, mail, { ...mail, contract: 'b' }]),
+      ])
+      await subscriptions.remove([mail, { ...mail, contract: 'unknown' }])
+      deepStrictEqual(namesOf(await other.list()), ['a audit', 'b mail'])
+    },
+  },
+  {
+    concern,
+    needs: allOf('subscriptions'),
+    title: 'of one call have the same age, and keep it when movedFrom changes',
+    async run(fixture) {
+      const { subscriptions } = having(fixture.storage, 'subscriptions')
+      await subscriptions.add([mail, { ...audit, movedFrom: 'default' }])
+      await fixture.pass(20)
+      await subscriptions.add([{ ...mail, movedFrom: 'default' }, audit, { ...mail, group: 'new' }])
+      const rows = await subscriptions.list()
+      const rowOf = (name: string) => only(rows.filter(({ group }) => group === name))
+      deepStrictEqual([rowOf('mail').movedFrom, rowOf('audit').movedFrom], ['default', undefined])
+      deepStrictEqual(rowOf('mail').ageMs, rowOf('audit').ageMs)
+      ok(rowOf('mail').ageMs > rowOf('new').ageMs, 'expected an updated subscription to keep its age')
+    },
+  },
+  {
+    concern,
+    needs: allOf('lineages'),
+    title: 'keep their last lineage, also after they are removed',
+    async run({ storage }) {
+      const subscriptions = having(having(storage, 'subscriptions').subscriptions, 'read')
+      for (const lineage of ['first', 'last', undefined])
+        await subscriptions.add([{ ...mail, lineage }, audit])
+      await subscriptions.remove([mail])
+      const snapshot = await subscriptions.read()
+      deepStrictEqual(namesOf(snapshot.subscriptions), ['a audit'])
+      deepStrictEqual(snapshot.lineages, [{ ...mail, lineage: 'last' }])
+    },
+  },
+  {
+    concern,
+    needs: allOf('lineages', 'callersTransactions'),
+    title: 'can be read in a transaction, which stays open',
+    async run(fixture) {
+      const { subscriptions, inbox } = having(fixture.storage, 'subscriptions')
+      await subscriptions.add([mail])
+      const open = await fixture.begin()
+      deepStrictEqual(namesOf((await having(subscriptions, 'read').read(open.transaction)).subscriptions), [
+        'a mail',
+      ])
+      await inbox.append([aMessage()], { transaction: open.transaction })
+      await open.rollback()
+      deepStrictEqual(await leaseAll(inbox), [])
+    },
+  },
+]

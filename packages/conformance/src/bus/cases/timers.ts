@@ -1,0 +1,263 @@
+import { deepStrictEqual, ok, rejects as rejectsAny } from 'node:assert/strict'
+import { uuidV7 } from '@litebus/core'
+import type { NewMessage, TimerStore } from '@litebus/core/adapter'
+import { aMessage, idsOf, leaseAll, only, staysPending } from '../../store/support.ts'
+import type { StorageUnderTest } from '../bus-storage-fixture.ts'
+import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+
+const concern = 'timers'
+
+type NewTimer = Parameters<TimerStore['set']>[0]
+
+const timerKey = { contractName: 'orders.placed', key: 'order-1' }
+const later = { afterMs: hourMs }
+const unchanged = (message: NewMessage): NewMessage[] => [message]
+
+/** Builds a timer that is due. */
+function aTimer(over: Partial<NewTimer> = {}): NewTimer {
+  return { key: timerKey.key, message: aMessage(), due: { at: new Date(2000) }, ...over }
+}
+
+/** Sets and fires a timer that can still be cancelled, and returns the `timerId` of its leased message. */
+async function fired(storage: StorageUnderTest): Promise<string> {
+  const { timers } = having(storage, 'timers')
+  await timers.set(aTimer())
+  await timers.fire(unchanged, { isCancellable: true })
+  const { timerId } = only(await leaseAll(storage.inbox)).message
+  ok(timerId !== undefined, 'expected the message of a cancellable timer to have a timerId')
+  return timerId
+}
+
+/** A timer enters the inbox once, unless it is cancelled before its handler starts. */
+export const timerCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('timers'),
+    title: 'fire when due, by due time and then in the order in which they were set',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const { now, nextTimerAt } = await timers.state()
+      deepStrictEqual(nextTimerAt, undefined)
+      for (const [key, time] of Object.entries({ future: now + hourMs, b: 2000, a: 2000, c: 1000 }))
+        await timers.set({
+          key,
+          message: aMessage({ orderingKey: 'k', body: Buffer.from(key) }),
+          due: { at: new Date(time) },
+        })
+      deepStrictEqual((await timers.state()).nextTimerAt, 1000)
+      deepStrictEqual(await leaseAll(storage.inbox), [])
+      deepStrictEqual(await timers.fire(unchanged), 3)
+      deepStrictEqual(
+        (await leaseAll(storage.inbox)).map(({ message }) => Buffer.from(message.body).toString()),
+        ['c', 'b', 'a'],
+      )
+      deepStrictEqual((await timers.state()).nextTimerAt, now + hourMs)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timers'),
+    title: 'stay pending if firing fails, and fire once if two instances race',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      const other = having(await fixture.another(), 'timers').timers
+      await timers.set(aTimer())
+      await rejectsAny(
+        timers.fire(() => {
+          throw new Error('no rows')
+        }),
+      )
+      const counts = await Promise.all(
+        [timers, other].map((store) => store.fire(() => [aMessage(), aMessage()])),
+      )
+      deepStrictEqual(
+        counts.sort((a, b) => a - b),
+        [0, 1],
+      )
+      deepStrictEqual((await leaseAll(inbox)).length, 2)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timers'),
+    title: 'are replaced and cancelled by contract, tenant and key',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const last = aTimer()
+      for (const over of [{}, { tenantId: 't' }, { contractName: 'other' }])
+        deepStrictEqual(await timers.set(aTimer({ message: aMessage(over) })), 'scheduled')
+      deepStrictEqual(await timers.set(last), 'rescheduled')
+      for (const over of [{ tenantId: 't' }, { contractName: 'other' }]) {
+        deepStrictEqual(await timers.cancel({ ...timerKey, ...over }), 'cancelled')
+        deepStrictEqual(await timers.cancel({ ...timerKey, ...over }), 'notFound')
+      }
+      await timers.fire(unchanged)
+      deepStrictEqual(idsOf(await leaseAll(storage.inbox)), [last.message.id])
+      deepStrictEqual(await timers.cancel(timerKey), 'alreadyStarted')
+      deepStrictEqual(await timers.set(aTimer()), 'scheduled')
+    },
+  },
+  {
+    concern,
+    needs: allOf('timers', 'callersTransactions'),
+    title: 'change with the transaction of the caller, and do not fire while it is open',
+    async run(fixture) {
+      const { timers } = having(fixture.storage, 'timers')
+      for (const end of ['commit', 'rollback'] as const) {
+        const [old, added] = [aTimer(), aTimer({ key: end })]
+        await timers.set(old)
+        const open = await fixture.begin()
+        await timers.set(added, open.transaction)
+        deepStrictEqual(await timers.cancel(timerKey, open.transaction), 'cancelled')
+        deepStrictEqual(await timers.fire(unchanged), 0)
+        await open[end]()
+        await timers.fire(unchanged)
+        deepStrictEqual(idsOf(await leaseAll(fixture.storage.inbox)), [
+          (end === 'commit' ? added : old).message.id,
+        ])
+      }
+    },
+  },
+  {
+    concern,
+    needs: allOf('startTimers'),
+    title: 'can be cancelled after they fire, until they start',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const cancelled = await fired(storage)
+      deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
+      const ids = [cancelled, await fired(storage)]
+      for (let attempt = 1; attempt <= 2; attempt += 1) {
+        deepStrictEqual(await having(storage.inbox, 'startTimers').startTimers(ids), [cancelled])
+        deepStrictEqual(await timers.cancel(timerKey), 'alreadyStarted')
+      }
+    },
+  },
+  {
+    concern,
+    needs: allOf('startTimers', 'callersTransactions'),
+    title: 'do not start while a transaction is cancelling them',
+    async run(fixture) {
+      const { timers } = having(fixture.storage, 'timers')
+      const inbox = having(fixture.storage.inbox, 'startTimers')
+      const ids = [await fired(fixture.storage)]
+      const open = await fixture.begin()
+      await timers.cancel(timerKey, open.transaction)
+      deepStrictEqual(await inbox.startTimers(ids), undefined)
+      await open.rollback()
+      deepStrictEqual(await inbox.startTimers(ids), [])
+    },
+  },
+  {
+    concern,
+    needs: allOf('startTimers'),
+    title: 'that the inbox refuses become dead letters, and do not stop the others',
+    async run({ storage }) {
+      const { timers, inbox } = having(storage, 'timers')
+      const { id } = await aLease(inbox)
+      const sound = aTimer()
+      await timers.set(aTimer({ message: aMessage({ id, contractName: 'other' }) }))
+      await timers.set(sound)
+      const letters: NewMessage[] = []
+      deepStrictEqual(await timers.fire(unchanged, { onDeadLetter: (letter) => letters.push(letter) }), 2)
+      deepStrictEqual((await inbox.get(only(letters).id))?.state, 'parked')
+      deepStrictEqual(idsOf(await leaseAll(inbox)), [sound.message.id])
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerCalls'),
+    title: 'answer a repeated call with its first outcome, and change nothing',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const [callId, cancel] = [uuidV7(), { ...timerKey, callId: uuidV7() }]
+      const first = aTimer({ callId })
+      const repeats: string[] = []
+      deepStrictEqual(await timers.cancel(cancel), 'notFound')
+      await timers.set(first)
+      deepStrictEqual(await timers.set(aTimer({ callId, onRepeat: (id) => repeats.push(id) })), 'scheduled')
+      deepStrictEqual(repeats, [first.message.id])
+      deepStrictEqual(await timers.cancel(cancel), 'notFound')
+      await timers.fire(unchanged)
+      deepStrictEqual(idsOf(await leaseAll(storage.inbox)), [first.message.id])
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerCalls'),
+    title: 'apply a call again after it is forgotten or undone',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const callId = uuidV7()
+      await timers.set(aTimer({ callId }))
+      await having(storage.inbox, 'forgetTimerCalls').forgetTimerCalls([callId])
+      deepStrictEqual(await timers.set(aTimer({ callId })), 'rescheduled')
+      await timers.cancel({ ...timerKey, callId: uuidV7(), undoes: [callId] })
+      deepStrictEqual(await timers.set(aTimer({ callId })), 'scheduled')
+      deepStrictEqual(await timers.fire(unchanged), 1)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerCalls', 'callersTransactions'),
+    title: 'make serialized transactions wait for each other',
+    async run(fixture) {
+      const { timers } = having(fixture.storage, 'timers')
+      const [first, second] = [await fixture.begin(), await fixture.begin()]
+      await timers.set(aTimer({ key: 'a', isSerialized: true }), first.transaction)
+      const waiting = timers.set(aTimer({ key: 'b', isSerialized: true }), second.transaction)
+      await staysPending(waiting)
+      await timers.set(aTimer({ key: 'b', isSerialized: true }), first.transaction)
+      await first.commit()
+      deepStrictEqual(await waiting, 'rescheduled')
+      await second.commit()
+    },
+  },
+  {
+    concern,
+    needs: allOf('countTimers'),
+    title: 'are counted by contract until they fire',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      for (const [key, contractName] of Object.entries({ x: 'a', y: 'a', z: 'b' }))
+        await timers.set({ key, message: aMessage({ contractName }), due: later })
+      await timers.set(aTimer())
+      await timers.fire(unchanged)
+      deepStrictEqual(Object.fromEntries(await having(timers, 'countPending').countPending()), { a: 2, b: 1 })
+    },
+  },
+  {
+    concern,
+    needs: allOf('pruneTimers', 'startTimers', 'timerCalls'),
+    title: 'keep recent cancellations and calls when they are pruned',
+    async run({ storage }) {
+      const { timers } = having(storage, 'timers')
+      const ids = [await fired(storage)]
+      const cancel = { ...timerKey, callId: uuidV7() }
+      await timers.cancel(cancel)
+      deepStrictEqual(await having(timers, 'prune').prune(), false)
+      deepStrictEqual(await having(storage.inbox, 'startTimers').startTimers(ids), ids)
+      deepStrictEqual(await timers.cancel(cancel), 'cancelled')
+    },
+  },
+  {
+    concern,
+    needs: allOf('timers', 'advanceTime'),
+    title: 'and delayed messages become due when time is advanced far enough',
+    async run({ storage }) {
+      const { timers, inbox } = having(storage, 'timers')
+      await timers.set(aTimer({ due: later }))
+      await inbox.append([aMessage({ visibility: later }), aMessage({ visibility: later, orderingKey: 'k' })])
+      for (const due of [
+        { messages: 0, timers: 0 },
+        { messages: 2, timers: 1 },
+      ]) {
+        await having(storage, 'advanceTime').advanceTime(hourMs / 2)
+        deepStrictEqual(
+          { messages: (await leaseAll(inbox)).length, timers: await timers.fire(unchanged) },
+          due,
+        )
+      }
+    },
+  },
+]
