@@ -35,7 +35,11 @@ export async function runTrialInstalls(root: string, train: Train): Promise<void
   ]
   for (const trial of new Set(trials)) {
     console.log(`trial install: ${trial}`)
-    await runOrExit(pnpmCommand(tests), { cwd: root, env: { ...process.env, LITEBUS_TEST_INSTALL: trial } })
+    // Without CI, a test whose service is missing would pass.
+    await runOrExit(pnpmCommand(tests), {
+      cwd: root,
+      env: { ...process.env, CI: 'true', LITEBUS_TEST_INSTALL: trial },
+    })
   }
 }
 

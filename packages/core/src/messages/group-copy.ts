@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { idOfGroupCopy } from '../ids/deterministic-ids.ts'
 import type { NewMessage, StoredMessage } from './new-message.ts'
-import { definedOptions } from '../options/defined-options.ts'
 import { storeLimits } from './storable.ts'
 
 /** The group of handlers that name none. Its rows have no `group`. */
@@ -47,9 +46,12 @@ export function forwardedCopy(
 ): NewMessage {
   const { id, originalId = id, sourceId = originalId, idempotencyKey: key } = row
   const from = lineageOfRow(row)
-  const cleared = { group: undefined, lineage: undefined, originalId: undefined, idempotencyKey: undefined }
   // The body may be a getter.
-  const message = definedOptions<NewMessage>({ ...row, ...cleared, body: row.body })
+  const message = { ...row, body: row.body }
+  delete message.group
+  delete message.lineage
+  delete message.originalId
+  delete message.idempotencyKey
   // The stored row keeps its id and key, and so continues to absorb duplicates.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }

@@ -63,7 +63,8 @@ export async function yieldingTransaction<T>(
 
   const poll = async (run: Run, blocked: Blocked): Promise<void> => {
     await sleep(systemClock, Math.min(1000, 50 + blocked.heldMs / 10), signal)
-    if (signal?.aborted === true) throw new StoreUnavailableError(blocked.message)
+    if (signal?.aborted === true)
+      throw new StoreUnavailableError(`${blocked.message} until the storage was closed`)
     await blocked.refresh(run)
     const { table, holders, heldMs } = blocked
     const waitedMs = systemClock.monotonic() - startedAt
