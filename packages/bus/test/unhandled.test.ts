@@ -202,3 +202,14 @@ describe('a bus explains', () => {
     expect(await f.deadLetters()).toMatchObject([{ text: expect.stringContaining('The handler has run') }])
   })
 })
+
+it('a start warns of the pending timers of an ignored contract', async () => {
+  await using f = fixture()
+  const old = await f.start(['placed', 'remind'])
+  for (const key of ['a', 'b'])
+    await old.schedule(contractNamed('remind'), { n: 1 }, { key, afterMs: 3_600_000 })
+  await f.stop(old)
+  await f.start(['placed'], { ignore: ['remind'] })
+  await f.clock.advance(0)
+  expect(f.logged).toEqual([expect.stringMatching(/pending timers.*"remind","count":2/)])
+})

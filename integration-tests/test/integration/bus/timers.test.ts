@@ -10,7 +10,6 @@ import {
   postpone,
   reject,
   retry,
-  silentLogger,
   type TimerReceipt,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -56,27 +55,6 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
     expect([seen, mailed]).toEqual([
       ['now', 'moved'],
       ['now', 'moved'],
-    ])
-  })
-
-  it('a start warns of the pending timers of an ignored contract', async () => {
-    await using scope = new AsyncDisposableStack()
-    const open = await shared(scope)
-    const old = scope.use(createBus({ storage: open(), handlers: [recorder([])] }))
-    await old.prepare()
-    for (const key of ['a', 'b']) await old.schedule(remind, '', { key, afterMs: day })
-    const warning = Promise.withResolvers<unknown[]>()
-    const logger = {
-      ...silentLogger,
-      warn: (...line: unknown[]) => {
-        warning.resolve(line)
-      },
-    }
-    const handlers = [defineHandler({ contract: placed, handle: () => undefined })]
-    await scope.use(createBus({ storage: open(), handlers, ignore: [remind], logger })).start()
-    expect(await warning.promise).toEqual([
-      expect.stringContaining('pending timers'),
-      { contractName: 'remind', count: 2 },
     ])
   })
 

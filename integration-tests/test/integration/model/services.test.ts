@@ -24,7 +24,7 @@ async function check(numRuns: number, open: () => World | Promise<World>): Promi
     fc.asyncProperty(histories, (history) => (running = run(history))),
     {
       numRuns: durationMs > 0 ? Infinity : numRuns,
-      interruptAfterTimeLimit: limitMs,
+      plugins: [fc.interruptAfterTimeLimit(limitMs)],
       includeErrorInReport: true,
     },
   )
