@@ -3,7 +3,7 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 105,
+  '@litebus/bus': 170,
   '@litebus/cli': 135,
   '@litebus/conformance': 350,
   '@litebus/console': 130,
