@@ -59,3 +59,4 @@ export {
   type TransactionScope,
 } from './handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
+export { alignedClock, coalesce } from './time/shared-polling.ts'

@@ -42,6 +42,7 @@ import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
+import { createIdleGroups } from './signal/idle-groups.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
 import type { AxisSignals } from './signal/axis-signals.ts'
 
@@ -97,6 +98,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const { maxPendingRows } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
+  const idleGroups = createIdleGroups(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
@@ -192,10 +194,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if (axis.axis === 'inbox') parts.database.expectGroup(group)
       const signal = signals.of(group)
       signal.looking(request)
+      const empty = signal.isQuiet() ? await idleGroups.poll(request) : undefined
+      if (empty !== undefined) return empty
       const guard = await parts.ownerSession.guard()
       const batch = await (hasGroupLimit(request)
         ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
         : leaser.lease(request))
+      idleGroups.leased(group, batch)
       if (batch.envelopes.length === 0) return batch
       parts.ownerSession.leases(request.owner)
       signal.found()
