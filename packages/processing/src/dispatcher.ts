@@ -104,8 +104,11 @@ export interface Dispatcher {
     readonly all: readonly DispatchOverride[]
     readonly of: (message: StoredMessage) => DispatchOverride | undefined
   }
-  /** Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. */
-  onStart?(stopping: AbortSignal): void
+  /**
+   * Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. A dispatcher that can
+   * process no message at all suspends leasing with `setAvailable(false)`, until it calls `setAvailable(true)`.
+   */
+  onStart?(stopping: AbortSignal, setAvailable?: (isAvailable: boolean) => void): void
   /** Called once when the processor has stopped. */
   close?(): void
 }

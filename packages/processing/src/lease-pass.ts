@@ -58,6 +58,8 @@ export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 export interface BatchLimits {
   readonly limit: number
   readonly maxBytes: number
+  /** Whether no row may wait behind another of its key. */
+  readonly onePerKey?: boolean
 }
 
 /** Leases one batch and queues its rows. */
@@ -75,7 +77,7 @@ export async function leasePass<TTransaction>(
     errorLog,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
-  { limit, maxBytes }: BatchLimits,
+  { limit, maxBytes, onePerKey = false }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts } = options
   await heartbeat.renewExpired()
@@ -86,7 +88,8 @@ export async function leasePass<TTransaction>(
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey: hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
+    maxPerKey:
+      onePerKey || hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
     ...leaseFeaturesOf(options),
     ...(tenants === undefined ? {} : { tenants }),

@@ -20,6 +20,7 @@ import { createLeaseCalls } from './lease-calls.ts'
 import { leasePass, startPass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
 import { createPauseSwitch } from './pause-switch.ts'
 import { createPollDelay } from './poll-delay.ts'
+import { createPrefetch } from './prefetch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
 import { createQueueGauges } from './queue-gauges.ts'
@@ -114,6 +115,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     if (operatorPause.isOn) runner.releaseQueued()
     wakeUp.wake()
   })
+  let isDispatcherAvailable = true
+  const isSuspended = (): boolean => operatorPause.isOn || !isDispatcherAvailable
   const visibleState = (): ProcessorState => (state === 'running' && operatorPause.isOn ? 'paused' : state)
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()])
   const gauges = createQueueGauges(options)
@@ -136,7 +139,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const leasable = (): number =>
     hasGroupLimit(options) ? options.concurrency - runner.running - queue.startable : Infinity
   const hasRoom = (): boolean => {
-    if (!bytes.hasRoom() || leasable() <= 0) return false
+    if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
@@ -175,9 +178,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (keyed || held.size === 0 || hasRoom()) wakeUp.wake()
     },
     onRoom: () => {
+      // Without the loop, a pass runs its whole batch.
+      if (loop !== undefined) prefetch.watchQueue()
       if (awaitsRoom && hasRoom()) wakeUp.wake()
     },
   })
+  const prefetch = createPrefetch({ ...options, policies: terms.policies, queue, runner })
   const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog, onLost: runner.leaseLost })
   const watch = createExecutionWatch({
     ...options,
@@ -198,7 +204,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operatorPause.isKnown) await operatorPause.read()
-      if (operatorPause.isOn || !mayLeaseAgain())
+      if (isSuspended() || !mayLeaseAgain())
         return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
       const parts = {
         options,
@@ -220,6 +226,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
       )
       backlog.leased(leased.batch)
+      prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
         demand.observe(summary.leased, clock.monotonic() - startedAt)
@@ -271,6 +278,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     )
     hasEnded = true
     idle.release()
+    prefetch.close()
     bytes.close()
     metrics.dispose()
     gauges.close()
@@ -303,7 +311,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     start() {
       refuseAfterStop()
       if (loop !== undefined) throw new InvalidOperationError(`processor ${options.name} is already started`)
-      options.dispatcher.onStart?.(stopping.signal)
+      options.dispatcher.onStart?.(stopping.signal, (isAvailable) => {
+        isDispatcherAvailable = isAvailable
+        wakeUp.wake()
+      })
       if (state === 'idle') state = 'running'
       gauges.start()
       void retain(options, { errorLog, signal: stopping.signal })
@@ -311,7 +322,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       loop = runLoop({
         lease: () =>
           lease(() => ({
-            limit: demand.limit(clock.monotonic()),
+            limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
+            onePerKey: terms.policies.forbidsPrefetch,
             maxBytes: bytes.nextBatchBytes(),
           })),
         hasRoom: () => {
@@ -332,15 +344,15 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
           metrics.loopError()
           demand.failed()
         },
-        // Under an operator's pause, a drain ends as soon as the running handlers have finished.
-        isPaused: () => visibleState() === 'paused' || (operatorPause.isOn && !isIdle()),
+        // While leasing is suspended, a drain ends as soon as the running handlers have finished.
+        isPaused: () => state === 'paused' || (isSuspended() && (state === 'running' || !isIdle())),
         drains,
         onDrained: () => {
           options.logger.info('processor has drained: it is paused until it is resumed', {
             processor: options.name,
           })
           state = 'paused'
-          drains.end(!operatorPause.isOn)
+          drains.end(!isSuspended())
           idle.release()
         },
       })

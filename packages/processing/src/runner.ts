@@ -17,6 +17,12 @@ import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 export interface Runner {
   /** Rows being dispatched. */
   readonly running: number
+  /** Slots that no dispatch uses. */
+  readonly freeSlots: number
+  /** Dispatches started so far. */
+  readonly starts: number
+  /** Releases rows that were taken from the queue. */
+  readonly release: (works: readonly HeldWork[]) => void
   /** Starts queued rows while slots are free. */
   readonly pump: () => void
   /** Releases all unstarted rows. */
@@ -82,8 +88,9 @@ export function createRunner(options: RunnerOptions): Runner {
   const overdueShare = createOverdueShare(concurrency)
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
-  /** Slots in use. */
   const isolated = new Set<string>()
+  let starts = 0
+  /** Slots in use. */
   let running = 0
   /** Rows that run in the slot of another row. */
   let joined = 0
@@ -173,7 +180,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
     giveBackRestOfKey(work, 0)
     const { lease, attempt } = work.envelope
-    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || attempt >= work.policy.maxAttempts) {
+    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || work.isLastAttempt) {
       done(work, 'persistFailed')
       return
     }
@@ -285,8 +292,11 @@ export function createRunner(options: RunnerOptions): Runner {
     }
     pump()
   }
+  const release: Runner['release'] = (works) => {
+    for (const work of works) giveBack(work, 0)
+  }
   const releaseQueued = (): void => {
-    for (const work of queue.drain()) giveBack(work, 0)
+    release(queue.drain())
   }
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
@@ -297,6 +307,7 @@ export function createRunner(options: RunnerOptions): Runner {
       giveBack(work, overdueRestMs)
     } else if (work.begin(now)) {
       running += 1
+      starts += 1
       work.stage = 'running'
       work.startedAt = now
       const batch = batches && formBatch(work, queue, batches, isolated)
@@ -331,7 +342,14 @@ export function createRunner(options: RunnerOptions): Runner {
     get running() {
       return running + joined
     },
+    get freeSlots() {
+      return concurrency - running
+    },
+    get starts() {
+      return starts
+    },
     pump,
+    release,
     releaseQueued,
     leaseLost(work) {
       work.endsAt = clock.monotonic() + options.abortWaitMs
