@@ -39,5 +39,5 @@ export class DueRows {
 }
 
 function keyOf(row: Row): string {
-  return `${tenantOf(row)}\0${row.message.contractName}`
+  return `${tenantOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
 }

@@ -4,6 +4,7 @@ import {
   keyParked,
   leaseExpired,
   leaseRequestDefaults,
+  type ContractSelector,
   type LeaseBatch,
   type LeasedEnvelope,
   type LeaseRequest,
@@ -219,8 +220,16 @@ function parkedMessage({ message }: Row, failure: Failure): ParkedMessage {
   return { id: message.id, contractName: message.contractName, ...failure }
 }
 
-function matches({ tenants, contracts }: LeaseRequest, row: Row): boolean {
-  return (tenants?.includes(tenantOf(row)) ?? true) && (contracts?.includes(row.message.contractName) ?? true)
+function matches({ tenants, contracts, handles, except }: LeaseRequest, row: Row): boolean {
+  const { contractName, contractVersion } = row.message
+  const selects = ({ name, versions }: ContractSelector): boolean =>
+    name === contractName && (versions?.includes(contractVersion) ?? true)
+  return (
+    (tenants?.includes(tenantOf(row)) ?? true) &&
+    (contracts?.includes(contractName) ?? true) &&
+    (handles?.some(selects) ?? true) &&
+    except?.some(selects) !== true
+  )
 }
 
 function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean): LeaseBatch {
