@@ -92,6 +92,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     unheard: new UnheardLeases(),
     parked: new ParkedMessages(),
     distrust: parts.distrust,
+    onRepaired(keys: number) {
+      housekeeping.telemetry.count(axisInstruments[axis.axis].keysRepaired, keys)
+    },
   }
   const administration = { database: maintenance, axis }
   const { maxPendingRows } = options
@@ -104,7 +107,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   // The next message of a key can be leased when the one before it has ended.
   const ended = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
-    if (groups.of(group).lanesExist) signals.raise(group)
+    if (groups.of(group).usesKeys) signals.raise(group)
   }
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
@@ -171,7 +174,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   }
   return {
     axis: axis.axis,
-    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
+    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true, handles: true },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
