@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, defineTransactionalHandler } from '@litebus/core'
+import { defineContract, defineHandler, defineTransactionalHandler, retry } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
@@ -49,7 +49,7 @@ console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO
 `
 
 test.each(['second', 'third'] as const)(
-  'an instance of the %s release works beside a new service under load across the migration',
+  'an instance of the %s release works beside a new service under load across the migration and a rollback',
   async (name) => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await server.createDatabase())
@@ -81,13 +81,17 @@ test.each(['second', 'third'] as const)(
 
     const mail = defineContract<number>({ name: 'mail', version: 1 })
     const mailed: number[] = []
+    let [isFailing, calls] = [false, 0]
     const step = defineTransactionalHandler<number, PostgresTransaction>({
       contract: defineContract({ name: 'step', version: 1 }),
       async handle(n, { transaction, send, schedule }) {
+        // Later messages of the key fall asleep behind a retry.
+        if (isFailing || ++calls % 20 === 0) return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })
           : schedule(mail, n, { key: String(n), afterMs: 0 }))
+        return undefined
       },
     })
     const handlers = [
@@ -96,12 +100,29 @@ test.each(['second', 'third'] as const)(
       defineHandler({ contract: defineContract({ name: 'sample', version: 1 }), handle: () => undefined }),
       defineHandler({ contract: mail, group: 'mail', handle: (n) => void mailed.push(n) }),
     ]
-    const bus = scope.use(
-      createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }),
-    )
-    await bus.start()
+    const deploy = () =>
+      scope.use(createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }))
+    const rolledBack = deploy()
+    await rolledBack.start()
     await untilMoreBy('new')
     await untilMoreBy('old')
+    const untilRowsSleep = (doSleep: boolean) =>
+      eventually(
+        async () => {
+          const { rows } = await pool.query('select from litebus.inbox_queue where is_asleep and group_name = $1', [''])
+          expect(doSleep ? rows.length > 10 : rows.length === 0).toBe(true)
+        },
+        { expectation: doSleep ? 'rows to sleep' : 'the old instance to handle them', timeoutMs: 60_000 },
+      )
+    isFailing = true
+    await untilRowsSleep(true)
+    await rolledBack.stop()
+    isFailing = false
+    await untilRowsSleep(false)
+    await untilMoreBy('old')
+    const bus = deploy()
+    await bus.start()
+    await untilMoreBy('new')
     const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: unknown[] }
     // It would have logged a row of the group as skipped.
     expect(lines).toEqual([])

@@ -43,7 +43,7 @@ async function aKeyThatWentOn(): Promise<readonly string[]> {
  * leases.
  */
 async function requeueMeanwhile(meanwhile: () => Promise<unknown>): Promise<readonly string[]> {
-  const place = { leasing: 'lease_lanes', before: /select array_agg\(u\.lane order by u\.n\)/u } as const
+  const place = { before: /fetch v_cursor/u } as const
   const leased = await store.during(
     place,
     () => lease('slow'),

@@ -85,14 +85,14 @@ it('claims no key for a call that timed out while it waited for a lock', async (
 })
 
 it.each([
-  { name: 'lease_ready', over: {} },
-  { name: 'lease_lanes', over: { orderingKey: 'k' } },
-])('releases what $name leased when its response was lost, and leases it again', async ({ name, over }) => {
+  { name: 'rows without a key', over: {} },
+  { name: 'rows of a key', over: { orderingKey: 'k' } },
+])('releases $name when the response to their lease was lost, and leases them again', async ({ over }) => {
   let loses = false
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const losing = poolWith(pool, async (statement, send) => {
     const answer = await send(statement)
-    if (!loses || !statement.text.includes(name)) return answer
+    if (!loses || !statement.text.includes('inbox_lease')) return answer
     loses = false
     throw new Error('Connection terminated unexpectedly')
   })
