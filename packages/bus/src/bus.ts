@@ -122,9 +122,10 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const workers = createWorkers(plan, {
     subscriptions,
     ingresses,
+    findPeers: () => service?.findPeers(),
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
-  const service =
+  const service: ServicePart | undefined =
     storage.instances &&
     createServicePart(storage.instances, plan, {
       subscriptions,

@@ -60,3 +60,4 @@ export {
 } from './handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
 export { alignedClock, coalesce } from './time/shared-polling.ts'
+export { readableVersions } from './contracts/readable-versions.ts'

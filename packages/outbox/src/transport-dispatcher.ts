@@ -102,7 +102,6 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   const unavailable = ({ breaker, admitted }: Sent): DispatchOutcome => ({
     kind: 'unavailable',
     delayMs: breaker.failed(admitted),
-    needsOtherInstance: true,
   })
   /**
    * Handles an ambiguous publish. If the broker is reachable, the message may be the cause: publish it once more,
@@ -162,8 +161,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     const { breaker, context } = waiting
     const delayMs = await breaker.waitMs()
     const admitted = breaker.admitting
-    if (delayMs > 0 || admitted === undefined)
-      return { kind: 'unavailable', delayMs, needsOtherInstance: true }
+    if (delayMs > 0 || admitted === undefined) return { kind: 'unavailable', delayMs }
     // If the lease was lost, its new owner publishes the message; a duplicate from here would follow later messages of
     // its key.
     return context.begin() ? send({ ...waiting, admitted }) : notBegun
@@ -181,7 +179,6 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     return {
       kind: 'unavailable',
       delayMs: deploymentDelayMs(message.createdAt, clock.now()),
-      needsOtherInstance: true,
     }
   }
   const publish = (envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> => {

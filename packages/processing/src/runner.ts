@@ -1,4 +1,4 @@
-import type { Clock, ErrorContext, Failure, TimeoutBudgetOptions } from '@litebus/core'
+import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
 import { inFreshContext } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
@@ -63,8 +63,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onDeadLetters: (parked: DeadLetters) => void
   /** Called for a message that is retried instead of dead-lettered, because `timeoutBudget` allows no more dead letters. */
   readonly onKeptAlive: (messageId: string, failure: Failure) => void
-  /** Called when a message is released because only another instance can process it. */
-  readonly onNeedsOtherInstance: () => void
+  /** Called when a message is released because only another instance can process it. Returns the delay to apply. */
+  readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -214,10 +214,12 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'release') {
-      if (outcome.kind === 'unavailable' && outcome.needsOtherInstance === true)
-        options.onNeedsOtherInstance()
-      giveBack(work, settlement.delayMs)
-      giveBackRestOfKey(work, settlement.delayMs)
+      const delayMs =
+        outcome.kind === 'unavailable' && outcome.needsOtherInstance === true
+          ? options.onNeedsOtherInstance(work.envelope.message, settlement.delayMs)
+          : settlement.delayMs
+      giveBack(work, delayMs)
+      giveBackRestOfKey(work, delayMs)
       return
     }
     const { outcome: settled } = settlement

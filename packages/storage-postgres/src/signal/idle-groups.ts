@@ -2,7 +2,7 @@ import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus
 import { coalesce, defaultGroup } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
-import { isKeyedRow } from '../schema/current/group-parts.ts'
+import { lanePrefix } from '../schema/current/group-parts.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
@@ -39,7 +39,8 @@ export function createIdleGroups({
       coalesce(
         (select q.seq from ${queue} q where q.group_name = p_group and q.due_at is null and q.lane is null
           order by q.seq + 0 limit 1),
-        (select q.seq from ${queue} q where ${isKeyedRow} order by q.lane, q.seq limit 1))::text,
+        (select q.seq from ${queue} q where q.lane > ${lanePrefix} and q.lane < ${lanePrefix} || ':'
+          order by q.lane, q.seq limit 1))::text,
       (date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000)::text, pg_current_xact_id()::text
     from unnest($1::text[]) g(p_group)`
   const read = coalesce(async (groups: readonly string[]) => {
