@@ -133,7 +133,10 @@ function takeFromLine(pass: Pass): void {
   if (isFull(pass)) return
   const { state, queue, request, now } = pass
   const heads = readyHeads(pass)
-  const runs = request.fairTenants === true ? queue.turns.interleave(heads, (own) => runsFrom(pass, own)) : runsFrom(pass, heads)
+  const runs =
+    request.fairTenants === true
+      ? queue.turns.interleave(heads, (own) => runsFrom(pass, own))
+      : runsFrom(pass, heads)
   for (const run of runs) {
     let next: Row | undefined
     for (const [index, row] of run.entries()) {
@@ -153,7 +156,9 @@ function readyHeads(pass: Pass): Row[] {
 }
 
 function openHeads(pass: Pass): Row[] {
-  return [...pass.queue.lanes.values()].filter((lane) => isOpen(pass, lane)).flatMap(({ rows }) => rows[0] ?? [])
+  return [...pass.queue.lanes.values()]
+    .filter((lane) => isOpen(pass, lane))
+    .flatMap(({ rows }) => rows[0] ?? [])
 }
 
 function isReady({ request, now }: Pass, row: Row): boolean {

@@ -174,7 +174,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   }
   return {
     axis: axis.axis,
-    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true, handles: true },
+    leaseFeatures: {
+      group: true,
+      globalConcurrency: true,
+      rateLimit: true,
+      fairTenants: true,
+      handles: true,
+    },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },

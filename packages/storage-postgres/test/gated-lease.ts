@@ -36,7 +36,7 @@ export async function openGatedStore(): Promise<GatedStore> {
   await storage.schema.migrate()
 
   const putGate = async ({ before }: GatePlace): Promise<void> => {
-    const { rows } = await operator.query<{ definition: string }>(
+    const { rows } = await pool.query<{ definition: string }>(
       `select pg_get_functiondef(p.oid) as definition from pg_proc p join pg_namespace n on n.oid = p.pronamespace
       where n.nspname = $1 and p.proname = $2`,
       [schema, 'inbox_lease'],
@@ -44,7 +44,7 @@ export async function openGatedStore(): Promise<GatedStore> {
     const definition = rows[0]?.definition ?? ''
     expect(definition).toMatch(before)
     const stands = `if p_owner like 'slow%' then perform pg_advisory_xact_lock(${String(gate)}); end if;\n  $&`
-    await operator.query(definition.replace(before, stands))
+    await pool.query(definition.replace(before, stands))
   }
   const untilSlowStands = (): Promise<void> =>
     eventually(

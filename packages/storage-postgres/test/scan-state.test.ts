@@ -13,7 +13,15 @@ function leased(sequence: number): DecodedLease {
       generation: 1,
       sequence,
       now: sequence,
-      front: sequence, unscopedFront: null, nextDue: null, parked: 0, tenant: null, suspects: null, xid: sequence, xmin: sequence, more: true,
+      front: sequence,
+      unscopedFront: null,
+      nextDue: null,
+      parked: 0,
+      tenant: null,
+      suspects: null,
+      xid: sequence,
+      xmin: sequence,
+      more: true,
     },
   }
 }

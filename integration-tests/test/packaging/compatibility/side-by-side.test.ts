@@ -109,7 +109,10 @@ test.each(['second', 'third'] as const)(
     const untilRowsSleep = (doSleep: boolean) =>
       eventually(
         async () => {
-          const { rows } = await pool.query('select from litebus.inbox_queue where is_asleep and group_name = $1', [''])
+          const { rows } = await pool.query(
+            'select from litebus.inbox_queue where is_asleep and group_name = $1',
+            [''],
+          )
           expect(doSleep ? rows.length > 10 : rows.length === 0).toBe(true)
         },
         { expectation: doSleep ? 'rows to sleep' : 'the old instance to handle them', timeoutMs: 60_000 },

@@ -125,7 +125,10 @@ export const laneFaults: readonly BrokenStore[] = [
         return { ...batch, envelopes: batch.envelopes.slice(-request.limit) }
       },
     }),
-    foundBy: ['line: lets no message overtake a ready one, with rising, falling or scattered keys', 'line: sends a key to the back after each run'],
+    foundBy: [
+      'line: lets no message overtake a ready one, with rising, falling or scattered keys',
+      'line: sends a key to the back after each run',
+    ],
   },
   {
     name: 'ignores excepted contracts',

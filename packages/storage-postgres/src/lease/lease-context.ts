@@ -41,7 +41,9 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
 /** A JSON object with the keys `version:name` and `*:name`. They are sorted, so that equal sets share a scan position. */
 function selectorSet(selectors: readonly ContractSelector[] | undefined): string | null {
   if (selectors === undefined) return null
-  const keys = selectors.flatMap(({ name, versions = ['*'] }) => versions.map((version) => `${String(version)}:${name}`))
+  const keys = selectors.flatMap(({ name, versions = ['*'] }) =>
+    versions.map((version) => `${String(version)}:${name}`),
+  )
   return JSON.stringify(Object.fromEntries(keys.sort().map((key) => [key, true])))
 }
 

@@ -70,7 +70,11 @@ async function scan(
 }
 
 /** Includes the messages parked by an earlier call that failed. */
-function resultOf(leasing: Leasing, request: LeaseRequest, { envelopes, header }: DecodedLease): SeparateLease {
+function resultOf(
+  leasing: Leasing,
+  request: LeaseRequest,
+  { envelopes, header }: DecodedLease,
+): SeparateLease {
   leasing.usesKeys ||= envelopes.some(({ message }) => message.orderingKey !== undefined)
   const parked = leasing.context.parked.take(request.owner)
   return {

@@ -53,9 +53,7 @@ export class ScanPositions {
   get start(): number {
     const safe = this.#positions[0]?.value ?? 0
     if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
-    const near = this.#positions.find(
-      ({ leased }) => this.#leased - leased <= lookback,
-    )
+    const near = this.#positions.find(({ leased }) => this.#leased - leased <= lookback)
     return (near ?? this.#positions.at(-1))?.value ?? safe
   }
 

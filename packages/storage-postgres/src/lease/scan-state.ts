@@ -87,7 +87,8 @@ export class ScanState {
     const rows = Math.max(envelopes.length, sequence - heard.sequence)
     const report = { xid: header.xid ?? undefined, xmin: header.xmin, leased: rows }
     passed.line.end(tickets.line, { ...report, value: header.front })
-    if (header.unscopedFront !== null) passed.unscoped.end(tickets.unscoped, { ...report, value: header.unscopedFront })
+    if (header.unscopedFront !== null)
+      passed.unscoped.end(tickets.unscoped, { ...report, value: header.unscopedFront })
     return true
   }
 }

@@ -38,7 +38,10 @@ export async function sweepWhenDue(
     'recover expired leases',
     `select ${context.axis.fn('sweep_line')}($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
     [
-      ...filterArguments(request), passed.low.value, passed.line.start, startedMs < state.nextRepairMs ? null : state.repairCursor,
+      ...filterArguments(request),
+      passed.low.value,
+      passed.line.start,
+      startedMs < state.nextRepairMs ? null : state.repairCursor,
     ],
   )
   const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader

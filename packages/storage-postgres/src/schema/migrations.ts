@@ -118,8 +118,13 @@ export const migrations: readonly Migration[] = [
     functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
-...lineSchema(axis), ...currentFunctions(names, axis),
-grantFunctionLike(`${axis.fn('renew')}(bigint[], bigint[], text, double precision)`, lineFunctions.map((name) => axis.fn(name)).join(', '))]),
+        ...lineSchema(axis),
+        ...currentFunctions(names, axis),
+        grantFunctionLike(
+          `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
+          lineFunctions.map((name) => axis.fn(name)).join(', '),
+        ),
+      ]),
       ...timerRecords(names),
       ...timerFunctions(names),
       ...lineageTable(names),

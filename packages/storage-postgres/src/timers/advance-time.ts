@@ -7,9 +7,10 @@ export async function advanceTime(database: Database, names: Names, ms: number):
   await database.transaction('advance time', async (run) => {
     // Not into the past, which the lease scans have already passed. They rely on a writer's id preceding its time.
     await run('select pg_current_xact_id()::text', [])
-    await run(`update ${names.inbox.queue} set due_at = greatest(${earlier}, (select clock_timestamp())) where due_at > now()`, [
-      ms,
-    ])
+    await run(
+      `update ${names.inbox.queue} set due_at = greatest(${earlier}, (select clock_timestamp())) where due_at > now()`,
+      [ms],
+    )
     await run(
       `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
       [ms],

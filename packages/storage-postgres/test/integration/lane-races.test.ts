@@ -74,6 +74,23 @@ describe('a message that is requeued between the steps of a lease', () => {
   })
 })
 
+it('a message that looked like the only one of its key waits for a run that began meanwhile', async () => {
+  const { inbox } = store.storage
+  await store.operator.query('begin')
+  await inbox.append(messagesOf('key', 2), { transaction: store.operator })
+  await inbox.append(messagesOf('key', 1))
+  const slow = await store.during(
+    { before: /fetch v_cursor/u },
+    () => lease('slow'),
+    async () => {
+      await store.operator.query('commit')
+      const other = await inbox.lease({ owner: 'other', limit: 1, leaseMs: 60_000, maxAttempts: 5 })
+      expect(other.envelopes).toHaveLength(1)
+    },
+  )
+  expect(slow).toEqual([])
+})
+
 it('a locked message ends the run of its key, and of no other key', async () => {
   const { inbox } = store.storage
   const [locked, free] = [messagesOf('locked', 4), messagesOf('free', 3)]

@@ -20,32 +20,32 @@ it('fills its batch when a sweep has moved the rows that it found', async () => 
   const { envelopes, more } = await store.during(
     { before: /fetch v_cursor/u },
     () => inbox.lease(request),
-    () => store.operator.query(`update "${store.schema}".inbox_queue set queued_at = clock_timestamp() where seq <= 10`),
+    () =>
+      store.operator.query(
+        `update "${store.schema}".inbox_queue set queued_at = clock_timestamp() where seq <= 10`,
+      ),
   )
   expect([envelopes.length, more]).toEqual([20, true])
   expect((await inbox.lease(request)).envelopes).toHaveLength(20)
 })
 
-it.each([20, 1])(
-  'says that more is due until leases of %d have taken all due rows',
-  async (limit) => {
-    await storage.schema.migrate()
-    const client = new pg.Client({ connectionString: databaseUrl() })
-    await client.connect()
-    await client.query(`truncate "${schema}".inbox_queue`)
-    await storage.inbox.append(messagesOf(undefined, 50))
-    await client.query(`update "${schema}".inbox_queue set due_at = clock_timestamp()`)
-    const request = { owner: 'w', limit, leaseMs: 60_000, maxAttempts: 5 }
-    let leased = 0
-    for (let more = true; more;) {
-      const batch = await storage.inbox.lease(request)
-      leased += batch.envelopes.length
-      more = batch.more
-    }
-    expect(leased).toBe(50)
-    await client.end()
-  },
-)
+it.each([20, 1])('says that more is due until leases of %d have taken all due rows', async (limit) => {
+  await storage.schema.migrate()
+  const client = new pg.Client({ connectionString: databaseUrl() })
+  await client.connect()
+  await client.query(`truncate "${schema}".inbox_queue`)
+  await storage.inbox.append(messagesOf(undefined, 50))
+  await client.query(`update "${schema}".inbox_queue set due_at = clock_timestamp()`)
+  const request = { owner: 'w', limit, leaseMs: 60_000, maxAttempts: 5 }
+  let leased = 0
+  for (let more = true; more;) {
+    const batch = await storage.inbox.lease(request)
+    leased += batch.envelopes.length
+    more = batch.more
+  }
+  expect(leased).toBe(50)
+  await client.end()
+})
 
 it('leases a failed message without those behind it, which might have to be released again', async () => {
   await storage.schema.migrate()

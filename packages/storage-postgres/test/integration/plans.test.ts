@@ -22,7 +22,13 @@ const all = `'', null, null, '{"*:a": true}', null, 'block'`
 const placeOf = (rows: string): string =>
   `coalesce((select (date_part('epoch', queued_at) * 1000000)::bigint from ${queue} where ${rows}), 0)`
 const unkeyed = placeOf(`seq = ${from} + 1`)
-const lease = ({ filter = all, limit = '10', start = '0', suspects = 'null', lastTenant = 'null' } = {}): string =>
+const lease = ({
+  filter = all,
+  limit = '10',
+  start = '0',
+  suspects = 'null',
+  lastTenant = 'null',
+} = {}): string =>
   `lease(${filter}, 'worker', 60000, 5, ${limit}, 10, null, ${start}, true, ${suspects}, ${lastTenant}, 0)`
 const sweep = `sweep_line(${all}, ${unkeyed}, ${unkeyed}, null)`
 

@@ -26,7 +26,9 @@ beforeEach(async () => {
 afterEach(() => store[Symbol.asyncDispose]())
 
 async function failFirst(kind: 'retry' | 'deadLettered'): Promise<void> {
-  await store.storage.inbox.settle([{ kind, lease: first.lease, delayMs: 3_600_000, category: 'UNKNOWN', code: 'X' }])
+  await store.storage.inbox.settle([
+    { kind, lease: first.lease, delayMs: 3_600_000, category: 'UNKNOWN', code: 'X' },
+  ])
   expect(await lease()).toEqual([])
   expect((await sql('select from inbox_queue where is_asleep')).rowCount).toBe(4)
 }
@@ -36,33 +38,41 @@ it.each([
   ['retry', 'replica', 1],
   ['deadLettered', 'origin', 0],
   ['deadLettered', 'replica', 1],
-] as const)('resumes a key whose %s row is deleted by hand in the role %s, with %d repairs', async (kind, role, expected) => {
-  await failFirst(kind)
-  await sql(`set session_replication_role = ${role}; delete from inbox_queue where seq = 1; delete from inbox_dead`)
-  let repairs = 0
-  await using other = postgresStorage({
-    connection: databaseUrl(),
-    schema: store.schema,
-    listen: false,
-    telemetry: { ...noTelemetry, count: (_, value) => void (repairs += value) },
-  })
-  expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids.slice(1))
-  expect(repairs).toBe(expected)
-})
+] as const)(
+  'resumes a key whose %s row is deleted by hand in the role %s, with %d repairs',
+  async (kind, role, expected) => {
+    await failFirst(kind)
+    await sql(
+      `set session_replication_role = ${role}; delete from inbox_queue where seq = 1; delete from inbox_dead`,
+    )
+    let repairs = 0
+    await using other = postgresStorage({
+      connection: databaseUrl(),
+      schema: store.schema,
+      listen: false,
+      telemetry: { ...noTelemetry, count: (_, value) => void (repairs += value) },
+    })
+    expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids.slice(1))
+    expect(repairs).toBe(expected)
+  },
+)
 
 it('resumes a blocked key when the policy changes', async () => {
   await failFirst('deadLettered')
   expect(idsOf(await lease({ onKeyDeadLetter: 'skip' }))).toEqual(ids.slice(1))
 })
 
-it.each(['retry', 'deadLettered'] as const)('puts no row to sleep behind a %s row that is being deleted', async (kind) => {
-  await failFirst(kind)
-  await sql('begin; delete from inbox_queue; delete from inbox_dead')
-  await store.storage.inbox.append(messagesOf('key', 2))
-  expect(await lease()).toEqual([])
-  await sql('commit')
-  expect(await lease()).toHaveLength(2)
-})
+it.each(['retry', 'deadLettered'] as const)(
+  'puts no row to sleep behind a %s row that is being deleted',
+  async (kind) => {
+    await failFirst(kind)
+    await sql('begin; delete from inbox_queue; delete from inbox_dead')
+    await store.storage.inbox.append(messagesOf('key', 2))
+    expect(await lease()).toEqual([])
+    await sql('commit')
+    expect(await lease()).toHaveLength(2)
+  },
+)
 
 it('completes a message at REPEATABLE READ while later ones arrive and fall asleep', async () => {
   await sql('begin isolation level repeatable read; select 1')

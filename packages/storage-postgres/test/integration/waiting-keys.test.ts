@@ -6,7 +6,13 @@ import { messagesOf } from '../gated-lease.ts'
 import { poolWith } from '../pool-with.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
-const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 5, handles: [{ name: 'a', versions: [1] }] }
+const request = {
+  owner: 'w',
+  limit: 10,
+  leaseMs: 60_000,
+  maxAttempts: 5,
+  handles: [{ name: 'a', versions: [1] }],
+}
 
 /** In equal parts, the keys retry, are delayed, are blocked, or have a version without a handler. */
 function waitingKeys(schema: string, keys: number): string {

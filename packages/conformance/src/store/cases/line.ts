@@ -1,5 +1,16 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { aMessage, aRequest, at, idsOf, leaseAll, messages, rejects, succeeded, withAndWithoutKeys, type StoreCase } from '../support.ts'
+import {
+  aMessage,
+  aRequest,
+  at,
+  idsOf,
+  leaseAll,
+  messages,
+  rejects,
+  succeeded,
+  withAndWithoutKeys,
+  type StoreCase,
+} from '../support.ts'
 
 const line: Pick<StoreCase, 'concern' | 'needs'> = {
   concern: 'line',
@@ -23,7 +34,10 @@ export const lineCases: readonly StoreCase[] = [
     ...line,
     title: 'lets no message overtake a ready one, with rising, falling or scattered keys',
     async run({ inbox, outbox }) {
-      for (const [store, hasTenants] of [[inbox, false], [outbox, true]] as const) {
+      for (const [store, hasTenants] of [
+        [inbox, false],
+        [outbox, true],
+      ] as const) {
         for (const keyOf of keyings) {
           const written = messages(100, (index) => ({
             // Message 60 returns to a key whose first message is done.
@@ -33,7 +47,10 @@ export const lineCases: readonly StoreCase[] = [
           await store.append(written.slice(0, 30))
           for (let done = 0; done < 100; done += 10) {
             const { envelopes } = await store.lease(aRequest({ limit: 10 }))
-            deepStrictEqual(idsOf(envelopes), written.slice(done, done + 10).map(({ id }) => id))
+            deepStrictEqual(
+              idsOf(envelopes),
+              written.slice(done, done + 10).map(({ id }) => id),
+            )
             await store.settle(succeeded(envelopes))
             await store.append(written.slice(done + 30, done + 40))
           }
@@ -45,7 +62,7 @@ export const lineCases: readonly StoreCase[] = [
     ...line,
     title: 'sends a key to the back after each run',
     async run({ inbox }) {
-      await inbox.append(messages(12, (index) => index < 10 ? { orderingKey: index < 6 ? 'a' : 'b' } : {}))
+      await inbox.append(messages(12, (index) => (index < 10 ? { orderingKey: index < 6 ? 'a' : 'b' } : {})))
       let order = ''
       for (let call = 0; call < 6; call += 1) {
         const { envelopes } = await inbox.lease(aRequest({ limit: 2 }))
@@ -61,7 +78,11 @@ export const lineCases: readonly StoreCase[] = [
     async run({ inbox }) {
       ok(inbox.leaseFeatures?.handles)
       await inbox.append(
-        messages(4, (index) => ({ contractName: index < 2 ? 'a' : 'b', contractVersion: 1 + (index % 2), ...keyOf(index) })),
+        messages(4, (index) => ({
+          contractName: index < 2 ? 'a' : 'b',
+          contractVersion: 1 + (index % 2),
+          ...keyOf(index),
+        })),
       )
       const some = [{ name: 'a', versions: [2, 3] }, { name: 'b' }]
       for (const [filter, expected] of [

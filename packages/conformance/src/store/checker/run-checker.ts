@@ -133,14 +133,20 @@ async function produce(checker: Checker): Promise<void> {
   }
 }
 
-async function operate({ fixture, ledger, random, plan }: Checker, others: readonly Promise<void>[]): Promise<void> {
+async function operate(
+  { fixture, ledger, random, plan }: Checker,
+  others: readonly Promise<void>[],
+): Promise<void> {
   const { outbox } = fixture
   const ended = new AbortController()
   void Promise.allSettled(others).then(() => {
     ended.abort()
   })
   while (!ended.signal.aborted) {
-    const delayed = aMessage({ orderingKey: `k${String(random(plan.keys))}`, visibility: { afterMs: 3_600_000 } })
+    const delayed = aMessage({
+      orderingKey: `k${String(random(plan.keys))}`,
+      visibility: { afterMs: 3_600_000 },
+    })
     await outbox.append([delayed])
     await fixture.pass(1 + random(20))
     for (const { message } of (await outbox.query({ states: ['parked'] })).records) {

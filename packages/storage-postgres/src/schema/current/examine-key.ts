@@ -31,12 +31,16 @@ export const keyVariables = `-- One element for each examined key.
   -- The key that is being examined.
   v_slot integer;
   v_key record;
+  v_single record;
   v_window integer;
   v_length integer;
   v_locked tid[];
   v_anchor bigint;
   -- Over all keys.
   v_runs integer := 0;
+  v_single_seqs bigint[];
+  v_single_lanes text[];
+  v_has_dropped boolean := false;
   v_sleepers tid[];
   v_woken bigint[];
   v_leased_anchors bigint[] := '{}';
@@ -70,6 +74,52 @@ export function examineKey(names: AxisNames): string {
           v_sleepers := v_sleepers || v_row.tid;
           v_steps := v_steps + 1;
         end if;`
+}
+
+/** True for a row that is the only one of its key, if that has no dead letter. `safeFrom` is the key's position or null. */
+function isSingle(names: AxisNames, row: string, safeFrom: string): string {
+  return `((select o.seq from ${names.queue} o
+          where (o.lane, o.seq) >= (${row}.lane, least(coalesce(${safeFrom}, 0), ${row}.seq)) and o.lane <= ${row}.lane
+            and o.seq <> ${row}.seq order by o.lane, o.seq limit 1) is null
+        and not exists (${blockingLetters(names, `${row}.lane`)} offset 0))`
+}
+
+/** {@link isSingle} for a row `q` of the cursor. It spares the search in a key whose last run had several rows. */
+export function looksSingle(names: AxisNames): string {
+  return `coalesce(
+        (select t.run_from = t.run_to and ${isSingle(names, 'q', 't.safe_from')} from ${names.lane} t where t.lane = q.lane),
+        ${isSingle(names, 'q', 'null')})`
+}
+
+/**
+ * Most keys have one row, and a statement for each would triple their cost. So the cursor takes the rows that look single,
+ * and this reads all their keys again, under the mutexes. A row that is no longer single is left for the next call.
+ */
+export function confirmSingles(names: AxisNames): string {
+  return `if v_single_seqs is not null then
+      for v_single in
+        select u.seq, u.lane, t.lane is not null as has_position, ${isSingle(names, 'u', 't.safe_from')} as is_confirmed
+        from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
+          left join lateral (select t.lane, t.safe_from from ${names.lane} t where t.lane = u.lane offset 0) t on true
+      loop
+        v_slot := cardinality(v_lanes) + 1;
+        v_lanes[v_slot] := v_single.lane;
+        v_behind[v_slot] := v_single.seq;
+        v_run_from[v_slot] := case when v_single.is_confirmed
+          and (v_single.has_position or ${isSampled('v_single.seq', '1')}) then v_single.seq end;
+        continue when v_single.is_confirmed;
+        v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
+        v_seqs := array_remove(v_seqs, v_single.seq);
+        v_has_dropped := true;
+      end loop;
+      v_single_seqs := null;
+      v_single_lanes := null;
+    end if;`
+}
+
+/** Gives a key its position after about 32 rows, without a counter for each key. */
+function isSampled(seq: string, runLength: string): string {
+  return `hashint8(${seq}) & 31 < ${runLength}`
 }
 
 /** Reads the rows for one run, and one more. Within one snapshot, a failed row is either still leased or a dead letter. */
@@ -125,8 +175,7 @@ function takeRun({ queue }: AxisNames): string {
               if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
                 v_woken := v_woken || v_key.seqs[:v_length];
               end if;
-              -- Sampling gives a key its position after about 32 rows, without a counter for each key.
-              if v_key.run_to is not null or v_anchor is not null or hashint8(v_key.running) & 31 < v_length then
+              if v_key.run_to is not null or v_anchor is not null or ${isSampled('v_key.running', 'v_length')} then
                 v_run_from[v_slot] := v_key.seqs[1];
               end if;
             end if;`
@@ -152,7 +201,12 @@ function chooseAnchor({ queue }: AxisNames): string {
 
 /** Applies `block` or `park`. Rows sleep behind a dead letter only under its lock, so that its removal cannot miss them. */
 function stopBehindLetter(names: AxisNames): string {
-  const parked = failureRecord({ attempt: 'x.attempts', category: `'UNKNOWN'`, code: `'KEY_PARKED'`, at: 'v_now' })
+  const parked = failureRecord({
+    attempt: 'x.attempts',
+    category: `'UNKNOWN'`,
+    code: `'KEY_PARKED'`,
+    at: 'v_now',
+  })
   return `if p_policy = 'block' then
               perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
               if found then v_sleep_after[v_slot] := 0; end if;
@@ -188,7 +242,7 @@ export function recordKeys({ queue, lane }: AxisNames): string {
     where q.seq = v_anchors[v_at]
       and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
   end loop;
-  if v_runs > 0 then
+  if cardinality(v_lanes) > 0 and v_generation is not null then
     insert into ${lane} as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
     select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
       pg_current_xact_id()::text::bigint, v_now

@@ -1,5 +1,13 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
-import { examineKey, keyVariables, laneMutex, recordKeys, stateOfRow } from './examine-key.ts'
+import {
+  confirmSingles,
+  examineKey,
+  keyVariables,
+  laneMutex,
+  looksSingle,
+  recordKeys,
+  stateOfRow,
+} from './examine-key.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
 import {
   filterNames,
@@ -29,7 +37,8 @@ const maxSteps = '1000'
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
-  const columns = `q.ctid as tid, q.seq, q.lane, ${place} as place, ${tenantOfRow} as tenant, m.bytes, ${stateOfRow} as state`
+  const columns = `q.ctid as tid, q.seq, q.lane, ${place} as place, ${tenantOfRow} as tenant, m.bytes, ${stateOfRow} as state,
+        q.lane is null or ${looksSingle(names)} as is_single`
   // The case keeps the mutex from being taken before the filter is checked.
   const isAvailable = `${isCandidate(names)}
       and case when not m.is_wanted then false when q.lane is null then true else ${laneMutex(names, 'q.lane')} end`
@@ -97,10 +106,14 @@ begin
       fetch v_cursor into v_row;
       exit when not found;
       if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
-      if v_row.lane is null and v_row.state = v_leasable then
+      if v_row.is_single and v_row.state = v_leasable then
         v_seqs := v_seqs || v_row.seq;
         v_tids := v_tids || v_row.tid;
         v_bytes_left := v_bytes_left - v_row.bytes;
+        if v_row.lane is not null then
+          v_single_seqs := v_single_seqs || v_row.seq;
+          v_single_lanes := v_single_lanes || v_row.lane;
+        end if;
       elsif v_row.state = 'lost' then
         v_lost := v_lost || v_row.seq;
         v_steps := v_steps + 1;
@@ -116,6 +129,7 @@ begin
       exit when v_is_full or (v_steps >= ${maxSteps} and v_source <> 'deferred');
     end loop;
     close v_cursor;
+    ${confirmSingles(names)}
     exit when v_is_full;
   end loop;
 
@@ -147,7 +161,7 @@ begin
     'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', ${micros('v_now')},
     'front', ${micros('coalesce(v_front, v_now)')}, 'unscopedFront', ${micros('v_unscoped')},
     'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-    'more', v_is_full or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
     'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
   return next;
 end $litebus$`

@@ -42,7 +42,12 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
-  const failure = failureRecord({ attempt: 'q.attempts', category: `'UNKNOWN'`, code: `'LEASE_EXPIRED'`, at: 'v_now' })
+  const failure = failureRecord({
+    attempt: 'q.attempts',
+    category: `'UNKNOWN'`,
+    code: `'LEASE_EXPIRED'`,
+    at: 'v_now',
+  })
   return `create or replace function ${names.fn('end_leases')}(p_seqs bigint[]) returns integer
 ${leasingSettings} set enable_sort = off ${onePlan}
 as $litebus$

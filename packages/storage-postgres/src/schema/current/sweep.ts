@@ -1,6 +1,14 @@
 import type { AxisNames, Names } from '../names.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
-import { filterNames, filterParameters, isBehindRun, isCandidate, lineFrom, lineSettings, place } from './line.ts'
+import {
+  filterNames,
+  filterParameters,
+  isBehindRun,
+  isCandidate,
+  lineFrom,
+  lineSettings,
+  place,
+} from './line.ts'
 import { goneOwners, isOver } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */
