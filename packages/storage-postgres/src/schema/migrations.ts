@@ -125,6 +125,7 @@ export const migrations: readonly Migration[] = [
           lineFunctions.map((name) => axis.fn(name)).join(', '),
         ),
       ]),
+      `alter table ${names.sleeper} add column statistics json`,
       ...timerRecords(names),
       ...timerFunctions(names),
       ...lineageTable(names),
