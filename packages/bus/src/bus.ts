@@ -193,7 +193,10 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   })
   let draining: Promise<unknown> = Promise.resolve()
   const preparation = createHost({
-    parts: [...parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)), { name: 'service', stop: (budget) => service?.part.stop?.(budget) }],
+    parts: [
+      ...parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)),
+      { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
+    ],
     clock,
     shutdownBudgetMs,
     logger: silentLogger,
