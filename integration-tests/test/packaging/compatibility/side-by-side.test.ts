@@ -40,6 +40,8 @@ for (const state of ['succeeded', 'parked', 'retryScheduled', 'awaiting']) {
 }
 let sent = 0
 while ((await pool.query('select from finish')).rowCount === 0) {
+  // Sending is faster than handling, so the backlog needs a limit.
+  if ((await pool.query('select pg_sleep(0.05) from effects having count(*) < $1', [sent - 100])).rowCount > 0) continue
   await bus.send(step, sent, sent % 5 === 0 ? {} : { orderingKey: String(sent % 5) })
   sent++
 }
@@ -81,12 +83,12 @@ test.each(['second', 'third'] as const)(
 
     const mail = defineContract<number>({ name: 'mail', version: 1 })
     const mailed: number[] = []
-    let [isFailing, calls] = [false, 0]
+    let isFailing = false
     const step = defineTransactionalHandler<number, PostgresTransaction>({
       contract: defineContract({ name: 'step', version: 1 }),
-      async handle(n, { transaction, send, schedule }) {
+      async handle(n, { attempt, transaction, send, schedule }) {
         // Later messages of the key fall asleep behind a retry.
-        if (isFailing || ++calls % 20 === 0) return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
+        if (attempt === 1 && (isFailing || n % 21 === 0)) return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })

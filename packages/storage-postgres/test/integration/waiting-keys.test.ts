@@ -35,7 +35,8 @@ async function buffersBeside(keys: number): Promise<number> {
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (open) => open.end())
   let last = { text: '', values: [] as unknown[] }
   const watched = poolWith(pool, (statement, send) => {
-    if (statement.text.includes('inbox_lease')) last = statement as typeof last
+    const { text, values } = statement as typeof last
+    if (text.includes('inbox_lease')) last = { text, values: [...values] }
     return send(statement)
   })
   const { inbox, schema: manager } = scope.use(postgresStorage({ pool: watched, schema, listen: false }))
