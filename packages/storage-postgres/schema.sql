@@ -226,6 +226,7 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   contracts text[] COLLATE "C",
   tenants text[] COLLATE "C",
   group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
+  statistics json,
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
 
@@ -839,12 +840,16 @@ declare
   -- The key that is being examined.
   v_slot integer;
   v_key record;
+  v_single record;
   v_window integer;
   v_length integer;
   v_locked tid[];
   v_anchor bigint;
   -- Over all keys.
   v_runs integer := 0;
+  v_single_seqs bigint[];
+  v_single_lanes text[];
+  v_has_dropped boolean := false;
   v_sleepers tid[];
   v_woken bigint[];
   v_leased_anchors bigint[] := '{}';
@@ -876,7 +881,16 @@ begin
       open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        q.lane is null or coalesce(
+        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+        ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single
       from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
@@ -894,7 +908,16 @@ begin
         select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state from "litebus"."inbox_queue" q cross join lateral (
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        q.lane is null or coalesce(
+        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+        ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
@@ -907,10 +930,14 @@ begin
       fetch v_cursor into v_row;
       exit when not found;
       if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
-      if v_row.lane is null and v_row.state = v_leasable then
+      if v_row.is_single and v_row.state = v_leasable then
         v_seqs := v_seqs || v_row.seq;
         v_tids := v_tids || v_row.tid;
         v_bytes_left := v_bytes_left - v_row.bytes;
+        if v_row.lane is not null then
+          v_single_seqs := v_single_seqs || v_row.seq;
+          v_single_lanes := v_single_lanes || v_row.lane;
+        end if;
       elsif v_row.state = 'lost' then
         v_lost := v_lost || v_row.seq;
         v_steps := v_steps + 1;
@@ -1007,7 +1034,6 @@ begin
               if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
                 v_woken := v_woken || v_key.seqs[:v_length];
               end if;
-              -- Sampling gives a key its position after about 32 rows, without a counter for each key.
               if v_key.run_to is not null or v_anchor is not null or hashint8(v_key.running) & 31 < v_length then
                 v_run_from[v_slot] := v_key.seqs[1];
               end if;
@@ -1045,6 +1071,28 @@ begin
       exit when v_is_full or (v_steps >= 1000 and v_source <> 'deferred');
     end loop;
     close v_cursor;
+    if v_single_seqs is not null then
+      for v_single in
+        select u.seq, u.lane, t.lane is not null as has_position, ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (u.lane, least(coalesce(t.safe_from, 0), u.seq)) and o.lane <= u.lane
+            and o.seq <> u.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = u.lane and d.blocks offset 0)) as is_confirmed
+        from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
+          left join lateral (select t.lane, t.safe_from from "litebus"."inbox_lane" t where t.lane = u.lane offset 0) t on true
+      loop
+        v_slot := cardinality(v_lanes) + 1;
+        v_lanes[v_slot] := v_single.lane;
+        v_behind[v_slot] := v_single.seq;
+        v_run_from[v_slot] := case when v_single.is_confirmed
+          and (v_single.has_position or hashint8(v_single.seq) & 31 < 1) then v_single.seq end;
+        continue when v_single.is_confirmed;
+        v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
+        v_seqs := array_remove(v_seqs, v_single.seq);
+        v_has_dropped := true;
+      end loop;
+      v_single_seqs := null;
+      v_single_lanes := null;
+    end if;
     exit when v_is_full;
   end loop;
 
@@ -1077,7 +1125,7 @@ begin
     where q.seq = v_anchors[v_at]
       and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
   end loop;
-  if v_runs > 0 then
+  if cardinality(v_lanes) > 0 and v_generation is not null then
     insert into "litebus"."inbox_lane" as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
     select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
       pg_current_xact_id()::text::bigint, v_now
@@ -1104,7 +1152,7 @@ begin
     'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
     'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
     'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-    'more', v_is_full or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
     'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
   return next;
 end $function$;

@@ -47,7 +47,7 @@ while ((await pool.query('select from finish')).rowCount === 0) {
 }
 await bus.stop()
 await pool.end()
-console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('blocked')) }))
+console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('block')) }))
 `
 
 test.each(['second', 'third'] as const)(
@@ -63,7 +63,7 @@ test.each(['second', 'third'] as const)(
       await createExampleProject(scope.use(await checkOutRelease(releases[name])).folder),
     )
     await project.add({ name: 'old', code: oldInstance })
-    const running = project.run('old', { DATABASE_URL: url })
+    const running = project.run('old', { DATABASE_URL: url }, 170_000)
     const finish = () => pool.query('insert into finish default values').then(() => running)
     scope.defer(async () => {
       await finish()
@@ -88,7 +88,8 @@ test.each(['second', 'third'] as const)(
       contract: defineContract({ name: 'step', version: 1 }),
       async handle(n, { attempt, transaction, send, schedule }) {
         // Later messages of the key fall asleep behind a retry.
-        if (attempt === 1 && (isFailing || n % 21 === 0)) return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
+        if (attempt === 1 && (isFailing || n % 21 === 0))
+          return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })

@@ -14,7 +14,8 @@ function replaced(definition: string, place: RegExp, replacement: string): strin
 
 /** A late row normally proposes its key from below the position, which would hide a wrong position. */
 function trustingPositions(definition: string): string {
-  return replaced(definition, /least\((coalesce\(t\.safe_from, 0\)), \w+\.seq\)/u, '$1')
+  const examined = replaced(definition, /v_row\.is_single/u, 'v_row.lane is null')
+  return replaced(examined, /least\((coalesce\(t\.safe_from, 0\)), \w+\.seq\)/u, '$1')
 }
 
 /** A case of the suite, on a database whose function was changed by `plant`. */
@@ -53,7 +54,11 @@ it('the checker notices a lease of ordering keys that takes no mutex', async () 
 
 it('the suite notices a lane position that does not wait for transactions that write below it', async () => {
   const lateCommit = caseWith('does not skip what commits late', (definition) =>
-    replaced(replaced(trustingPositions(definition), /t\.pending_xid <= v_xmin/u, 'true'), /t\.pending_xid > v_xmin/u, 'false'),
+    replaced(
+      replaced(trustingPositions(definition), /t\.pending_xid <= v_xmin/u, 'true'),
+      /t\.pending_xid > v_xmin/u,
+      'false',
+    ),
   )
   await expect(lateCommit.run()).rejects.toThrow(/2/u)
 })

@@ -99,7 +99,9 @@ it.each([
   await using unlucky = postgresStorage({ pool: losing, schema, listen: false })
   await unlucky.inbox.append([message(over), message(over)])
   loses = true
-  await expect(unlucky.inbox.lease({ ...request, owner: name })).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+  await expect(unlucky.inbox.lease({ ...request, owner: name })).rejects.toMatchObject({
+    code: 'STORE_UNAVAILABLE',
+  })
   const { envelopes } = await unlucky.inbox.lease({ ...request, owner: name })
   expect(envelopes.map(({ attempt, suspect }) => ({ attempt, suspect }))).toEqual([
     { attempt: 1, suspect: false },

@@ -67,6 +67,5 @@ async function buffersBeside(keys: number): Promise<number> {
 it('a lease beside 200 000 waiting keys reads at most twice the buffers that it reads beside 2 000', async () => {
   const few = await buffersBeside(2000)
   const many = await buffersBeside(200_000)
-  process.stderr.write(`BUFFERS ${few} ${many}\n`)
   expect(many).toBeLessThanOrEqual(2 * few)
 }, 240_000)
