@@ -174,9 +174,7 @@ function* runsFrom(pass: Pass, heads: readonly Row[]): Generator<Row[]> {
     const lane = state.laneOf(head)
     const next = lane !== undefined || queue.lost.has(head) ? undefined : queue.due.shift(head)
     if (next !== undefined && isReady(pass, next)) line.push(next)
-    // A retried row runs alone: if it failed again, the rows behind it would have to be released.
-    const length = head.attempts > 0 ? 1 : (request.maxPerKey ?? leaseRequestDefaults.maxPerKey)
-    const rows = lane?.rows.slice(0, length) ?? [head]
+    const rows = lane?.rows.slice(0, request.maxPerKey ?? leaseRequestDefaults.maxPerKey) ?? [head]
     const end = rows.findIndex((row) => !isReady(pass, row))
     yield end < 0 ? rows : rows.slice(0, end)
   }

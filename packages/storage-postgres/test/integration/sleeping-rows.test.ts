@@ -23,7 +23,9 @@ beforeEach(async () => {
   ;[first] = (await lease({ maxPerKey: 1 })) as [LeasedEnvelope]
 })
 
-afterEach(() => store[Symbol.asyncDispose]())
+afterEach(async () => {
+  await store[Symbol.asyncDispose]()
+})
 
 async function failFirst(kind: 'retry' | 'deadLettered'): Promise<void> {
   await store.storage.inbox.settle([
