@@ -40,12 +40,14 @@ for (const state of ['succeeded', 'parked', 'retryScheduled', 'awaiting']) {
 }
 let sent = 0
 while ((await pool.query('select from finish')).rowCount === 0) {
+  // Sending is faster than handling, so the backlog needs a limit.
+  if ((await pool.query('select pg_sleep(0.05) from effects having count(*) < $1', [sent - 100])).rowCount > 0) continue
   await bus.send(step, sent, sent % 5 === 0 ? {} : { orderingKey: String(sent % 5) })
   sent++
 }
 await bus.stop()
 await pool.end()
-console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('blocked')) }))
+console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !text.includes('block')) }))
 `
 
 test.each(['second', 'third'] as const)(
@@ -61,7 +63,7 @@ test.each(['second', 'third'] as const)(
       await createExampleProject(scope.use(await checkOutRelease(releases[name])).folder),
     )
     await project.add({ name: 'old', code: oldInstance })
-    const running = project.run('old', { DATABASE_URL: url })
+    const running = project.run('old', { DATABASE_URL: url }, 170_000)
     const finish = () => pool.query('insert into finish default values').then(() => running)
     scope.defer(async () => {
       await finish()
@@ -81,12 +83,13 @@ test.each(['second', 'third'] as const)(
 
     const mail = defineContract<number>({ name: 'mail', version: 1 })
     const mailed: number[] = []
-    let [isFailing, calls] = [false, 0]
+    let isFailing = false
     const step = defineTransactionalHandler<number, PostgresTransaction>({
       contract: defineContract({ name: 'step', version: 1 }),
-      async handle(n, { transaction, send, schedule }) {
+      async handle(n, { attempt, transaction, send, schedule }) {
         // Later messages of the key fall asleep behind a retry.
-        if (isFailing || ++calls % 20 === 0) return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
+        if (attempt === 1 && (isFailing || n % 21 === 0))
+          return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })

@@ -35,7 +35,8 @@ async function buffersBeside(keys: number): Promise<number> {
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (open) => open.end())
   let last = { text: '', values: [] as unknown[] }
   const watched = poolWith(pool, (statement, send) => {
-    if (statement.text.includes('inbox_lease')) last = statement as typeof last
+    const { text, values } = statement as typeof last
+    if (text.includes('inbox_lease')) last = { text, values: [...values] }
     return send(statement)
   })
   const { inbox, schema: manager } = scope.use(postgresStorage({ pool: watched, schema, listen: false }))
@@ -66,6 +67,5 @@ async function buffersBeside(keys: number): Promise<number> {
 it('a lease beside 200 000 waiting keys reads at most twice the buffers that it reads beside 2 000', async () => {
   const few = await buffersBeside(2000)
   const many = await buffersBeside(200_000)
-  process.stderr.write(`BUFFERS ${few} ${many}\n`)
   expect(many).toBeLessThanOrEqual(2 * few)
 }, 240_000)
