@@ -33,7 +33,6 @@ it.each<[string, DispatchOutcome]>([
     await clock.advance(1)
     answer.open()
     await Promise.all(passes)
-    await subject.processPending()
     expect(seen.map(({ message }) => message.id)).toEqual([first, first, first, second])
     expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, leased: 0, retryScheduled: 0 })
   },

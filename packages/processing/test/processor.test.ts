@@ -144,8 +144,7 @@ describe('ordering keys', () => {
     expect(await subject.processPending()).toMatchObject({ failed: 1, released: 2 })
     expect((await subject.processPending()).leased).toBe(0)
     await clock.advance(1000)
-    expect((await subject.processPending()).succeeded).toBe(1)
-    expect((await subject.processPending()).succeeded).toBe(2)
+    expect((await subject.processPending()).succeeded).toBe(3)
     expect(seen.map(({ attempt, message }) => [ids.indexOf(message.id), attempt])).toEqual([
       [0, 1],
       [0, 2],
