@@ -1,4 +1,4 @@
-import { InvalidOperationError, type Clock } from '@litebus/core'
+import { InvalidOperationError, StoreUnavailableError, type Clock } from '@litebus/core'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
@@ -24,6 +24,7 @@ const start = { pending: 0, ends: 0, reservations: 0, turns: 0 }
 export class Transactions {
   readonly #reserved = new Map<string, OpenTransaction>()
   readonly #turns = new Map<string, { holder: OpenTransaction; readonly queue: (() => void)[] }>()
+  readonly #waits = new Set<{ readonly transaction: OpenTransaction; readonly name: string }>()
   readonly #onCommit: (pending: readonly Pending[]) => void
 
   /** `onCommit` makes rows visible. */
@@ -83,6 +84,8 @@ export class Transactions {
   /**
    * Acquires a lane's lock for a transaction and holds it until the transaction ends; returns early if it ends while
    * waiting.
+   *
+   * @throws StoreUnavailableError if waiting would be a deadlock.
    */
   async takeTurn(name: string, transaction: OpenTransaction): Promise<void> {
     while (transaction.isOpen) {
@@ -93,12 +96,19 @@ export class Transactions {
         return
       }
       if (turn.holder === transaction) return
+      if (this.#waitsFor(turn.holder, transaction))
+        throw new StoreUnavailableError(
+          'expected a lock, found a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
+        )
+      const wait = { transaction, name }
+      this.#waits.add(wait)
       await new Promise<void>((resolve) => {
         turn.queue.push(resolve)
         transaction.ends.push(() => {
           resolve()
         })
       })
+      this.#waits.delete(wait)
     }
   }
 
@@ -123,6 +133,15 @@ export class Transactions {
       turns.delete(name)
       this.#passTurn(name)
     }
+  }
+
+  /** Whether one transaction waits for another, directly or through others. */
+  #waitsFor(first: OpenTransaction, other: OpenTransaction): boolean {
+    const reached = new Set<OpenTransaction | undefined>([first])
+    for (const waiter of reached)
+      for (const { transaction, name } of this.#waits)
+        if (transaction === waiter) reached.add(this.#turns.get(name)?.holder)
+    return reached.has(other)
   }
 
   #passTurn(name: string): void {
