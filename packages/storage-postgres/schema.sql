@@ -123,6 +123,11 @@ CREATE TABLE litebus.inbox_queue (
   group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
   tenant text COLLATE "C",
   contract text COLLATE "C" NOT NULL DEFAULT ''::text,
+  queued_at timestamp with time zone DEFAULT clock_timestamp(),
+  behind_seq bigint,
+  is_asleep boolean NOT NULL DEFAULT false,
+  is_anchor boolean NOT NULL DEFAULT false,
+  line_tenant text COLLATE "C",
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -134,9 +139,13 @@ CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHE
 
 CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
 
+CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, COALESCE(GREATEST(queued_at, due_at), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE (NOT is_asleep);
+
 CREATE INDEX inbox_queue_ready ON litebus.inbox_queue USING btree (group_name, ((seq + 0))) WHERE ((due_at IS NULL) AND (lane IS NULL));
 
 CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));
+
+CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at, due_at), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
 
 CREATE TABLE litebus.instance (
   id uuid NOT NULL,
@@ -217,6 +226,7 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   contracts text[] COLLATE "C",
   tenants text[] COLLATE "C",
   group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
+  statistics json,
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
 
@@ -345,11 +355,12 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
     select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
       case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is not null then nullif(s.tenant, '') end,
       case when s.lane is null then '' else left(s.contract, 100) end
-    from s where s.seq in (select m.seq from m)
+    from s where s.seq in (select m.seq from m) order by s.seq
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;
@@ -408,8 +419,9 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
       case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is not null then nullif(s.tenant, '') end,
       case when s.lane is null then '' else left(s.contract, 100) end
     from s
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
@@ -445,9 +457,10 @@ begin
   on conflict do nothing;
   if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
   values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
       case when null is null then nullif(p_tenant, '') end,
+      case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -483,9 +496,10 @@ begin
   elsif p_after > 0 then
     v_due := clock_timestamp() + p_after * interval '1 millisecond';
   end if;
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
   values (v_seq, v_due, p_lane, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
       case when p_lane is null then nullif(p_tenant, '') end,
+      case when p_lane is not null then nullif(p_tenant, '') end,
       case when p_lane is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -512,9 +526,10 @@ begin
     (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body);
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
   values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
       case when null is null then nullif(p_tenant, '') end,
+      case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -620,6 +635,526 @@ begin
     return;
   end if;
   raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_end_leases(p_seqs bigint[])
+ RETURNS integer
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_gone text[] := '{}';
+  v_ended bigint[];
+  v_run record;
+  v_seq bigint;
+begin
+  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  end if;
+  v_ended := array(
+    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.lane is null and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked);
+  for v_run in
+    select r.lane, max(r.seq) as seq from (select q.lane, q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) offset 0) r
+    where r.lane is not null group by r.lane
+  loop
+    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
+    -- backwards, up to the first that its owner has renewed or is settling.
+    for v_seq in select q.seq from "litebus"."inbox_queue" q
+      where (q.lane, q.seq) >= (v_run.lane, 0) and (q.lane, q.seq) <= (v_run.lane, coalesce((select greatest(t.run_to, v_run.seq) from "litebus"."inbox_lane" t where t.lane = v_run.lane), 9e18::bigint))
+        and q.lane is not null and q.lease_expires_at is not null
+      order by q.lane desc, q.seq desc loop
+      perform from "litebus"."inbox_queue" q where q.seq = v_seq and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked;
+      exit when not found;
+      v_ended := v_ended || v_seq;
+    end loop;
+  end loop;
+  update "litebus"."inbox_queue" q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
+    owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
+    first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
+      't', (date_part('epoch', v_now) * 1000)::bigint)
+  where q.seq = any (v_ended);
+  return cardinality(v_ended);
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_fair_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_last_tenant text, p_front timestamp with time zone, p_unscoped_from timestamp with time zone, v_now timestamp with time zone, v_gone text[], OUT o_seqs bigint[], OUT o_unscoped timestamp with time zone)
+ RETURNS record
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_tenants text[] := '{}';
+  v_share integer;
+begin
+  o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit + 1);
+  -- A short line shows all its tenants, which spares the search among those whose rows are not due.
+  if cardinality(o_seqs) > p_limit then
+    if p_tenants is null then
+      v_tenants := array(
+      with recursive t(tenant, n) as (
+        select p_last_tenant collate "C", cardinality(v_tenants)
+        union all
+        select r.tenant, t.n + 1 from t cross join lateral (
+          select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
+        where t.n < p_limit
+      ) select t.tenant from t offset 1);
+      v_tenants := v_tenants || array(
+      with recursive t(tenant, n) as (
+        select ''::text collate "C", cardinality(v_tenants)
+        union all
+        select r.tenant, t.n + 1 from t cross join lateral (
+          select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
+        where t.n < p_limit
+      ) select t.tenant from t offset 1);
+    else
+      v_tenants := array(select distinct u.tenant from unnest(p_tenants) u(tenant)
+        cross join lateral (select from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r);
+    end if;
+    -- Twice the equal share, since a concurrent lease may take the first rows.
+    v_share := 2 * p_limit / greatest(cardinality(v_tenants), 2) + 1;
+    select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    o_unscoped := coalesce(o_unscoped, v_now);
+    o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share)
+      || array(select r.seq from unnest(v_tenants) u(tenant)
+        cross join lateral (select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share) r);
+  end if;
+  o_seqs := array(
+    select q.seq from (select q.*, coalesce(coalesce(q.tenant, q.line_tenant), '') as turn from "litebus"."inbox_queue" q where q.seq = any (o_seqs)) q
+    order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint)
+ RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
+  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  v_leasable text := case when p_suspects is null then 'ready' else 'suspect' end;
+  v_sequence bigint;
+  v_generation bigint;
+  v_front timestamptz;
+  v_unscoped timestamptz;
+  v_next_due timestamptz;
+  v_source text;
+  v_listed bigint[] := p_suspects;
+  v_cursor refcursor;
+  v_row record;
+  v_tenant text;
+  v_seqs bigint[] := '{}';
+  v_tids tid[] := '{}';
+  v_ranks bigint[];
+  v_bytes_left bigint := coalesce(p_max_bytes, 9e18);
+  v_is_full boolean := false;
+  v_steps integer := 0;
+  v_suspects bigint[];
+  v_exhausted bigint[];
+  v_lost bigint[];
+  v_ended integer := 0;
+  v_parked bigint := 0;
+  -- One element for each examined key.
+  v_lanes text[] collate "C" := '{}';
+  v_anchors bigint[];
+  v_behind bigint[];
+  v_run_from bigint[];
+  v_sleep_after bigint[];
+  v_deferred bigint[];
+  -- The key that is being examined.
+  v_slot integer;
+  v_key record;
+  v_single record;
+  v_window integer;
+  v_length integer;
+  v_locked tid[];
+  v_anchor bigint;
+  -- Over all keys.
+  v_runs integer := 0;
+  v_single_seqs bigint[];
+  v_single_lanes text[];
+  v_has_dropped boolean := false;
+  v_sleepers tid[];
+  v_woken bigint[];
+  v_leased_anchors bigint[] := '{}';
+  v_count bigint;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
+  select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
+  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  if p_last_tenant is not null and p_suspects is null and v_front is not null then
+    select * into v_listed, v_unscoped from "litebus"."inbox_fair_front"(
+      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone);
+  end if;
+
+  foreach v_source in array array['listed', 'line', 'deferred'] loop
+    if v_source = 'line' then
+      continue when v_front is null or p_suspects is not null;
+      open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.attempts >= p_max_attempts then 'exhausted'
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        q.lane is null or coalesce(
+        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+        ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single
+      from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+      and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
+    else
+      -- Keys whose turn the scan did not reach fill the batch, so that work goes on while a backlog is put to sleep.
+      if v_source = 'deferred' then v_listed := nullif(array_remove(v_deferred, null), '{}'); end if;
+      continue when v_listed is null;
+      open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
+        select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.attempts >= p_max_attempts then 'exhausted'
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        q.lane is null or coalesce(
+        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+        ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.seq = u.seq and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+      and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end for update of q skip locked) r;
+    end if;
+    loop
+      fetch v_cursor into v_row;
+      exit when not found;
+      if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
+      if v_row.is_single and v_row.state = v_leasable then
+        v_seqs := v_seqs || v_row.seq;
+        v_tids := v_tids || v_row.tid;
+        v_bytes_left := v_bytes_left - v_row.bytes;
+        if v_row.lane is not null then
+          v_single_seqs := v_single_seqs || v_row.seq;
+          v_single_lanes := v_single_lanes || v_row.lane;
+        end if;
+      elsif v_row.state = 'lost' then
+        v_lost := v_lost || v_row.seq;
+        v_steps := v_steps + 1;
+      elsif v_row.lane is not null then
+        v_slot := array_position(v_lanes, v_row.lane);
+        if v_slot is null or v_row.seq = v_deferred[v_slot] then
+          v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
+          v_lanes[v_slot] := v_row.lane;
+          v_deferred[v_slot] := null;
+          v_run_from[v_slot] := null;
+          v_anchor := null;
+          v_window := least(p_per_key, p_limit - cardinality(v_seqs));
+          select k.*, t.run_to, p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) as is_blocked into v_key
+          from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane cross join lateral (
+            select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
+              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.attempts) as attempts,
+              max(r.seq) filter (where r.state in ('leased', 'lost')) as running
+            from (
+              select q.seq, q.ctid as tid, q.attempts, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.attempts >= p_max_attempts then 'exhausted'
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+                case when not q.is_asleep then coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) end as place
+              from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane
+              order by q.lane, q.seq limit v_window + 1) r) k;
+          if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
+            and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
+            -- Rows that were requeued or committed late can hide a run in flight behind them.
+            select (select q.seq from "litebus"."inbox_queue" q
+      where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and (q.lane, q.seq) <= (v_row.lane, coalesce((select greatest(t.run_to, 0) from "litebus"."inbox_lane" t where t.lane = v_row.lane), 9e18::bigint))
+        and q.lane is not null and q.lease_expires_at is not null
+      order by q.lane desc, q.seq desc limit 1), p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks)
+            into v_key.running, v_key.is_blocked;
+          end if;
+          if v_key.running is null and v_key.is_blocked then
+            if p_policy = 'block' then
+              perform from (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks limit 1 for key share skip locked) d;
+              if found then v_sleep_after[v_slot] := 0; end if;
+            else
+              with x as (
+                delete from "litebus"."inbox_queue" q where q.seq = any (array(
+                  select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                  where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
+                  order by q.lane, q.seq limit 1000 for update of q skip locked))
+                returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+              ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+              select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+                coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
+      then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
+      't', (date_part('epoch', v_now) * 1000)::bigint)
+              from x;
+              get diagnostics v_count = row_count;
+              v_parked := v_parked + v_count;
+              v_steps := v_steps + v_count;
+            end if;
+          elsif v_key.running is null and v_key.states[1] = v_leasable
+            and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
+            -- A retried row runs alone: if it failed again, the rows behind it would have to be released.
+            if v_key.attempts[1] > 0 then v_window := 1; end if;
+            v_locked := array[v_row.tid];
+            if v_key.tids <> v_locked then
+              v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
+            end if;
+            v_length := 0;
+            while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
+              and v_key.tids[v_length + 1] = any (v_locked)
+            loop
+              v_length := v_length + 1;
+              v_seqs := v_seqs || v_key.seqs[v_length];
+              v_tids := v_tids || v_key.tids[v_length];
+              v_bytes_left := v_bytes_left - v_key.sizes[v_length];
+            end loop;
+            if v_length > 0 then
+              v_runs := v_runs + 1;
+              v_key.running := v_key.seqs[v_length];
+              if v_key.tids[v_length + 1] = any (v_locked) then
+                v_anchor := v_key.seqs[v_length + 1];
+                if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
+              elsif cardinality(v_key.seqs) > v_length then
+                v_leased_anchors := v_leased_anchors || v_key.running;
+              end if;
+              -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
+              if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
+                v_woken := v_woken || v_key.seqs[:v_length];
+              end if;
+              if v_key.run_to is not null or v_anchor is not null or hashint8(v_key.running) & 31 < v_length then
+                v_run_from[v_slot] := v_key.seqs[1];
+              end if;
+            end if;
+          else
+            select q.seq into v_anchor from "litebus"."inbox_queue" q where q.seq = (
+              select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null
+              order by q.lane, q.seq limit 1) for update skip locked;
+            if v_key.running is not null then
+              perform from "litebus"."inbox_queue" q where q.seq = v_key.running and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
+              if found then v_lost := v_lost || v_key.running; end if;
+            elsif v_anchor = v_key.seqs[1] then
+              case v_key.states[1]
+                when v_leasable then v_deferred[v_slot] := v_anchor;
+                when 'suspect' then v_suspects := v_suspects || v_anchor;
+                when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
+                else null;
+              end case;
+            end if;
+          end if;
+          v_anchors[v_slot] := v_anchor;
+          v_behind[v_slot] := v_key.running;
+        end if;
+        if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
+          v_sleepers := v_sleepers || v_row.tid;
+          v_steps := v_steps + 1;
+        end if;
+      elsif v_row.state = 'exhausted' then
+        v_exhausted := v_exhausted || v_row.seq;
+        v_steps := v_steps + 1;
+      elsif v_row.state = 'suspect' then
+        v_suspects := v_suspects || v_row.seq;
+      end if;
+      v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= 1000;
+      exit when v_is_full or (v_steps >= 1000 and v_source <> 'deferred');
+    end loop;
+    close v_cursor;
+    if v_single_seqs is not null then
+      for v_single in
+        select u.seq, u.lane, t.lane is not null as has_position, ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (u.lane, least(coalesce(t.safe_from, 0), u.seq)) and o.lane <= u.lane
+            and o.seq <> u.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = u.lane and d.blocks offset 0)) as is_confirmed
+        from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
+          left join lateral (select t.lane, t.safe_from from "litebus"."inbox_lane" t where t.lane = u.lane offset 0) t on true
+      loop
+        v_slot := cardinality(v_lanes) + 1;
+        v_lanes[v_slot] := v_single.lane;
+        v_behind[v_slot] := v_single.seq;
+        v_run_from[v_slot] := case when v_single.is_confirmed
+          and (v_single.has_position or hashint8(v_single.seq) & 31 < 1) then v_single.seq end;
+        continue when v_single.is_confirmed;
+        v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
+        v_seqs := array_remove(v_seqs, v_single.seq);
+        v_has_dropped := true;
+      end loop;
+      v_single_seqs := null;
+      v_single_lanes := null;
+    end if;
+    exit when v_is_full;
+  end loop;
+
+  if cardinality(v_seqs) > 0 then
+    v_generation := nextval('"litebus"."inbox_generation"'::regclass);
+    -- Restores the order in which the rows were chosen without a join, for which the planner has no safe plan.
+    v_ranks := array(select u.n from unnest(v_seqs) with ordinality u(seq, n) order by u.seq);
+    return query with l as (
+      update "litebus"."inbox_queue" q
+      set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner, generation = v_generation,
+        attempts = q.attempts + 1, behind_seq = null, is_anchor = q.seq = any (v_leased_anchors),
+        is_asleep = q.is_asleep and not (q.is_asleep and q.seq in (select unnest(v_woken))),
+        queued_at = case when q.is_asleep and q.seq in (select unnest(v_woken)) then clock_timestamp() else q.queued_at end
+      where q.ctid = any (v_tids)
+      returning q.seq, q.attempts, q.first_failure_at
+    )
+    select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+      (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
+      m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
+    from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
+      cross join lateral (select m.* from "litebus"."inbox_message" m where m.seq = l.seq offset 0) m;
+  end if;
+  if v_sleepers is not null then
+    update "litebus"."inbox_queue" q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
+  end if;
+  for v_at in 1..cardinality(v_lanes) loop
+    continue when v_anchors[v_at] is null;
+    update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
+      queued_at = case when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+    where q.seq = v_anchors[v_at]
+      and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
+  end loop;
+  if cardinality(v_lanes) > 0 and v_generation is not null then
+    insert into "litebus"."inbox_lane" as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
+    select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
+      pg_current_xact_id()::text::bigint, v_now
+    from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
+    on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
+      run_to = excluded.run_to, used_at = excluded.used_at,
+      safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
+      pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
+      pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
+  end if;
+  if v_exhausted is not null then
+    with x as (
+      delete from "litebus"."inbox_queue" q where q.seq = any (v_exhausted)
+      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+    ), i as (
+      insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+      select x.seq, v_now, x.attempts, true, x.lane, 'UNKNOWN', 'LEASE_EXPIRED', coalesce(x.first_failure_at, v_now),
+        coalesce(x.failures, '[]')
+      from x
+    ) select v_parked + count(*) into v_parked from x;
+  end if;
+  if v_lost is not null then v_ended := "litebus"."inbox_end_leases"(v_lost); end if;
+  o_metadata := json_build_object(
+    'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
+    'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
+    'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
+    'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
+  return next;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false, p_until text DEFAULT ':'::text, p_by_contract boolean DEFAULT false)
@@ -1291,15 +1826,8 @@ declare
   v_now timestamptz := clock_timestamp();
 begin
   -- Backwards, since the dead index entries are at the front.
-  perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is null and (q.lease_expires_at > v_now) is not true
-  order by (q.seq + 0) desc limit 1;
-  if found then return true; end if;
-  perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at <= v_now and (q.lease_expires_at > v_now) is not true order by q.due_at desc limit 1;
-  if found then return true; end if;
-  perform from (
-    select q.due_at, q.lease_expires_at, row_number() over (order by q.lane, q.seq rows unbounded preceding) as n
-    from "litebus"."inbox_queue" q where q.lane > (case when p_group = '' then '' else '@' || p_group || '|' end) and q.lane < (case when p_group = '' then '' else '@' || p_group || '|' end) || ':') q
-  where q.n = 1000 or ((q.lease_expires_at > v_now) is not true and (q.due_at > v_now) is not true) limit 1;
+  perform from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
+  order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
   return found;
 end $function$;
 
@@ -1321,7 +1849,7 @@ begin
   with l as materialized (
     select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update
-  ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null,
+  ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = clock_timestamp() + p_delay * interval '1 millisecond'
     where q.seq = any (array(select l.seq from l));
 end $function$;
@@ -1362,6 +1890,55 @@ begin
   return v_result;
 end $function$;
 
+CREATE OR REPLACE FUNCTION litebus.inbox_repair(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low timestamp with time zone, p_cursor text)
+ RETURNS json
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_start text := case when p_group = '' then '' else '@' || p_group || '|' end;
+  v_end text := v_start || ':';
+  v_result json;
+begin
+  with recursive h(lane, seq, n) as (
+    select greatest(p_cursor collate "C", v_start), null::bigint, 0
+    union all
+    select q.lane, q.seq, h.n + 1 from h cross join lateral (
+      select q.lane, q.seq from "litebus"."inbox_queue" q where q.lane > h.lane and q.lane < v_end order by q.lane, q.seq limit 1) q
+    where h.n < 500
+  ), stuck as materialized (
+    select h.seq, not exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0) and not exists (
+      select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (h.lane, h.seq) and q.lane <= h.lane and q.is_asleep::integer = 0 offset 0) as is_lost
+    from h cross join lateral (
+      select from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < p_low) and (q.lease_expires_at > v_now) is not true
+        and m.is_wanted and not (p_policy = 'block' and exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0))
+      for update of q skip locked) r
+  ), woken as (
+    update "litebus"."inbox_queue" q set is_asleep = false, is_anchor = true, queued_at = clock_timestamp()
+    where q.seq = any (array(select s.seq from stuck s))
+  ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
+      'cursor', coalesce((select h.lane from h where h.n = 500), '')) into v_result from stuck s;
+  -- Deleting the position of an idle key is always safe: the key is then read from its start.
+  delete from "litebus"."inbox_lane" t where t.lane = any (array(
+    select t.lane from "litebus"."inbox_lane" t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
+    order by t.lane limit 20000 for update skip locked));
+  return v_result;
+end $function$;
+
 CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -1372,9 +1949,12 @@ CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
  SET work_mem TO '32MB'
 AS $function$
 begin
-  update "litebus"."inbox_queue" q set group_name = case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end,
-    contract = case when q.lane is null then '' else left(m.contract_name, 100) end
-  from "litebus"."inbox_message" m where q.seq = old.seq and m.seq = old.seq;
+  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract) = (case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end,
+      case when q.lane is null then nullif(m.tenant, '') end,
+      case when q.lane is not null then nullif(m.tenant, '') end,
+      case when q.lane is null then '' else left(m.contract, 100) end)
+  from (select m.metadata, m.tenant, m.contract_name as contract from "litebus"."inbox_message" m where m.seq = old.seq) m
+  where q.seq = old.seq;
   return null;
 end $function$;
 
@@ -1408,7 +1988,7 @@ begin
         select q.ctid as tid from "litebus"."inbox_queue" q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
-    update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0,
+    update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
       due_at = v_now + l.delay * interval '1 millisecond',
       first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
@@ -1591,6 +2171,110 @@ begin
   return json_build_object(
     'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce((date_part('epoch', v_due_low) * 1000000)::bigint, p_due_to),
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_sweep_line(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_xmin text := pg_snapshot_xmin(pg_current_snapshot())::text;
+  v_start timestamptz := (timestamptz 'epoch' + p_start * interval '1 microsecond');
+  v_gone text[];
+  v_low timestamptz;
+  v_front timestamptz;
+  v_ended integer := 0;
+  v_moved integer := 0;
+  v_repair json;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  -- A shared lock: sweeps do not block each other, so failing to get it means that the owner is alive.
+  with s as materialized (
+    select o.owner, o.session, pg_try_advisory_xact_lock_shared(o.session) as missed from "litebus"."owner" o
+    -- Skip owners that have been missing for a minute: there may be thousands, and each lock uses a lock table slot.
+    where o.missed_at is null or o.missed_at > v_now - interval '1 minute'
+  ), c as materialized (
+    select o.owner, o.session, s.missed from s join "litebus"."owner" o on o.owner = s.owner and o.session = s.session
+    where s.missed = (o.missed_at is null) for update of o skip locked
+  )
+  update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
+  where o.owner = c.owner and o.session = c.session;
+  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and m.is_wanted and true
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  if found then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+    select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    v_ended := "litebus"."inbox_end_leases"(array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
+    update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
+      and (coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
+    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
+    get diagnostics v_moved = row_count;
+  end if;
+  if p_repair_cursor is not null then
+    v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor);
+  end if;
+  return json_build_object('low', least((date_part('epoch', v_low) * 1000000)::bigint, p_start), 'full', greatest(v_ended, v_moved) >= 1000,
+    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_wake_key()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end
+  where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (old.lane, 0) and q.lane <= old.lane order by q.lane, q.seq limit 1 for update)
+    and (q.is_asleep or not q.is_anchor);
+  return null;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea)

@@ -21,7 +21,7 @@ export interface ExampleProject extends AsyncDisposable {
   /** Type-checks everything that was added, as strictly as the tests. */
   check(): Promise<void>
   /** Runs one program and returns what it printed. */
-  run(name: string, env?: NodeJS.ProcessEnv): Promise<string>
+  run(name: string, env?: NodeJS.ProcessEnv, timeoutMs?: number): Promise<string>
   /** Adds a program. */
   add(example: Pick<Example, 'name' | 'code'>): Promise<void>
 }
@@ -54,10 +54,11 @@ export async function createExampleProject(workspace: string = root): Promise<Ex
         timeoutMs: 120_000,
       })
     },
-    run: (name, env = {}) =>
+    run: (name, env = {}, timeoutMs = 60_000) =>
       runCommand(process.execPath, [...onSources, join(folder, 'src', `${name}.ts`)], {
         cwd: folder,
         env: { ...process.env, NODE_OPTIONS: '--disable-warning=ExperimentalWarning', ...env },
+        timeoutMs,
       }),
     async [Symbol.asyncDispose]() {
       await rm(folder, { recursive: true, force: true })

@@ -69,7 +69,7 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled'
+  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled' | 'handledElsewhere'
 >
 
 /** Options of one handler group. They override those of `worker`. */

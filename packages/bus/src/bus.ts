@@ -122,9 +122,10 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const workers = createWorkers(plan, {
     subscriptions,
     ingresses,
+    findPeers: () => service?.findPeers(),
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
-  const service =
+  const service: ServicePart | undefined =
     storage.instances &&
     createServicePart(storage.instances, plan, {
       subscriptions,
@@ -192,7 +193,10 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   })
   let draining: Promise<unknown> = Promise.resolve()
   const preparation = createHost({
-    parts: parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)),
+    parts: [
+      ...parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)),
+      { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
+    ],
     clock,
     shutdownBudgetMs,
     logger: silentLogger,

@@ -5,13 +5,13 @@ import {
   type HandlerContext,
   type StoredMessage,
 } from '@litebus/core'
-import { isolateLogger } from '@litebus/core/adapter'
-import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
+import { isolateLogger, type ContractSelector, type ServiceInstance } from '@litebus/core/adapter'
+import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
-import { replacementOf, wasJustForwarded } from './forwarding.ts'
+import { handledIn, replacementOf, wasJustForwarded } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
@@ -29,6 +29,8 @@ export interface ConfiguredProcessor {
 /** The processor of a handler group. */
 export interface Worker extends ConfiguredProcessor {
   readonly group: string
+  /** The contract versions that it leases. */
+  readonly handles: readonly ContractSelector[]
 }
 
 /** Creates the relay of `routing`, and that of events and commands, as far as the bus needs them. */
@@ -122,6 +124,8 @@ export function createIngresses<TTransaction>(
 interface WorkerParts<TTransaction> {
   readonly subscriptions: Subscriptions
   readonly ingresses: ReadonlyMap<string, Ingress>
+  /** Reads the other live instances. @defaultValue there are none */
+  readonly findPeers?: () => Promise<readonly ServiceInstance[]> | undefined
   /** The members that the bus adds to the context of a handler. */
   readonly extend: (context: HandlerContext<TTransaction>) => BusContext<TTransaction>
 }
@@ -132,7 +136,7 @@ interface WorkerParts<TTransaction> {
  */
 export function createWorkers<TTransaction>(
   { options, storage, groups, transactions }: BusPlan<TTransaction>,
-  { subscriptions, ingresses, extend }: WorkerParts<TTransaction>,
+  { subscriptions, ingresses, extend, findPeers }: WorkerParts<TTransaction>,
 ): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
   const unreadable = combineUnreadableHandlers(
@@ -177,6 +181,7 @@ export function createWorkers<TTransaction>(
       )
     return rows
   }
+  const peers = coalesce(async () => (await findPeers?.()) ?? [])
   const sharedBudget = {}
   const withOwnBudget = Object.entries(options.groups)
     .filter(([, { maxHeldBytes }]) => maxHeldBytes !== undefined)
@@ -198,9 +203,12 @@ export function createWorkers<TTransaction>(
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
       ...(retainsByGroup && { retention: false }),
       replaceUnhandled,
+      handledElsewhere: async () => handledIn(name, await peers()),
       store: storage.inbox,
       handlers: [...handlers.map(wrap), ...builtIn],
     })
-    return [{ engine, group: name, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]
+    const selected = handlers.filter(({ contract }) => more.contracts?.includes(contract.name) ?? true)
+    const handles = readableVersions([...selected, ...builtIn].map(({ contract }) => contract))
+    return [{ engine, group: name, handles, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]
   })
 }

@@ -1,10 +1,21 @@
 /* What becomes of a stored message whose group has no handler for it in this release. */
-import { uuidV7, type StoredMessage } from '@litebus/core'
-import type { NewMessage, ServiceInstance } from '@litebus/core/adapter'
+import { silentLogger, type StoredMessage } from '@litebus/core'
+import type { ContractSelector, NewMessage, ServiceInstance } from '@litebus/core/adapter'
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
+import { createInboxProcessor } from '@litebus/inbox'
+import { combineUnreadableHandlers } from '@litebus/ingress'
 import type { BusPlan } from './plan.ts'
 import type { ContractView, Subscription } from './subscription-view.ts'
 import type { Subscriptions } from './subscriptions.ts'
+
+/** The contract versions that some instances handle in a group. Earlier releases of LiteBus register only names. */
+export function handledIn(group: string, instances: readonly ServiceInstance[]): ContractSelector[] {
+  return instances.flatMap(
+    ({ leases, groups = [defaultGroup], handles }): ContractSelector[] =>
+      leases?.filter((selector) => selector.group === group) ??
+      (groups.includes(group) ? handles.map((name) => ({ name })) : []),
+  )
+}
 
 /** The rows that replace a message: none if it is ignored, and undefined if it waits for another instance. */
 export function replacementOf<TTransaction>(
@@ -54,8 +65,8 @@ function targetsOf(
 }
 
 /**
- * Forwards one batch from each group that a handler of this instance has left, and that no instance polls. Such rows
- * remain after the rollback of a move, or if `movedFrom` was removed early. Returns whether more may be left.
+ * Runs the pass over unhandled messages for each group that a handler of this instance has left, and that no instance
+ * polls. Rows remain there after the rollback of a move, or if `movedFrom` was removed early. Returns whether more may be left.
  */
 export async function forwardStranded<TTransaction>(
   plan: BusPlan<TTransaction>,
@@ -72,27 +83,28 @@ export async function forwardStranded<TTransaction>(
         stranded.set(group, [...(stranded.get(group) ?? []), contract])
   let hasMore = false
   for (const [group, contracts] of stranded) {
-    const { envelopes, more } = await inbox.lease({
-      ...strandedLease,
-      owner: `forward-${uuidV7()}`,
+    await using processor = createInboxProcessor({
+      store: inbox,
       group,
-      contracts,
+      handlers: [combineUnreadableHandlers(new Map())],
+      replaceUnhandled: (message) =>
+        Promise.resolve(
+          contracts.includes(message.contractName) ? replacementOf(message, plan, subscriptions) : undefined,
+        ),
+      // Other handlers may still be subscribed in this group, in a process that is down.
+      handledElsewhere: () =>
+        Promise.resolve(
+          [...subscriptions.views.keys()]
+            .filter((name) => !contracts.includes(name))
+            .map((name) => ({ name })),
+        ),
+      // No handler runs under these leases, so they never make a dead letter.
+      maxAttempts: 1_000_000,
+      clock: plan.options.clock,
+      logger: silentLogger,
     })
-    const open = new Set(envelopes.map(({ lease }) => lease))
-    try {
-      for (const { lease, message } of envelopes) {
-        const rows = replacementOf(message, plan, subscriptions)
-        if (rows === undefined) break
-        await inbox.forward(lease, rows)
-        open.delete(lease)
-      }
-    } finally {
-      if (open.size > 0) await inbox.release([...open])
-    }
-    hasMore ||= open.size === 0 && (more || envelopes.length > 0)
+    const { succeeded } = await processor.processPending()
+    hasMore ||= succeeded > 0
   }
   return hasMore
 }
-
-/** No handler runs under these leases, so they never make a dead letter. */
-const strandedLease = { limit: 100, maxBytes: 4 * 1024 * 1024, leaseMs: 60_000, maxAttempts: 1_000_000 }

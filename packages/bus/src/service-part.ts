@@ -121,8 +121,9 @@ export function createServicePart<TTransaction>(
     },
     async stop({ graceMs }) {
       stopping.abort()
-      if (running !== undefined)
-        await withTimeoutOr(running, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
+      // `prepare` registers an instance without starting it, and others would leave its messages alone until that expires.
+      const withdrawn = running ?? registry.withdraw(own.id)
+      await withTimeoutOr(withdrawn, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
     },
   }
   return {

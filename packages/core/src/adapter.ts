@@ -153,6 +153,7 @@ export {
   type LeaseGuard,
   type LeaseRequest,
   type LeaseBatch,
+  type ContractSelector,
   type LeaseFeature,
   type OpenCompletion,
   type ParkedMessage,

@@ -59,3 +59,5 @@ export {
   type TransactionScope,
 } from './handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
+export { alignedClock, coalesce } from './time/shared-polling.ts'
+export { readableVersions } from './contracts/readable-versions.ts'

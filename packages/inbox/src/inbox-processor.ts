@@ -15,11 +15,17 @@ import {
   readOptions,
   storeRule,
   withDefaults,
+  type ContractSelector,
   type GroupsOf,
   type NewMessage,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { ignoredNames, ignoreRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
+import {
+  ignoredNames,
+  ignoreRule,
+  readableVersions,
+  warnOfUndefinedProcessorFilters,
+} from '@litebus/core/internal'
 import {
   createProcessor,
   processorDefaults,
@@ -49,6 +55,12 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    */
   readonly replaceUnhandled?: (message: StoredMessage) => Promise<readonly NewMessage[] | undefined>
   /**
+   * Returns the contracts that other live instances handle in this group. Their messages are never leased, forwarded,
+   * ignored or dead-lettered for lack of a handler here.
+   * @defaultValue none; in a bus, those of its registered instances
+   */
+  readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
+  /**
    * How long a message whose contract or version has no handler waits for an instance that has one, in milliseconds
    * since it was stored. It then becomes a dead letter.
    * @defaultValue `Infinity`; 24 hours in a bus
@@ -67,6 +79,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   ...ownRules,
   handlers: 'list',
   forwardTo: 'function?',
+  handledElsewhere: 'function?',
   replaceUnhandled: 'function?',
 }
 
@@ -80,6 +93,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     handlers,
     forwardTo,
     replaceUnhandled,
+    handledElsewhere,
     ignore = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
@@ -139,7 +153,12 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
     maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
     dispatcher: recordedDispatcher(
-      { ...dispatcher, overrides: handlerOverrides(handlers, registry) },
+      {
+        ...dispatcher,
+        overrides: handlerOverrides(handlers, registry),
+        handles: readableVersions(handlers.map(({ contract }) => contract)),
+        ...(handledElsewhere && { handledElsewhere }),
+      },
       isolateTelemetry(telemetry),
     ),
   })

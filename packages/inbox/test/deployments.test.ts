@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, silentLogger, type LogFields } from '@litebus/core'
 import { defineHandler } from '../src/index.ts'
 import { bench, orderPlaced, type Order } from './arrange.ts'
@@ -9,12 +9,11 @@ describe('a message that only another version of the service can handle', () => 
     ['a version newer than every handler', 3],
   ])('is left to another instance without using an attempt: %s', async (_name, version) => {
     const v2 = defineContract<Order>({ name: 'order-placed', version: 2 })
-    const { clock, processor, row, store } = bench()
+    const { processor, row, store } = bench()
     const id = await store({ id: '1' }, { contractVersion: version })
     const old = processor([defineHandler({ contract: v2, handle: () => undefined })])
     expect(await old.processPending()).toMatchObject({ released: 1 })
     expect(await row(id)).toMatchObject({ state: 'awaiting', attempts: 0, failures: [] })
-    await clock.advance(1000)
     const known = defineContract<Order>({ name: 'order-placed', version })
     const current = processor([defineHandler({ contract: known, handle: () => undefined })])
     expect(await current.processPending()).toMatchObject({ succeeded: 1 })
@@ -46,5 +45,45 @@ describe('a message that only another version of the service can handle', () => 
       code: 'CONTRACT_NOT_REGISTERED',
       contractName: 'refund-asked',
     })
+  })
+})
+
+describe('the pass over messages without a handler', () => {
+  const handlers = [defineHandler({ contract: orderPlaced, handle: () => undefined })]
+  const refund = { contractName: 'refund-asked' }
+  const options = { logger: silentLogger, ignore: ['retired'] }
+
+  it('samples a waiting backlog, reaches what is behind it, and dead-letters it in the end', async () => {
+    const { clock, processor, row, storage, store } = bench()
+    for (let n = 0; n < 500; n++) await store({}, refund)
+    const ignored = await store({}, { contractName: 'retired' })
+    await clock.advance(3_600_000)
+    const release = jest.spyOn(storage.inbox, 'release')
+    await using subject = processor(handlers, { ...options, unknownContractWaitMs: 3_600_000 })
+    subject.start()
+    await clock.advance(50_000)
+    expect(release.mock.calls.flatMap(([leases]) => leases)).toHaveLength(20)
+    expect(await row(ignored)).toMatchObject({ state: 'succeeded' })
+    await clock.advance(360_000)
+    expect(await storage.inbox.statusCounts()).toMatchObject({ parked: 500 })
+  })
+
+  it.each(['loop', 'drain'])('does not hold up a key of handled and ignored messages: %s', async (mode) => {
+    const { clock, processor, storage, store } = bench()
+    for (let n = 0; n < 40; n++)
+      await store({ id: '1' }, { orderingKey: 'order-7', ...(n % 2 === 0 && { contractName: 'retired' }) })
+    await using subject = processor(handlers, options)
+    subject.start()
+    await (mode === 'drain' ? subject.drain() : clock.advance(1000))
+    expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, leased: 0 })
+  })
+
+  it('is replaced by a delayed release on a store that cannot filter', async () => {
+    const { clock, processor, row, storage, store } = bench()
+    const id = await store({}, refund)
+    await store({}, { contractName: 'retired' })
+    const subject = processor(handlers, { ...options, store: { ...storage.inbox, leaseFeatures: {} } })
+    expect(await subject.processPending()).toMatchObject({ released: 1, succeeded: 1 })
+    expect((await row(id))?.dueAt?.getTime()).toBeGreaterThan(clock.now())
   })
 })

@@ -20,6 +20,7 @@ import {
 } from '@litebus/core/adapter'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
+import { createBrokerWatch } from './broker-watch.ts'
 import type { DestinationBreaker } from './destination-breaker.ts'
 import { createDestinationBreakers } from './destination-breakers.ts'
 import { createKeyedMutex } from './keyed-mutex.ts'
@@ -56,10 +57,17 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   const { transport, clock, random, logger, publishTimeoutMs } = options
   const routes = createRouteBreakers({ waits: options.breaker.waits, clock, random, logger })
   const absence = absenceOf(transport, options)
+  const probe = async (destination?: string): Promise<void> =>
+    unrecorded(options.telemetry, () => transport.probe(destination))
+  let checkBroker: (() => void) | undefined
   const breakers = createDestinationBreakers({
     ...options.breaker,
     system: transport.system,
-    probe: (destination) => unrecorded(options.telemetry, () => transport.probe(destination)),
+    probe: (destination) =>
+      probe(destination).catch((error: unknown) => {
+        if (breakers.of(destination).open) checkBroker?.()
+        throw error
+      }),
     clock,
     random,
     telemetry: options.telemetry,
@@ -68,6 +76,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       if (open) {
         const level = absence.isReported() ? 'info' : 'warn'
         logger[level]('destination is unavailable: its messages wait', { destination })
+        checkBroker?.()
       } else {
         absence.end()
         logger.info('destination is available again', { destination })
@@ -93,7 +102,6 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   const unavailable = ({ breaker, admitted }: Sent): DispatchOutcome => ({
     kind: 'unavailable',
     delayMs: breaker.failed(admitted),
-    needsOtherInstance: true,
   })
   /**
    * Handles an ambiguous publish. If the broker is reachable, the message may be the cause: publish it once more,
@@ -153,8 +161,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     const { breaker, context } = waiting
     const delayMs = await breaker.waitMs()
     const admitted = breaker.admitting
-    if (delayMs > 0 || admitted === undefined)
-      return { kind: 'unavailable', delayMs, needsOtherInstance: true }
+    if (delayMs > 0 || admitted === undefined) return { kind: 'unavailable', delayMs }
     // If the lease was lost, its new owner publishes the message; a duplicate from here would follow later messages of
     // its key.
     return context.begin() ? send({ ...waiting, admitted }) : notBegun
@@ -172,7 +179,6 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     return {
       kind: 'unavailable',
       delayMs: deploymentDelayMs(message.createdAt, clock.now()),
-      needsOtherInstance: true,
     }
   }
   const publish = (envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> => {
@@ -204,7 +210,13 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   return {
     dispatch:
       validate === undefined ? publish : (envelope, context) => publishValid(envelope, context, validate),
-    onStart: (stopping) => void reportMissingBroker(options, stopping),
+    onStart(stopping, setAvailable) {
+      void reportMissingBroker(options, stopping)
+      const { waits } = options.breaker
+      checkBroker =
+        setAvailable &&
+        createBrokerWatch({ probe, waits, clock, random, limitMs: publishTimeoutMs, stopping, setAvailable })
+    },
     close: () => {
       breakers.close()
       givenUp.close()

@@ -34,7 +34,7 @@ describe('a destination that cannot be reached', () => {
       expect(waiting('other')).toHaveLength(minute + 1)
     }
     expect(new Set(await Promise.all(ids.map(stands)))).toEqual(new Set(['awaiting 0']))
-    expect(transport.probes.length).toBeLessThan(100)
+    expect(transport.probes.filter((name) => name === 'orders').length).toBeLessThan(100)
     broker.declareQueue({ name: 'orders' })
     blocked = false
     await clock.advance(16_000)

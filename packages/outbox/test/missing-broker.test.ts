@@ -1,6 +1,6 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { TransportUnavailableError } from '@litebus/core'
-import { bench } from './arrange.ts'
+import { answering, bench, orderPlaced } from './arrange.ts'
 
 const silent = () => new Promise<void>(() => undefined)
 const refusing = () => Promise.reject(new TransportUnavailableError('connection refused'))
@@ -27,5 +27,36 @@ describe('a relay with nothing to publish', () => {
   it('logs nothing if the broker responds, or after a stop', async () => {
     expect(await reasonsOf(() => Promise.resolve())).toEqual([])
     expect(await reasonsOf(silent, { stopsAtOnce: true })).toEqual([])
+  })
+})
+
+describe('a relay that has lost its broker', () => {
+  it.each([
+    ['refuses', refusing],
+    ['never answers', silent],
+  ])('leases nothing while the broker %s, and continues when it is back', async (_, failingProbe) => {
+    const { relay, transport, clock, outbox, storage } = bench()
+    let isDown = true
+    const failure = { category: 'DEPENDENCY', code: 'CONNECTION_LOST' } as const
+    await using subject = relay({
+      transport: {
+        ...answering(transport, () =>
+          isDown ? { status: 'unavailable', failure } : { status: 'confirmed' },
+        ),
+        probe: (destination) =>
+          isDown ? (destination === undefined ? failingProbe : refusing)() : Promise.resolve(),
+      },
+    })
+    for (let n = 0; n < 20; n++) await outbox.enqueue(orderPlaced, { id: String(n) })
+    subject.start()
+    await clock.advance(35_000)
+    const lease = jest.spyOn(storage.outbox, 'lease')
+    await clock.advance(120_000)
+    expect(await subject.drain()).toBe(false)
+    subject.resume()
+    expect(lease).not.toHaveBeenCalled()
+    isDown = false
+    await clock.advance(60_000)
+    expect((await storage.outbox.query({ states: ['succeeded'] })).records).toHaveLength(20)
   })
 })

@@ -13,6 +13,11 @@ export interface DispatchPolicies {
   readonly of: (message: StoredMessage) => DispatchPolicy
   /** The highest `maxAttempts`. The store applies only this one to lost leases. */
   readonly mostAttempts: number
+  /**
+   * Whether an ordinary batch can hold the last attempt of a message that has never run. With more attempts, lost leases
+   * make it a suspect first, and suspects are leased singly.
+   */
+  readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */
   readonly shortestBudgetMs: number
 }
@@ -30,9 +35,12 @@ export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Disp
     })
   }
   const all = [base, ...resolved.values()]
+  const mostAttempts = Math.max(...all.map(({ maxAttempts }) => maxAttempts))
+  const lossesOfSuspect = mostAttempts <= 2 ? 1 : 2
   return {
     of: resolved.size === 0 ? () => base : (message) => resolved.get(overrides?.of(message)) ?? base,
-    mostAttempts: Math.max(...all.map(({ maxAttempts }) => maxAttempts)),
+    mostAttempts,
+    forbidsPrefetch: all.some(({ maxAttempts }) => maxAttempts <= lossesOfSuspect),
     shortestBudgetMs: Math.min(...all.map(({ executionBudgetMs }) => executionBudgetMs)),
   }
 }

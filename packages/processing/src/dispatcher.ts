@@ -1,5 +1,5 @@
 import type { BackoffOptions, Failure, StoredMessage } from '@litebus/core'
-import type { LeasedEnvelope } from '@litebus/core/adapter'
+import type { ContractSelector, LeasedEnvelope } from '@litebus/core/adapter'
 
 /** The context of one dispatch. */
 export interface DispatchContext {
@@ -56,7 +56,7 @@ export type DispatchOutcome =
       readonly delayMs: number
       /** The handler asked for the delay, so it is not recorded as an error. */
       readonly isPostponed?: boolean
-      /** This instance cannot process the message, so it lets other instances poll first when the message is due. */
+      /** This instance cannot process the message, so one outside `handles` is available to others at once. */
       readonly needsOtherInstance?: boolean
     }
   | { readonly kind: 'settled' }
@@ -97,6 +97,14 @@ export interface BatchDispatcher {
 export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
+  /**
+   * The messages that it can process. If the store has `leaseFeatures.handles`, others reach `dispatch` only in a periodic
+   * pass, to be disposed of or answered with `needsOtherInstance`.
+   * @defaultValue all
+   */
+  readonly handles?: readonly ContractSelector[]
+  /** The messages that other live instances process, which that pass leaves out. @defaultValue none */
+  readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
   /** Takes several messages at once. Cannot be combined with hooks. @defaultValue none */
   readonly batches?: BatchDispatcher
   /** All overrides, and a function that picks the one of a message without throwing. @defaultValue none */
@@ -104,8 +112,11 @@ export interface Dispatcher {
     readonly all: readonly DispatchOverride[]
     readonly of: (message: StoredMessage) => DispatchOverride | undefined
   }
-  /** Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. */
-  onStart?(stopping: AbortSignal): void
+  /**
+   * Called once when the processor's loop starts; `stopping` aborts as soon as a stop is requested. A dispatcher that can
+   * process no message at all suspends leasing with `setAvailable(false)`, until it calls `setAvailable(true)`.
+   */
+  onStart?(stopping: AbortSignal, setAvailable?: (isAvailable: boolean) => void): void
   /** Called once when the processor has stopped. */
   close?(): void
 }

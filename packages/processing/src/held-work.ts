@@ -99,6 +99,11 @@ export class HeldWork {
     return this.envelope.attempt > maxAttempts && maxAttempts < this.#terms.policies.mostAttempts
   }
 
+  /** True if losing this lease would make it a dead letter. */
+  get isLastAttempt(): boolean {
+    return this.envelope.attempt >= this.policy.maxAttempts
+  }
+
   /** What the dispatcher sees. */
   get context(): DispatchContext {
     return this.#context

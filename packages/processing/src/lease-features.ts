@@ -1,7 +1,20 @@
+import type { MessageStore } from '@litebus/core'
 import type { LeaseFeature, LeaseRequest } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
+import type { Dispatcher } from './dispatcher.ts'
 
 type Features = Pick<LeaseRequest, LeaseFeature>
+
+/** What the dispatcher handles, if the store can filter by it. Otherwise every message is leased. */
+export function handledFilterOf({
+  store,
+  dispatcher,
+}: {
+  readonly store: Pick<MessageStore, 'leaseFeatures'>
+  readonly dispatcher: Dispatcher
+}): Dispatcher['handles'] {
+  return store.leaseFeatures?.handles === true ? dispatcher.handles : undefined
+}
 
 /** The lease features that a processor's options use. */
 export function leaseFeaturesOf({

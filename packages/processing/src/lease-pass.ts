@@ -1,6 +1,7 @@
 import { StoreUnavailableError, type Clock } from '@litebus/core'
 import {
   leaseExpired,
+  type ContractSelector,
   type GivenUpMessage,
   type LeaseBatch,
   type LeasedEnvelope,
@@ -12,7 +13,7 @@ import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
-import { leaseFeaturesOf } from './lease-features.ts'
+import { handledFilterOf, leaseFeaturesOf } from './lease-features.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { RunQueue } from './run-queue.ts'
 import type { ErrorLog } from './error-log.ts'
@@ -58,6 +59,10 @@ export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 export interface BatchLimits {
   readonly limit: number
   readonly maxBytes: number
+  /** Whether no row may wait behind another of its key. */
+  readonly onePerKey?: boolean
+  /** Leases the rows that match none of these, instead of those that the dispatcher handles. */
+  readonly except?: readonly ContractSelector[]
 }
 
 /** Leases one batch and queues its rows. */
@@ -75,9 +80,10 @@ export async function leasePass<TTransaction>(
     errorLog,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
-  { limit, maxBytes }: BatchLimits,
+  { limit, maxBytes, onePerKey = false, except }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts } = options
+  const handles = handledFilterOf(options)
   await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
   const batch = await store.lease({
@@ -86,9 +92,13 @@ export async function leasePass<TTransaction>(
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey: hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
+    maxPerKey:
+      onePerKey || hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
     onKeyDeadLetter,
-    ...leaseFeaturesOf(options),
+    // No handler runs for unhandled rows, so the limits of the group do not apply to them.
+    ...(except === undefined
+      ? { ...leaseFeaturesOf(options), ...(handles && { handles }) }
+      : { ...leaseFeaturesOf({ group: options.group }), except }),
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })
@@ -136,8 +146,18 @@ function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases
   })
 }
 
+/** The result of a lease call that was not made. */
+export function emptyPass(): LeasedPass {
+  return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
+}
+
+/** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */
+export function isEmpty({ envelopes, more, withheld, limitedBy }: LeaseBatch): boolean {
+  return envelopes.length === 0 && !more && withheld !== true && limitedBy === undefined
+}
+
 /** Starts a pass over `leased` rows. */
-export function startPass(leased: number, parked: number): Pass {
+function startPass(leased: number, parked: number): Pass {
   const counts = {
     leased,
     succeeded: 0,

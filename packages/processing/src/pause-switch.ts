@@ -1,7 +1,12 @@
+import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
+import { alignedClock } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 
 const intervalMs = 2000
+
+/** Switches read at the same moment, so that their store can answer them with one query. */
+const alignedClocks = new WeakMap<Clock, Clock>()
 
 /** Follows the pause that an operator has set for a group on all instances. */
 export interface PauseSwitch {
@@ -26,6 +31,8 @@ export function createPauseSwitch(
   }: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'>,
   onChange: () => void,
 ): PauseSwitch {
+  const aligned = alignedClocks.get(clock) ?? alignedClock(clock)
+  alignedClocks.set(clock, aligned)
   const pause = {
     isOn: false,
     isKnown: control === undefined,
@@ -47,7 +54,7 @@ export function createPauseSwitch(
     },
     async follow(signal: AbortSignal) {
       while (control !== undefined) {
-        await sleep(clock, intervalMs, signal)
+        await sleep(aligned, intervalMs, signal)
         if (signal.aborted) return
         // The last known state stays in effect during an outage, which the lease calls and health checks report.
         if (pause.isKnown) await pause.read().catch(() => undefined)

@@ -1,8 +1,7 @@
 import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebus/core/adapter'
-import type { LeasedPass } from './lease-pass.ts'
+import { isEmpty, type LeasedPass } from './lease-pass.ts'
 import type { ErrorLog } from './error-log.ts'
-import type { PollDelay } from './poll-delay.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
@@ -24,8 +23,6 @@ export interface ProcessorLoopOptions {
   readonly clock: Clock
   /** Longest wait between polls. */
   readonly pollMs: number
-  /** Decides how long to wait for delayed messages. */
-  readonly pollDelay: PollDelay
   /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /** Random number source, uniform in [0, 1). */
@@ -80,7 +77,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         // A wake-up does not interrupt this sleep; it stays pending for the next wait.
         await sleep(clock, restMs, stopping)
       }
-      const waitMs = waitAfter(batch, options)
+      const waitMs = waitAfter(batch, pollMs)
       await wakeUp.during(stopping, (ended) =>
         // New messages cannot end the wait for a limit.
         batch.limitedBy === undefined
@@ -98,13 +95,8 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
 }
 
 /** The longest wait before the next poll, in milliseconds. */
-function waitAfter(
-  { more, limitedBy, nextDueInMs }: LeaseBatch,
-  { pollMs, pollDelay }: ProcessorLoopOptions,
-): number {
-  if (more) return Math.min(pollMs, emptyPollDelayMs)
-  // Polling later than a rate limit allows would lower the rate.
-  return limitedBy === undefined ? pollDelay.until(nextDueInMs) : Math.min(pollMs, nextDueInMs ?? pollMs)
+function waitAfter({ more, nextDueInMs = Infinity }: LeaseBatch, pollMs: number): number {
+  return Math.min(pollMs, more ? emptyPollDelayMs : nextDueInMs)
 }
 
 /** After 20 consecutive empty polls that report `more`, the loop waits up to 10 ms between polls. */
@@ -116,11 +108,6 @@ const emptyPollDelayMs = 10
  * waits this multiple of the poll's duration; otherwise fast messages of one key would cost a poll each.
  */
 const emptyPollBackoff = 3
-
-/** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */
-function isEmpty({ envelopes, more, withheld, limitedBy }: LeaseBatch): boolean {
-  return envelopes.length === 0 && !more && withheld !== true && limitedBy === undefined
-}
 
 /**
  * Short delays at first, since most faults are a lost connection; then long enough not to overload a restarting

@@ -17,9 +17,10 @@ import {
   type PassSummary,
 } from './held-work.ts'
 import { createLeaseCalls } from './lease-calls.ts'
-import { leasePass, startPass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
+import { handledFilterOf } from './lease-features.ts'
+import { emptyPass, leasePass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
 import { createPauseSwitch } from './pause-switch.ts'
-import { createPollDelay } from './poll-delay.ts'
+import { createPrefetch } from './prefetch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
 import { createQueueGauges } from './queue-gauges.ts'
@@ -29,6 +30,7 @@ import { createRunQueue } from './run-queue.ts'
 import { afterSuccess } from './dispatch.ts'
 import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
+import { createUnhandledPass, type LeaseExcept } from './unhandled-pass.ts'
 import { createErrorLog } from './error-log.ts'
 
 /** Leases messages, dispatches them and persists their outcomes. */
@@ -47,7 +49,7 @@ export interface Processor extends AsyncDisposable {
   readonly start: () => void
   /**
    * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done. The first pass
-   * of a processor may run one suspect after its batch.
+   * of a processor may run one suspect after its batch. Messages without a handler form a batch of their own.
    *
    * @throws InvalidOperationError while the loop runs, and after a stop.
    */
@@ -97,7 +99,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const bytes = createByteShare(options, held, () => {
     if (awaitsRoom) wakeUp.wake()
   })
-  const pollDelay = createPollDelay(options)
+  const unhandled = handledFilterOf(options) && createUnhandledPass(options)
   const idle = createIdleWaiters()
   const drains = createDrains()
   const demand = createDemand({
@@ -114,6 +116,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     if (operatorPause.isOn) runner.releaseQueued()
     wakeUp.wake()
   })
+  let isDispatcherAvailable = true
+  const isSuspended = (): boolean => operatorPause.isOn || !isDispatcherAvailable
   const visibleState = (): ProcessorState => (state === 'running' && operatorPause.isOn ? 'paused' : state)
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()])
   const gauges = createQueueGauges(options)
@@ -136,7 +140,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const leasable = (): number =>
     hasGroupLimit(options) ? options.concurrency - runner.running - queue.startable : Infinity
   const hasRoom = (): boolean => {
-    if (!bytes.hasRoom() || leasable() <= 0) return false
+    if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
     const { startable, behind } = queue
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
@@ -165,7 +169,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       // Log it: a released message looks new to the oldest-age gauge, which would therefore not reveal it.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
-    onNeedsOtherInstance: pollDelay.yieldToOthers,
+    onNeedsOtherInstance: (message, delayMs) => unhandled?.waits(message, delayMs) ?? delayMs,
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)
     },
@@ -175,9 +179,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (keyed || held.size === 0 || hasRoom()) wakeUp.wake()
     },
     onRoom: () => {
+      // Without the loop, a pass runs its whole batch.
+      if (loop !== undefined) prefetch.watchQueue()
       if (awaitsRoom && hasRoom()) wakeUp.wake()
     },
   })
+  const prefetch = createPrefetch({ ...options, policies: terms.policies, queue, runner })
   const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog, onLost: runner.leaseLost })
   const watch = createExecutionWatch({
     ...options,
@@ -198,8 +205,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operatorPause.isKnown) await operatorPause.read()
-      if (operatorPause.isOn || !mayLeaseAgain())
-        return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
+      if (isSuspended() || !mayLeaseAgain()) return emptyPass()
       const parts = {
         options,
         owner,
@@ -219,7 +225,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const leased = await leaseCalls.run(() =>
         bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
       )
-      backlog.leased(leased.batch)
+      if (limits.except === undefined) backlog.leased(leased.batch)
+      prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
         demand.observe(summary.leased, clock.monotonic() - startedAt)
@@ -236,6 +243,30 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     }
   }
   const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
+  const leaseAhead = (): Promise<LeasedPass> =>
+    lease(() => ({
+      limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
+      onePerKey: terms.policies.forbidsPrefetch,
+      maxBytes: bytes.nextBatchBytes(),
+    }))
+  const leaseUnhandled: LeaseExcept = (except, limit) =>
+    lease(() => ({
+      limit: loop === undefined ? options.batchSize : Math.min(limit, options.batchSize, prefetch.limit()),
+      onePerKey: true,
+      maxBytes: bytes.nextBatchBytes(),
+      except,
+    }))
+  /** Adds unhandled messages to a pass without the loop, up to the first batch in which not all have to wait. */
+  const withUnhandled = async (ordinary: PassSummary): Promise<PassSummary> => {
+    let sum = ordinary
+    for (let calls = 0; unhandled !== undefined && calls < mostSearchCalls; calls += 1) {
+      const { pass, batch } = await unhandled.next(leaseUnhandled)
+      const summary = await pass.finished
+      sum = sumOfPasses(sum, summary)
+      if (summary.released < summary.leased || (summary.leased === 0 && !batch.more)) break
+    }
+    return sum
+  }
   /**
    * Repeats the lease call while the store is still searching for due rows, since callers read an empty pass as an
    * empty store.
@@ -271,6 +302,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     )
     hasEnded = true
     idle.release()
+    prefetch.close()
     bytes.close()
     metrics.dispose()
     gauges.close()
@@ -303,17 +335,16 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     start() {
       refuseAfterStop()
       if (loop !== undefined) throw new InvalidOperationError(`processor ${options.name} is already started`)
-      options.dispatcher.onStart?.(stopping.signal)
+      options.dispatcher.onStart?.(stopping.signal, (isAvailable) => {
+        isDispatcherAvailable = isAvailable
+        wakeUp.wake()
+      })
       if (state === 'idle') state = 'running'
       gauges.start()
       void retain(options, { errorLog, signal: stopping.signal })
       void operatorPause.follow(stopping.signal)
       loop = runLoop({
-        lease: () =>
-          lease(() => ({
-            limit: demand.limit(clock.monotonic()),
-            maxBytes: bytes.nextBatchBytes(),
-          })),
+        lease: () => unhandled?.interleave(leaseAhead, leaseUnhandled, state === 'draining') ?? leaseAhead(),
         hasRoom: () => {
           awaitsRoom = !hasRoom()
           return !awaitsRoom
@@ -325,22 +356,21 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         clock,
         group: options.group,
         pollMs: options.pollMs,
-        pollDelay,
         stopping: stopping.signal,
         random: options.random,
         onError: () => {
           metrics.loopError()
           demand.failed()
         },
-        // Under an operator's pause, a drain ends as soon as the running handlers have finished.
-        isPaused: () => visibleState() === 'paused' || (operatorPause.isOn && !isIdle()),
+        // While leasing is suspended, a drain ends as soon as the running handlers have finished.
+        isPaused: () => state === 'paused' || (isSuspended() && (state === 'running' || !isIdle())),
         drains,
         onDrained: () => {
           options.logger.info('processor has drained: it is paused until it is resumed', {
             processor: options.name,
           })
           state = 'paused'
-          drains.end(!operatorPause.isOn)
+          drains.end(!isSuspended())
           idle.release()
         },
       })
@@ -352,7 +382,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
           `processor ${options.name} runs its own loop; processPending is for processors that were not started`,
         )
       }
-      if (state === 'paused') return startPass(0, 0).finished
+      if (state === 'paused') return emptyPass().pass.finished
       if (options.control !== undefined) await operatorPause.read()
       const isFirst = !hasPassed
       hasPassed = true
@@ -361,8 +391,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       // A suspect is leased only in the pass after the one that found it. Run that pass now, or a one-shot process
       // would never reach the suspect.
       const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
-      if (!hasSeenSuspect || !mayLeaseAgain()) return summary
-      return sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished)
+      if (!hasSeenSuspect || !mayLeaseAgain()) return withUnhandled(summary)
+      return withUnhandled(sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished))
     },
     async pause() {
       refuseAfterStop()

@@ -34,6 +34,25 @@ const answerMs = 30_000
 
 const shown = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const satisfies readonly MessageState[]
 
+/** The queries in flight, by store and `includeBlocked`. The counts cover all groups, so their processors share them. */
+const queries = new WeakMap<object, Map<boolean, Promise<StatusCounts | undefined>>>()
+
+function queryCounts(
+  store: QueueGaugesOptions['store'],
+  includeBlocked: boolean,
+  clock: Clock,
+): Promise<StatusCounts | undefined> {
+  const ofStore = queries.get(store) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
+  const query =
+    ofStore.get(includeBlocked) ??
+    withTimeout(store.queueStatistics?.({ includeBlocked }) ?? store.statusCounts({ includeBlocked }), {
+      clock,
+      limitMs: answerMs,
+    }).finally(() => ofStore.delete(includeBlocked))
+  queries.set(store, ofStore.set(includeBlocked, query))
+  return query
+}
+
 /** Registers the gauges. A collection reads cached counts and refreshes stale ones in the background. */
 export function createQueueGauges({
   store,
@@ -52,9 +71,7 @@ export function createQueueGauges({
   const ask = async (): Promise<void> => {
     askedMs = clock.monotonic()
     try {
-      const options = { includeBlocked: onKeyDeadLetter === 'skip' }
-      const answer = store.queueStatistics?.(options) ?? store.statusCounts(options)
-      const counts = await withTimeout(answer, { clock, limitMs: answerMs })
+      const counts = await queryCounts(store, onKeyDeadLetter === 'skip', clock)
       if (counts !== undefined) known = { counts, atMs: clock.monotonic() }
       isFailing = false
     } catch {

@@ -9,7 +9,10 @@ export interface RunQueue {
   readonly startable: number
   /** Rows that wait for another one of their key. */
   readonly behind: number
-  /** Queues a row behind the others of its key. Suspects go ahead of other keys, since they block other leasing. */
+  /**
+   * Queues a row behind the others of its key. Suspects go ahead of other keys, since they block other leasing. So does a
+   * last retry, which a crash would use up.
+   */
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
@@ -28,6 +31,10 @@ export interface RunQueue {
   hasFreed(work: HeldWork): boolean
   /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
   cutKey(work: HeldWork): HeldWork[]
+  /** The rows that wait only for a worker. */
+  listStartable(): HeldWork[]
+  /** Removes and returns the startable rows that match, each followed by the rows behind it. */
+  takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
   /** Removes and returns all queued rows. */
   drain(): HeldWork[]
 }
@@ -35,7 +42,7 @@ export interface RunQueue {
 /** Starts an empty queue. */
 export function createRunQueue(): RunQueue {
   const ready = createFifo<HeldWork>()
-  const suspects = createFifo<HeldWork>()
+  const urgent = createFifo<HeldWork>()
   const lanes = new Map<string, HeldWork[]>()
   let waitingInLanes = 0
 
@@ -53,10 +60,16 @@ export function createRunQueue(): RunQueue {
     const lane = laneOf(work)
     return (lane === undefined ? undefined : lanes.get(lane)) ?? []
   }
-  const next = (): HeldWork | undefined => suspects.shift() ?? ready.shift()
+  const next = (): HeldWork | undefined => urgent.shift() ?? ready.shift()
+  const cutKey = (work: HeldWork): HeldWork[] => {
+    const lane = laneOf(work)
+    return lane === undefined ? [] : cut(lane)
+  }
+  const takeStartable: RunQueue['takeStartable'] = (matches) =>
+    [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
   return {
     get startable() {
-      return ready.size + suspects.size
+      return ready.size + urgent.size
     },
     get behind() {
       return waitingInLanes
@@ -70,7 +83,7 @@ export function createRunQueue(): RunQueue {
         return
       }
       if (lane !== undefined) lanes.set(lane, [])
-      if (work.envelope.suspect) suspects.push(work)
+      if (work.envelope.suspect || (work.envelope.attempt > 1 && work.isLastAttempt)) urgent.push(work)
       else ready.push(work)
     },
     next,
@@ -119,16 +132,11 @@ export function createRunQueue(): RunQueue {
       const lane = laneOf(work)
       return lane !== undefined && !lanes.has(lane)
     },
-    cutKey(work) {
-      const lane = laneOf(work)
-      return lane === undefined ? [] : cut(lane)
-    },
+    cutKey,
+    listStartable: () => [...urgent.list(), ...ready.list()],
+    takeStartable,
     drain() {
-      const taken: HeldWork[] = []
-      for (let work = next(); work !== undefined; work = next()) {
-        const lane = laneOf(work)
-        taken.push(work, ...(lane === undefined ? [] : cut(lane)))
-      }
+      const taken = takeStartable(() => true)
       // The remaining lanes each have a running row: empty them but keep them, so that later rows still wait.
       for (const behind of lanes.values()) taken.push(...behind.splice(0))
       waitingInLanes = 0
@@ -142,13 +150,23 @@ interface Fifo<T> {
   push(item: T): void
   prepend(first: readonly T[]): void
   shift(): T | undefined
+  list(): T[]
+  take(matches: (item: T) => boolean): T[]
 }
 
 /** An array with a moving head: `shift` of a long array copies it. */
 function createFifo<T>(): Fifo<T> {
   let items: (T | undefined)[] = []
   let head = 0
+  const list = (): T[] => items.slice(head) as T[]
   return {
+    list,
+    take(matches) {
+      const all = list()
+      items = all.filter((item) => !matches(item))
+      head = 0
+      return all.filter(matches)
+    },
     get size() {
       return items.length - head
     },

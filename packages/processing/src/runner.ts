@@ -1,4 +1,4 @@
-import type { Clock, ErrorContext, Failure, TimeoutBudgetOptions } from '@litebus/core'
+import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
 import { inFreshContext } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
@@ -17,6 +17,12 @@ import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 export interface Runner {
   /** Rows being dispatched. */
   readonly running: number
+  /** Slots that no dispatch uses. */
+  readonly freeSlots: number
+  /** Dispatches started so far. */
+  readonly starts: number
+  /** Releases rows that were taken from the queue. */
+  readonly release: (works: readonly HeldWork[]) => void
   /** Starts queued rows while slots are free. */
   readonly pump: () => void
   /** Releases all unstarted rows. */
@@ -57,8 +63,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onDeadLetters: (parked: DeadLetters) => void
   /** Called for a message that is retried instead of dead-lettered, because `timeoutBudget` allows no more dead letters. */
   readonly onKeptAlive: (messageId: string, failure: Failure) => void
-  /** Called when a message is released because only another instance can process it. */
-  readonly onNeedsOtherInstance: () => void
+  /** Called when a message is released because only another instance can process it. Returns the delay to apply. */
+  readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -82,8 +88,9 @@ export function createRunner(options: RunnerOptions): Runner {
   const overdueShare = createOverdueShare(concurrency)
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
-  /** Slots in use. */
   const isolated = new Set<string>()
+  let starts = 0
+  /** Slots in use. */
   let running = 0
   /** Rows that run in the slot of another row. */
   let joined = 0
@@ -173,7 +180,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
     giveBackRestOfKey(work, 0)
     const { lease, attempt } = work.envelope
-    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || attempt >= work.policy.maxAttempts) {
+    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || work.isLastAttempt) {
       done(work, 'persistFailed')
       return
     }
@@ -207,10 +214,12 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'release') {
-      if (outcome.kind === 'unavailable' && outcome.needsOtherInstance === true)
-        options.onNeedsOtherInstance()
-      giveBack(work, settlement.delayMs)
-      giveBackRestOfKey(work, settlement.delayMs)
+      const delayMs =
+        outcome.kind === 'unavailable' && outcome.needsOtherInstance === true
+          ? options.onNeedsOtherInstance(work.envelope.message, settlement.delayMs)
+          : settlement.delayMs
+      giveBack(work, delayMs)
+      giveBackRestOfKey(work, delayMs)
       return
     }
     const { outcome: settled } = settlement
@@ -285,8 +294,11 @@ export function createRunner(options: RunnerOptions): Runner {
     }
     pump()
   }
+  const release: Runner['release'] = (works) => {
+    for (const work of works) giveBack(work, 0)
+  }
   const releaseQueued = (): void => {
-    for (const work of queue.drain()) giveBack(work, 0)
+    release(queue.drain())
   }
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
@@ -297,6 +309,7 @@ export function createRunner(options: RunnerOptions): Runner {
       giveBack(work, overdueRestMs)
     } else if (work.begin(now)) {
       running += 1
+      starts += 1
       work.stage = 'running'
       work.startedAt = now
       const batch = batches && formBatch(work, queue, batches, isolated)
@@ -331,7 +344,14 @@ export function createRunner(options: RunnerOptions): Runner {
     get running() {
       return running + joined
     },
+    get freeSlots() {
+      return concurrency - running
+    },
+    get starts() {
+      return starts
+    },
     pump,
+    release,
     releaseQueued,
     leaseLost(work) {
       work.endsAt = clock.monotonic() + options.abortWaitMs

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
 import { bench, gate, succeed } from './arrange.ts'
 
 const none = (count: number): undefined[] => Array.from({ length: count }, () => undefined)
@@ -110,56 +109,6 @@ describe('releasing messages', () => {
     const stopped = subject.stop({ graceMs: 0, abortWaitMs: 1 })
     await clock.advance(10)
     expect((await stopped).unresolved).toHaveLength(1)
-  })
-})
-
-describe('a message that needs another instance', () => {
-  it.each([500, 999, 1000, 1001, 1250, 2000, 60_000])(
-    'is leased by that instance after a delay of %d ms, even if its lease calls are slower',
-    async (delayMs) => {
-      const { add, clock, processor, seen, stateOf, storage } = bench()
-      const [id = ''] = await add('order-7')
-      const store: typeof storage.inbox = {
-        ...storage.inbox,
-        async lease(request) {
-          await sleep(clock, 50)
-          return storage.inbox.lease(request)
-        },
-      }
-      await using old = processor(() => ({ kind: 'unavailable', delayMs, needsOtherInstance: true }))
-      const next = processor(succeed, { store })
-      old.start()
-      next.start()
-      await clock.advance(delayMs + 1000)
-      await Promise.all([next.stop(), clock.advance(1000)])
-      expect([await stateOf(id), seen.length]).toEqual(['succeeded', 2])
-    },
-  )
-
-  it('does not delay new messages', async () => {
-    const { add, clock, processor, seen, stateOf } = bench()
-    await add(undefined)
-    await using subject = processor(() =>
-      seen.length === 1 ? { kind: 'unavailable', delayMs: 200, needsOtherInstance: true } : succeed(),
-    )
-    subject.start()
-    await clock.advance(100)
-    const [id = ''] = await add(undefined)
-    await clock.advance(10)
-    expect(await stateOf(id)).toBe('succeeded')
-  })
-
-  it('stops delaying the polls of this instance after five minutes', async () => {
-    const { add, clock, processor, seen } = bench()
-    await add(undefined)
-    await using subject = processor(() => ({
-      kind: 'unavailable',
-      delayMs: 310_000,
-      needsOtherInstance: true,
-    }))
-    subject.start()
-    await clock.advance(310_010)
-    expect(seen).toHaveLength(2)
   })
 })
 

@@ -147,6 +147,8 @@ function newRow({ state, now }: AppendContext, message: NewMessage): Row {
         : 'at' in visibility
           ? visibility.at.getTime()
           : now + visibility.afterMs,
+    queuedAt: 0,
+    ticket: 0,
     attempts: 0,
     lease: undefined,
     lostLease: undefined,

@@ -15,6 +15,7 @@ export class AxisState {
   queued = 0
   #sequence = 0
   #generation = 0
+  #ticket = 0
 
   /** Builds an empty axis. */
   constructor(axis: Axis) {
@@ -29,6 +30,12 @@ export class AxisState {
   /** The next generation; never used before. */
   nextGeneration(): string {
     return String(++this.#generation)
+  }
+
+  /** Puts a row behind all that are ready by then. It must not be in a heap. */
+  sendToBack(row: Row, now: number): void {
+    row.queuedAt = now
+    row.ticket = ++this.#ticket
   }
 
   /** The queue of the group of a message or a lease request. */
@@ -52,6 +59,7 @@ export class AxisState {
     row.lease = undefined
     row.lostLease = undefined
     this.queued += 1
+    this.sendToBack(row, row.createdAt)
     const lane = this.laneOf(row)
     if (lane !== undefined) insertInOrder(lane.rows, row)
     else if (row.losses > 0) this.queueOf(row.message).lost.add(row)

@@ -1,6 +1,6 @@
 import type { Row } from './row.ts'
 
-/** Rows by due time, then by sequence; a binary heap, because a backlog can be long. */
+/** Rows by their place in the line; a binary heap, because a backlog can be long. */
 export class DueHeap {
   readonly #rows: Row[] = []
 
@@ -51,5 +51,5 @@ function smaller(rows: readonly Row[], left: number): number {
 }
 
 function before(a: Row, b: Row): boolean {
-  return a.dueAt < b.dueAt || (a.dueAt === b.dueAt && a.sequence < b.sequence)
+  return (Math.max(a.dueAt, a.queuedAt) - Math.max(b.dueAt, b.queuedAt) || a.ticket - b.ticket) < 0
 }

@@ -17,16 +17,10 @@ export class DueRows {
     this.#heaps.set(keyOf(row), heap)
   }
 
-  /** Removes and yields the due rows from these heads on, oldest first. */
-  *take(heads: readonly Row[], now: number): Generator<Row[]> {
-    const merged = new DueHeap()
-    for (const head of heads) merged.push(head)
-    for (let row = merged.pop(); row !== undefined && row.dueAt <= now; row = merged.pop()) {
-      this.#heaps.get(keyOf(row))?.pop()
-      const next = this.#head(keyOf(row))
-      if (next !== undefined) merged.push(next)
-      yield [row]
-    }
+  /** Removes one of the {@link DueRows.heads}, and returns the row that takes its place. */
+  shift(head: Row): Row | undefined {
+    this.#heaps.get(keyOf(head))?.pop()
+    return this.#head(keyOf(head))
   }
 
   /** Drops purged rows, and the heap once it is empty. */
@@ -39,5 +33,5 @@ export class DueRows {
 }
 
 function keyOf(row: Row): string {
-  return `${tenantOf(row)}\0${row.message.contractName}`
+  return `${tenantOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
 }

@@ -14,8 +14,5 @@ export class GroupQueue {
   readonly lost: Set<Row> = new Set<Row>()
   readonly lanes: Map<string, Lane> = new Map<string, Lane>()
   readonly limits: GroupLimits = new GroupLimits()
-  readonly dueTurns: TenantTurns = new TenantTurns()
-  readonly laneTurns: TenantTurns = new TenantTurns()
-  /** Alternates, so that rows with and without an ordering key cannot starve each other. */
-  lanesFirst = true
+  readonly turns: TenantTurns = new TenantTurns()
 }

@@ -4,6 +4,7 @@ import {
   keyParked,
   leaseExpired,
   leaseRequestDefaults,
+  type ContractSelector,
   type LeaseBatch,
   type LeasedEnvelope,
   type LeaseRequest,
@@ -12,11 +13,11 @@ import {
 } from '@litebus/core/adapter'
 import { allowedCount, hasGroupLimit, limitedBatch } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
+import { DueHeap } from './due-heap.ts'
 import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
 import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
 import { leasedLike } from './settle.ts'
-import type { RunsOf, TenantTurns } from './tenant-turns.ts'
 
 interface Pass {
   readonly state: AxisState
@@ -32,10 +33,7 @@ interface Pass {
 /** Leases due messages that are not suspects. */
 export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
   const pass = startPass(state, request, now)
-  const lanesFirst = (pass.queue.lanesFirst = !pass.queue.lanesFirst)
-  if (lanesFirst) takeLanes(pass)
-  takeUnordered(pass)
-  if (!lanesFirst) takeLanes(pass)
+  takeFromLine(pass)
   const suspectsWaiting = findSuspect(pass) !== undefined
   const full = isFull(pass)
   const envelopes = pass.taken.map((row) => take(pass, row))
@@ -116,6 +114,7 @@ function endLease(state: AxisState, row: Row, now: number): void {
   recordFailure(row, leaseExpired, now)
   row.losses += 1
   row.dueAt = dueAtOf(row)
+  state.sendToBack(row, now)
   row.lease = undefined
   leasedLike(state, row).delete(row)
 }
@@ -129,49 +128,54 @@ function select(pass: Pass, row: Row): void {
   pass.bytes += row.message.body.byteLength
 }
 
-function takeUnordered(pass: Pass): void {
-  const { queue, request, now } = pass
-  for (const row of queue.lost) {
-    if (isFull(pass)) return
-    if (isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)) select(pass, row)
-  }
-  takeRuns(pass, queue.dueTurns, queue.due.heads, (heads) => queue.due.take(heads, now))
-}
-
-function takeLanes(pass: Pass): void {
-  const { lanes, laneTurns } = pass.queue
-  takeRuns(
-    pass,
-    laneTurns,
-    [...lanes.values()].flatMap(({ rows }) => rows[0] ?? []),
-    (heads) => runsOfLanes(pass, heads),
-  )
-}
-
-function takeRuns(pass: Pass, turns: TenantTurns, heads: readonly Row[], runsOf: RunsOf): void {
+/** Takes runs from the front of the line. The row after a run goes to the back, so that busy keys take turns. */
+function takeFromLine(pass: Pass): void {
   if (isFull(pass)) return
-  const wanted = heads.filter((row) => matches(pass.request, row))
-  for (const run of pass.request.fairTenants === true ? turns.interleave(wanted, runsOf) : runsOf(wanted)) {
-    for (const row of run) {
+  const { state, queue, request, now } = pass
+  const heads = readyHeads(pass)
+  const runs =
+    request.fairTenants === true
+      ? queue.turns.interleave(heads, (own) => runsFrom(pass, own))
+      : runsFrom(pass, heads)
+  for (const run of runs) {
+    let next: Row | undefined
+    for (const [index, row] of run.entries()) {
       select(pass, row)
-      if (isFull(pass)) return
+      next = state.laneOf(row)?.rows[index + 1]
+      if (isFull(pass)) break
     }
+    if (next !== undefined) state.sendToBack(next, now)
+    if (isFull(pass)) return
   }
 }
 
-/** Yields the leasable rows of each lane, and moves that lane behind the others. */
-function* runsOfLanes(pass: Pass, heads: readonly Row[]): Generator<Row[]> {
-  const { state, queue, request, now } = pass
-  for (const head of heads) {
+/** The rows at which a run can start now. A head of `due` stands for the rows after it. */
+function readyHeads(pass: Pass): Row[] {
+  const { due, lost } = pass.queue
+  return [...due.heads, ...lost, ...openHeads(pass)].filter((row) => isReady(pass, row))
+}
+
+function openHeads(pass: Pass): Row[] {
+  return [...pass.queue.lanes.values()]
+    .filter((lane) => isOpen(pass, lane))
+    .flatMap(({ rows }) => rows[0] ?? [])
+}
+
+function isReady({ request, now }: Pass, row: Row): boolean {
+  return isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)
+}
+
+/** Yields the runs from some heads on, in the order of the line. */
+function* runsFrom(pass: Pass, heads: readonly Row[]): Generator<Row[]> {
+  const { state, queue, request } = pass
+  const line = new DueHeap()
+  for (const head of heads) line.push(head)
+  for (let head = line.pop(); head !== undefined; head = line.pop()) {
     const lane = state.laneOf(head)
-    if (lane === undefined || !isOpen(pass, lane)) continue
-    const rows = lane.rows.slice(0, request.maxPerKey ?? leaseRequestDefaults.maxPerKey)
-    const end = rows.findIndex(
-      (row) => !isDue(row, now) || isSuspect(row, request.maxAttempts) || !matches(request, row),
-    )
-    if (end === 0) continue
-    queue.lanes.delete(lane.id)
-    queue.lanes.set(lane.id, lane)
+    const next = lane !== undefined || queue.lost.has(head) ? undefined : queue.due.shift(head)
+    if (next !== undefined && isReady(pass, next)) line.push(next)
+    const rows = lane?.rows.slice(0, request.maxPerKey ?? leaseRequestDefaults.maxPerKey) ?? [head]
+    const end = rows.findIndex((row) => !isReady(pass, row))
     yield end < 0 ? rows : rows.slice(0, end)
   }
 }
@@ -192,11 +196,7 @@ function isOpen(pass: Pass, lane: Lane): boolean {
 
 function parkExhausted(pass: Pass): void {
   const { queue, request, now } = pass
-  const heads = [...queue.lanes.values()]
-    .filter((lane) => isOpen(pass, lane))
-    .map((lane) => lane.rows[0])
-    .filter((row) => row !== undefined)
-  for (const row of [...queue.lost, ...heads]) {
+  for (const row of [...queue.lost, ...openHeads(pass)]) {
     if (!isExhausted(row, request.maxAttempts) || !matches(request, row)) continue
     pass.state.bury(row, now)
     pass.parked.push(parkedMessage(row, leaseExpired))
@@ -219,8 +219,16 @@ function parkedMessage({ message }: Row, failure: Failure): ParkedMessage {
   return { id: message.id, contractName: message.contractName, ...failure }
 }
 
-function matches({ tenants, contracts }: LeaseRequest, row: Row): boolean {
-  return (tenants?.includes(tenantOf(row)) ?? true) && (contracts?.includes(row.message.contractName) ?? true)
+function matches({ tenants, contracts, handles, except }: LeaseRequest, row: Row): boolean {
+  const { contractName, contractVersion } = row.message
+  const selects = ({ name, versions }: ContractSelector): boolean =>
+    name === contractName && (versions?.includes(contractVersion) ?? true)
+  return (
+    (tenants?.includes(tenantOf(row)) ?? true) &&
+    (contracts?.includes(contractName) ?? true) &&
+    (handles?.some(selects) ?? true) &&
+    except?.some(selects) !== true
+  )
 }
 
 function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean): LeaseBatch {
@@ -242,17 +250,5 @@ function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean
 }
 
 function hasDue(pass: Pass): boolean {
-  const { queue, now, request } = pass
-  if (queue.due.heads.some((row) => isDue(row, now) && matches(request, row))) return true
-  const { maxAttempts } = request
-  for (const row of queue.lost) {
-    if (isDue(row, now) && !isSuspect(row, maxAttempts) && matches(request, row)) return true
-  }
-  for (const lane of queue.lanes.values()) {
-    const head = lane.rows[0]
-    if (head === undefined || !isDue(head, now) || isSuspect(head, maxAttempts) || !matches(request, head))
-      continue
-    if (isOpen(pass, lane)) return true
-  }
-  return false
+  return readyHeads(pass).length > 0
 }

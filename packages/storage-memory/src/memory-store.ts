@@ -45,7 +45,13 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   return {
     axis,
     isVolatile: true,
-    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
+    leaseFeatures: {
+      group: true,
+      globalConcurrency: true,
+      rateLimit: true,
+      fairTenants: true,
+      handles: true,
+    },
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),

@@ -14,6 +14,10 @@ export interface Row {
   bodyDigest: string | undefined
   place: Place
   dueAt: number
+  /** When the row last went to the back of the line without a new due time. */
+  queuedAt: number
+  /** Orders the rows that have the same place in the line. */
+  ticket: number
   attempts: number
   lease: RowLease | undefined
   /** The lost lease of a row without an ordering key: until the next lease, its owner can still settle or renew it. */

@@ -68,6 +68,7 @@ function wait(state: AxisState, row: Row, dueAt: number): void {
   row.lease = undefined
   row.lostLease = undefined
   row.dueAt = dueAt
+  state.sendToBack(row, row.queuedAt)
   leasedLike(state, row).delete(row)
   if (row.message.orderingKey !== undefined) return
   state.queueOf(row.message).lost.delete(row)

@@ -1,7 +1,7 @@
 import { tenantOf, type Row } from './row.ts'
 
 /** Yields the runs that start at some head rows. A run is one row, or consecutive rows of an ordering key. */
-export type RunsOf = (heads: readonly Row[]) => Generator<Row[]>
+type RunsOf = (heads: readonly Row[]) => Generator<Row[]>
 
 /** A round-robin over tenants that continues from one lease call to the next. */
 export class TenantTurns {

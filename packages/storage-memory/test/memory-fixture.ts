@@ -48,6 +48,8 @@ export const memoryBinding: StoreBinding = {
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    handles: true,
+    oldestFirst: true,
     unblockedAge: true,
     deadLetterSearch: true,
   },

@@ -17,7 +17,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { defaultGroup, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { alignedClock, defaultGroup, withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
@@ -166,10 +166,11 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
           },
         })
   const id = randomUUID()
+  const idleClock = alignedClock(clock)
   const signalOf = (axis: Axis): AxisSignals =>
     new AxisSignals((group) =>
       createGroupSignal(
-        new Wakers(clock),
+        new Wakers(clock, idleClock),
         listener,
         new Sleeper({
           database: housekeeping.database,

@@ -42,6 +42,7 @@ import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
+import { createIdleGroups } from './signal/idle-groups.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
 import type { AxisSignals } from './signal/axis-signals.ts'
 
@@ -92,11 +93,15 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     unheard: new UnheardLeases(),
     parked: new ParkedMessages(),
     distrust: parts.distrust,
+    onRepaired(keys: number) {
+      housekeeping.telemetry.count(axisInstruments[axis.axis].keysRepaired, keys)
+    },
   }
   const administration = { database: maintenance, axis }
   const { maxPendingRows } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
+  const idleGroups = createIdleGroups(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
@@ -104,7 +109,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   // The next message of a key can be leased when the one before it has ended.
   const ended = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
-    if (groups.of(group).lanesExist) signals.raise(group)
+    if (groups.of(group).usesKeys) signals.raise(group)
   }
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
@@ -171,7 +176,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   }
   return {
     axis: axis.axis,
-    leaseFeatures: { group: true, globalConcurrency: true, rateLimit: true, fairTenants: true },
+    leaseFeatures: {
+      group: true,
+      globalConcurrency: true,
+      rateLimit: true,
+      fairTenants: true,
+      handles: true,
+    },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
@@ -192,10 +203,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if (axis.axis === 'inbox') parts.database.expectGroup(group)
       const signal = signals.of(group)
       signal.looking(request)
+      const empty = signal.isQuiet() ? await idleGroups.poll(request) : undefined
+      if (empty !== undefined) return empty
       const guard = await parts.ownerSession.guard()
       const batch = await (hasGroupLimit(request)
         ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
         : leaser.lease(request))
+      idleGroups.leased(group, batch)
       if (batch.envelopes.length === 0) return batch
       parts.ownerSession.leases(request.owner)
       signal.found()

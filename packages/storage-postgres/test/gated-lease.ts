@@ -8,9 +8,8 @@ import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
 
 const gate = 4_242_424
 
-/** Where a leasing function is paused: before the first match in its source. */
+/** Where the function `lease` is paused: before the first match in its source. */
 interface GatePlace {
-  readonly leasing: 'lease_lanes' | 'lease_suspect'
   readonly before: RegExp
 }
 
@@ -36,16 +35,16 @@ export async function openGatedStore(): Promise<GatedStore> {
   const storage = postgresStorage({ pool, schema, listen: false })
   await storage.schema.migrate()
 
-  const putGate = async ({ leasing, before }: GatePlace): Promise<void> => {
-    const { rows } = await operator.query<{ definition: string }>(
+  const putGate = async ({ before }: GatePlace): Promise<void> => {
+    const { rows } = await pool.query<{ definition: string }>(
       `select pg_get_functiondef(p.oid) as definition from pg_proc p join pg_namespace n on n.oid = p.pronamespace
       where n.nspname = $1 and p.proname = $2`,
-      [schema, `inbox_${leasing}`],
+      [schema, 'inbox_lease'],
     )
     const definition = rows[0]?.definition ?? ''
     expect(definition).toMatch(before)
     const stands = `if p_owner like 'slow%' then perform pg_advisory_xact_lock(${String(gate)}); end if;\n  $&`
-    await operator.query(definition.replace(before, stands))
+    await pool.query(definition.replace(before, stands))
   }
   const untilSlowStands = (): Promise<void> =>
     eventually(

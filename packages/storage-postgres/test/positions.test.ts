@@ -36,15 +36,6 @@ describe('the positions of a scan', () => {
     expect(positions.start).toBeGreaterThan(59_000)
   })
 
-  it('walk a bounded way past what others lease while one transaction stays open', () => {
-    const positions = new ScanPositions({ longestWay: 10_000 })
-    for (let scan = 1; scan <= 100; scan += 1) {
-      positions.end(positions.begin(), { value: scan * 1000, leased: 0, xid: 10 + scan, xmin: 5 })
-    }
-    expect(positions.start).toBeGreaterThanOrEqual(90_000)
-    expect(positions.start).toBeLessThan(100_000)
-  })
-
   it('are not advanced by a scan that began before another one reached that point', () => {
     const positions = new ScanPositions()
     const slow = positions.begin()
@@ -52,7 +43,7 @@ describe('the positions of a scan', () => {
     positions.end(slow, { value: 10, leased: 0, xid: 15, xmin: 15 })
     positions.end(positions.begin(), { value: 500, leased: 0, xid: undefined, xmin: 19 })
     expect(positions.start).toBe(0)
-    expect(positions.reached).toBe(500)
+    expect(positions.begin().candidate).toBe(500)
   })
 })
 

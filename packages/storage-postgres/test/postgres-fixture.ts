@@ -9,7 +9,7 @@ import type {
   StoreBinding,
   StorePair,
 } from '@litebus/conformance'
-import { silentLogger, systemClock, type Clock } from '@litebus/core'
+import { noTelemetry, silentLogger, systemClock, type Clock, type Telemetry } from '@litebus/core'
 import { postgres } from '../../../integration-tests/support/services/index.ts'
 import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
@@ -67,8 +67,19 @@ async function openSchema(scope: Scope, { owner, worker = owner, grant }: Access
   await installer.schema.migrate()
   await grant?.(admin, schema)
   await admin.end()
+  // The repair pass would hide a lost wake-up from every case.
+  const telemetry: Telemetry = {
+    ...noTelemetry,
+    count({ name }) {
+      if (name.endsWith('keys.repaired')) repairs += 1
+    },
+  }
+  let repairs = 0
+  scope.defer(() => {
+    if (repairs > 0) throw new Error(`expected no repaired wake-up, found ${String(repairs)}`)
+  })
   const open = (clock: Clock = systemClock): Required<PostgresStorage> =>
-    scope.use(postgresStorage({ connection: worker, listen: owner, schema, clock }))
+    scope.use(postgresStorage({ connection: worker, listen: owner, schema, clock, telemetry }))
   const storage = open()
   const callers = new pg.Pool({ connectionString: worker, max: 12 })
   scope.defer(() => callers.end())
@@ -119,6 +130,8 @@ export const postgresBinding = (
     batchCompletion: true,
     groupLimits: true,
     fairTenants: true,
+    handles: true,
+    oldestFirst: true,
     unblockedAge: true,
     deadLetterSearch: true,
   },

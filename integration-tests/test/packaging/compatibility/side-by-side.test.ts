@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, defineTransactionalHandler } from '@litebus/core'
+import { defineContract, defineHandler, defineTransactionalHandler, retry } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
@@ -40,16 +40,18 @@ for (const state of ['succeeded', 'parked', 'retryScheduled', 'awaiting']) {
 }
 let sent = 0
 while ((await pool.query('select from finish')).rowCount === 0) {
+  // Sending is faster than handling, so the backlog needs a limit.
+  if ((await pool.query('select pg_sleep(0.05) from effects having count(*) < $1', [sent - 100])).rowCount > 0) continue
   await bus.send(step, sent, sent % 5 === 0 ? {} : { orderingKey: String(sent % 5) })
   sent++
 }
 await bus.stop()
 await pool.end()
-console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !/blocked|delayed message/.test(text)) }))
+console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !/block|delayed message/.test(text)) }))
 `
 
 test.each(['second', 'third'] as const)(
-  'an instance of the %s release works beside a new service under load across the migration',
+  'an instance of the %s release works beside a new service under load across the migration and a rollback',
   async (name) => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await server.createDatabase())
@@ -61,7 +63,7 @@ test.each(['second', 'third'] as const)(
       await createExampleProject(scope.use(await checkOutRelease(releases[name])).folder),
     )
     await project.add({ name: 'old', code: oldInstance })
-    const running = project.run('old', { DATABASE_URL: url })
+    const running = project.run('old', { DATABASE_URL: url }, 170_000)
     const finish = () => pool.query('insert into finish default values').then(() => running)
     scope.defer(async () => {
       await finish()
@@ -81,13 +83,18 @@ test.each(['second', 'third'] as const)(
 
     const mail = defineContract<number>({ name: 'mail', version: 1 })
     const mailed: number[] = []
+    let isFailing = false
     const step = defineTransactionalHandler<number, PostgresTransaction>({
       contract: defineContract({ name: 'step', version: 1 }),
-      async handle(n, { transaction, send, schedule }) {
+      async handle(n, { attempt, transaction, send, schedule }) {
+        // Later messages of the key fall asleep behind a retry.
+        if (attempt === 1 && (isFailing || n % 21 === 0))
+          return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })
           : schedule(mail, n, { key: String(n), afterMs: 0 }))
+        return undefined
       },
     })
     const handlers = [
@@ -96,12 +103,32 @@ test.each(['second', 'third'] as const)(
       defineHandler({ contract: defineContract({ name: 'sample', version: 1 }), handle: () => undefined }),
       defineHandler({ contract: mail, group: 'mail', handle: (n) => void mailed.push(n) }),
     ]
-    const bus = scope.use(
-      createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }),
-    )
-    await bus.start()
+    const deploy = () =>
+      scope.use(createBus({ service: 'billing', storage: postgresStorage({ connection: url }), handlers }))
+    const rolledBack = deploy()
+    await rolledBack.start()
     await untilMoreBy('new')
     await untilMoreBy('old')
+    const untilRowsSleep = (doSleep: boolean) =>
+      eventually(
+        async () => {
+          const { rows } = await pool.query(
+            'select from litebus.inbox_queue where is_asleep and group_name = $1',
+            [''],
+          )
+          expect(doSleep ? rows.length > 10 : rows.length === 0).toBe(true)
+        },
+        { expectation: doSleep ? 'rows to sleep' : 'the old instance to handle them', timeoutMs: 60_000 },
+      )
+    isFailing = true
+    await untilRowsSleep(true)
+    await rolledBack.stop()
+    isFailing = false
+    await untilRowsSleep(false)
+    await untilMoreBy('old')
+    const bus = deploy()
+    await bus.start()
+    await untilMoreBy('new')
     const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: unknown[] }
     // It would have logged a row of the group as skipped.
     expect(lines).toEqual([])

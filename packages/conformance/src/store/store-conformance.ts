@@ -17,6 +17,7 @@ import { groupLimitCases } from './cases/group-limits.ts'
 import { groupCases } from './cases/groups.ts'
 import { leaseCases } from './cases/lease.ts'
 import { keyTurnCases } from './cases/key-turns.ts'
+import { lineCases } from './cases/line.ts'
 import { orderingCases } from './cases/ordering.ts'
 import { renewalCases } from './cases/renewal.ts'
 import { settleCases } from './cases/settle.ts'
@@ -43,6 +44,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...suspectCases,
     ...orderingCases,
     ...keyTurnCases,
+    ...lineCases,
     ...settleCases,
     ...completionCases,
     ...callersTransactionCases,

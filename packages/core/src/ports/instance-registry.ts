@@ -1,3 +1,4 @@
+import type { ContractSelector } from './lease.ts'
 import type { GroupSubscription } from './service-store.ts'
 
 /** A problem with an installation. */
@@ -36,6 +37,8 @@ export interface ServiceInstance {
   readonly groups?: readonly string[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
+  /** The contract versions that its workers lease, with their groups. @defaultValue all versions of `handles` in all `groups` */
+  readonly leases?: readonly (ContractSelector & { readonly group: string })[]
   /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
   readonly startsTimers?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */

@@ -83,8 +83,24 @@ export interface LeaseRequest {
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
   readonly contracts?: readonly string[]
+  /**
+   * Only messages that match one of these. Later messages of an ordering key wait behind one that does not match.
+   * Requires `leaseFeatures.handles`.
+   * @defaultValue all
+   */
+  readonly handles?: readonly ContractSelector[]
+  /** Only messages that match none of these. Requires `leaseFeatures.handles`. @defaultValue none */
+  readonly except?: readonly ContractSelector[]
   /** Aborts the call. */
   readonly signal?: AbortSignal
+}
+
+/** Matches the messages of a contract. */
+export interface ContractSelector {
+  /** Contract name. */
+  readonly name: string
+  /** Only these versions. @defaultValue all */
+  readonly versions?: readonly number[]
 }
 
 /** An optional member of {@link LeaseRequest} that a store must declare in `leaseFeatures`. */

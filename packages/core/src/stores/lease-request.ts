@@ -3,7 +3,7 @@ import { defaultGroup } from '../messages/group-copy.ts'
 import { groupNameFormat, isGroupName, storeLimits } from '../messages/storable.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
 import { rangeFaults, resolveGroup } from '../options/read-options.ts'
-import type { LeaseFeature, LeaseRequest, RateLimit } from '../ports/lease.ts'
+import type { ContractSelector, LeaseFeature, LeaseRequest, RateLimit } from '../ports/lease.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
@@ -35,8 +35,21 @@ export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature>> = 
   fairTenants: optional.kind('boolean?', false),
 }
 
+function isSelector(given: Partial<ContractSelector> | null | undefined): boolean {
+  const { name, versions = [] } = given ?? {}
+  return typeof name === 'string' && Array.isArray(versions) && versions.every(Number.isSafeInteger)
+}
+
+const selectors = optional.that(
+  optional.any(undefined),
+  (given: unknown) => Array.isArray(given) && given.every(isSelector),
+  'to be a list of { name, versions? }, with a contract name and a list of integers',
+)
+
 const ranges: Partial<OptionShape<LeaseRequest>> = {
   ...leaseFeatureShape,
+  handles: selectors,
+  except: selectors,
   owner: required.text,
   limit: required.integer({ min: 1, max: 10_000 }),
   maxBytes: optional.integer(undefined, { min: 1 }),
@@ -57,5 +70,6 @@ export function assertLeaseRequest(request: LeaseRequest): void {
 
 /** Identifies a processor to a {@link SuspectGate} by its axis, owner and message filter. */
 export function claimantOf(axis: string, request: LeaseRequest): string {
-  return JSON.stringify([axis, request.owner, request.group, request.tenants, request.contracts])
+  const { owner, group, tenants, contracts, handles, except } = request
+  return JSON.stringify([axis, owner, group, tenants, contracts, handles, except])
 }

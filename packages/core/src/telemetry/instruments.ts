@@ -31,7 +31,8 @@ export type AxisInstruments = Readonly<
     | 'keysBlocked'
     | 'workSignalDegraded'
     | 'diagnosticsUnavailable'
-    | 'cleanupErrors',
+    | 'cleanupErrors'
+    | 'keysRepaired',
     Instrument
   >
 >
@@ -101,6 +102,7 @@ function ofAxis(axis: Axis): AxisInstruments {
       'The query for the queue gauges failed; they show the last result for up to a minute.',
     ),
     cleanupErrors: counter('cleanup.errors', 'A run of retention failed.'),
+    keysRepaired: counter('keys.repaired', 'An ordering key had missed its wake-up and was resumed.'),
   })
 }
 

@@ -118,6 +118,28 @@ export const laneFaults: readonly BrokenStore[] = [
     foundBy: ['turns of keys: gives every key its turn while one has a long backlog'],
   },
   {
+    name: 'leases more than its limit and returns the newest',
+    damage: (store) => ({
+      async lease(request) {
+        const batch = await store.lease({ ...request, limit: 100 })
+        return { ...batch, envelopes: batch.envelopes.slice(-request.limit) }
+      },
+    }),
+    foundBy: [
+      'line: lets no message overtake a ready one, with rising, falling or scattered keys',
+      'line: sends a key to the back after each run',
+    ],
+  },
+  {
+    name: 'ignores excepted contracts',
+    damage: (store) => ({ lease: (request) => store.lease({ ...request, except: [] }) }),
+    foundBy: [
+      'handled contracts: selects by name and version, within the other filters',
+      'handled contracts: selects by name and version, within the other filters, with ordering keys',
+      'handled contracts: lets a key wait behind a message for another instance',
+    ],
+  },
+  {
     name: 'stops searching before it finds an available key',
     damage: (store) => ({
       async lease(request) {

@@ -50,6 +50,7 @@ export const leaseFaults: readonly BrokenStore[] = [
       'lease: gives every message once to workers that race',
       'randomized checker: holds with few keys, late commits, retries in the middle of a key, and workers that race',
       'randomized checker: holds with many keys',
+      'randomized checker: holds while an operator purges and requeues',
       'randomized checker: holds while workers die and leases expire',
     ],
   },

@@ -41,6 +41,12 @@ async function deleteRows(
 ): Promise<number> {
   const queued = chosen.filter(([, isQueued]) => isQueued === 'true').map(([sequence]) => sequence)
   const ended = chosen.filter(([, isQueued]) => isQueued !== 'true').map(([sequence]) => sequence)
+  // A lease call briefly locks waiting rows that it does not lease, and those must not be skipped.
+  await run(
+    `select q.seq::text from ${axis.queue} q where q.seq = any ($1::bigint[]) and q.lease_expires_at is null
+    order by q.seq for update`,
+    [queued],
+  )
   const [row] = await run(
     `with q as (
       delete from ${axis.queue} q where q.seq = any (array(

@@ -21,14 +21,15 @@ export async function queueStatistics(
   axis: AxisNames,
   { sleeper, includeBlocked = false }: { readonly sleeper: string; readonly includeBlocked?: boolean },
 ): Promise<StatusCounts | undefined> {
-  const id = `statistics:${axis.axis}${includeBlocked ? '' : ':unblocked'}`
+  // Released packages keep their statistics in another column, under ids of their own.
+  const id = `counts:${axis.axis}${includeBlocked ? '' : ':unblocked'}`
   const [row] = await database.run(
     'read the queue statistics',
     `with due as (
       insert into ${sleeper} as s (id, axis, expires_at) values ($1, 'statistics', clock_timestamp() + $2::float8 * interval '1 millisecond')
       on conflict (id) do update set expires_at = excluded.expires_at where s.expires_at <= clock_timestamp()
       returning true)
-    select exists (select from due)::text, (select s.contracts[1] from ${sleeper} s where s.id = $1)`,
+    select exists (select from due)::text, (select s.statistics::text from ${sleeper} s where s.id = $1)`,
     [id, sharedMs],
   )
   const [isDue, known] = row ?? []
@@ -36,7 +37,7 @@ export async function queueStatistics(
   const counts = await count(database, axis, includeBlocked)
   await database.run(
     'store the queue statistics',
-    `update ${sleeper} set contracts = array[$2] where id = $1`,
+    `update ${sleeper} set statistics = $2::json where id = $1`,
     [id, JSON.stringify(counts)],
   )
   return counts

@@ -1,13 +1,13 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import type { Database } from '../database/database.ts'
-import { laneLockSlots } from '../schema/current/lease-lanes.ts'
+import { laneLockSlots } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
 
 /**
  * Requeues dead letters under their original sequence, so they go first; those parked for lost leases run in isolation.
  * Takes their lane mutexes, because a concurrent lease call may be advancing a lane's position past them.
- * The trigger `restore_group` sets their groups.
+ * The trigger `restore_group` sets their groups, and `wake_key` wakes their keys.
  */
 export async function requeue(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },

@@ -5,47 +5,30 @@ import { createMetadataReader, decodeMetadata, decodeTrace } from '../database/m
 import type { UnreadableRow } from './parked-messages.ts'
 import { withBody, type BodiesAre } from './body-of-text.ts'
 
-/** Header of a lease call, as the functions write it; each function sets only some of the fields. */
+/** The last row of a lease call. Times and places are in microseconds. */
 interface LeaseHeader {
   readonly generation: number
-  readonly sequence?: number
-  readonly parked?: number
-  readonly now?: number
-  readonly suspect?: number | null
-  /** Due time of the first due row left unleased; the search for suspects stopped there. */
-  readonly dueTo?: number | null
-  readonly nextDue?: number | null
-  readonly xmin?: string
-  readonly xid?: string | null
-  readonly lanes?: boolean | null
-  /** Whether the limit was reached, if only by rows that changed before they were locked. */
-  readonly full?: boolean
-  /** Lapsed lane leases that the call ended. If there are any, it leased nothing. */
-  readonly ended?: number
-  readonly walked?: number
-  readonly heads?: number
-  /** Whether the walk met lanes that the filter excludes. */
-  readonly foreign?: boolean | null
-  /** With fair shares, the examined lanes that could be leased. */
-  readonly open?: readonly string[] | null
-  readonly last?: string | null
-  readonly suspects?: readonly string[] | null
-  /** Whether there may be more suspects, and whether there is one next in the lane. */
-  readonly moreSuspects?: boolean
-  readonly laneGoesOn?: boolean
-  /** The last lane examined, if rows locked by other transactions used up the limit. */
-  readonly filledBy?: string | null
+  /** The last message sequence that was taken before the call. */
+  readonly sequence: number
+  readonly parked: number
+  readonly now: number
+  /** The place of the first row that waited for this filter. */
+  readonly front: number
+  /** The same among rows without a tenant, if the call searched for them. */
+  readonly unscopedFront: number | null
+  readonly nextDue: number | null
+  readonly xmin: number
+  readonly xid: number | null
+  readonly more: boolean
+  /** With fair shares, the tenant that had the last turn. */
+  readonly tenant: string | null
+  /** Sequences of the suspects that the call passed. */
+  readonly suspects: readonly string[] | null
 }
 
 /** The decoded result of a lease call: its rows and the trailing header. */
 export interface DecodedLease {
   readonly envelopes: LeasedEnvelope[]
-  /** Rows that were found by due time. */
-  readonly dueCount: number
-  /** Latest due time among them, in microseconds. */
-  readonly dueMax: number
-  /** Highest sequence among the others. */
-  readonly readyMax: number
   readonly header: LeaseHeader
   /** Leased rows that cannot be decoded: written by another program, or in the format of a newer version. */
   readonly unreadable: readonly UnreadableRow[]
@@ -78,19 +61,10 @@ export async function decodeLeased(
   const readMetadata = createMetadataReader()
   const envelopes: LeasedEnvelope[] = []
   const unreadable: UnreadableRow[] = []
-  let dueCount = 0
-  let dueMax = 0
-  let readyMax = 0
   for (let index = 0; index < rows.length - 1; index += 1) {
     const row = rows[index]
     if (row === undefined) continue
-    const [sequence, attempts, firstFailure] = row
-    const [attempt, due] = attempts?.includes(':') === true ? attempts.split(':') : [attempts]
-    if (due === undefined) readyMax = Math.max(readyMax, Number(sequence))
-    else {
-      dueCount += 1
-      dueMax = Math.max(dueMax, Number(due))
-    }
+    const [sequence, attempt, firstFailure] = row
     const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
     try {
@@ -104,7 +78,7 @@ export async function decodeLeased(
       firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
     )
   }
-  return { envelopes, dueCount, dueMax, readyMax, header, unreadable, server: rows.at(-1)?.[13] ?? '' }
+  return { envelopes, header, unreadable, server: rows.at(-1)?.[13] ?? '' }
 }
 
 /**

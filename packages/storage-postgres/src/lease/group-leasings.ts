@@ -23,9 +23,7 @@ export class GroupLeasings {
     const leasing = this.#leasings.get(group) ?? {
       context: this.#context,
       states: new ScanStates(),
-      turn: 0,
-      lanesSeenMs: Number.NEGATIVE_INFINITY,
-      lanesExist: true,
+      usesKeys: false,
     }
     this.#leasings.set(group, leasing)
     return leasing

@@ -1,4 +1,4 @@
-import type { LeaseRequest } from '@litebus/core/adapter'
+import { leaseRequestDefaults, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
@@ -22,22 +22,33 @@ export interface LeaseContext {
   readonly parked: ParkedMessages
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
+  /** Counts keys whose wake-up was lost. */
+  readonly onRepaired: (keys: number) => void
 }
 
-/** The tenants and contracts of a request as arguments. */
-export function filterArguments({ tenants, contracts }: LeaseRequest): readonly [unknown, unknown] {
-  return [tenants === undefined ? null : [...tenants], contracts === undefined ? null : [...contracts]]
+/** The arguments that select rows: group, tenants, contracts, handled and excepted contracts, and dead-letter policy. */
+export function filterArguments(request: LeaseRequest): readonly unknown[] {
+  return [
+    storedGroup(request.group),
+    request.tenants ?? null,
+    request.contracts ?? null,
+    selectorSet(request.handles),
+    selectorSet(request.except),
+    request.onKeyDeadLetter ?? leaseRequestDefaults.onKeyDeadLetter,
+  ]
 }
 
-/** The arguments `p_group` and `p_fair`. */
-export function groupArguments({ group, fairTenants = false }: LeaseRequest): readonly [string, boolean] {
-  return [storedGroup(group), fairTenants]
+/** A JSON object with the keys `version:name` and `*:name`. They are sorted, so that equal sets share a scan position. */
+function selectorSet(selectors: readonly ContractSelector[] | undefined): string | null {
+  if (selectors === undefined) return null
+  const keys = selectors.flatMap(({ name, versions = ['*'] }) =>
+    versions.map((version) => `${String(version)}:${name}`),
+  )
+  return JSON.stringify(Object.fromEntries(keys.sort().map((key) => [key, true])))
 }
 
-/** How a leasing function is called. */
+/** How the function `lease` is called. */
 export interface LeaseCall {
-  /** Name of the function. */
-  readonly name: string
   /** Its arguments. */
   readonly values: readonly unknown[]
   /** The request, with the row limit of this call. */
@@ -46,15 +57,15 @@ export interface LeaseCall {
   readonly suspect: boolean
 }
 
-/** Runs a leasing function. If decoding fails, the leased rows are released; no processor would hold them otherwise. */
+/** Runs `lease`. If decoding fails, the leased rows are released; no processor would hold them otherwise. */
 export async function callLease(
   context: LeaseContext,
-  { name, values, request, suspect }: LeaseCall,
+  { values, request, suspect }: LeaseCall,
 ): Promise<DecodedLease> {
   const { database, axis, unheard } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
   const { owner } = request
-  const call = { text: `${axis.fn(name)}(${places})`, values }
+  const call = { text: `${axis.fn('lease')}(${places})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
@@ -72,7 +83,7 @@ export async function callLease(
     ;(rows as Row[]).length = 0
     const { unreadable, header } = leased
     if (unreadable.length > 0) await context.parked.park(context, unreadable)
-    if ((header.parked ?? 0) > 0) await context.parked.find(context, owner, header.now ?? 0)
+    if (header.parked > 0) await context.parked.find(context, owner, header.now)
     return leased
   } catch (error) {
     await giveBack(context, rows, owner)

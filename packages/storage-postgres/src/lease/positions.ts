@@ -16,7 +16,7 @@ export interface ScanTicket {
 export interface ScanReport {
   /** The point that the scan reached. */
   readonly value: number
-  /** Rows that it leased. */
+  /** Rows that it leased, or may have passed. */
   readonly leased: number
   /**
    * The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id.
@@ -37,7 +37,7 @@ const lookback = 20_000
 /**
  * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
  * below the point that scans have passed. Any such transaction got its id before the next scan did, because ids are
- * assigned before sequence numbers; so the point a scan reached is stored with the next scan's transaction id. Once all
+ * assigned before places in the line; so the point a scan reached is stored with the next scan's transaction id. Once all
  * transactions before that id have ended, one more scan from below finds their rows, and later scans start at that
  * point. (A snapshot's xmax cannot serve as that id: it follows the last transaction that ended, and younger ones may
  * be running.) If a transaction stays open for long, scans start a bounded number of rows back, and the sweep finds the
@@ -45,29 +45,16 @@ const lookback = 20_000
  */
 export class ScanPositions {
   readonly #positions: Position[] = [{ value: 0, xid: 0, leased: 0 }]
-  readonly #longestWay: number
   #candidate: number | undefined
   #leased = 0
   #xmin = 0
-
-  /** `longestWay`: how far back a scan starts at most, since it also walks over rows that others lease. */
-  constructor({ longestWay = Infinity }: { readonly longestWay?: number } = {}) {
-    this.#longestWay = longestWay
-  }
 
   /** Where the next scan starts. */
   get start(): number {
     const safe = this.#positions[0]?.value ?? 0
     if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
-    const near = this.#positions.find(
-      ({ leased, value }) => this.#leased - leased <= lookback && this.reached - value <= this.#longestWay,
-    )
+    const near = this.#positions.find(({ leased }) => this.#leased - leased <= lookback)
     return (near ?? this.#positions.at(-1))?.value ?? safe
-  }
-
-  /** The furthest point that scans have reached. */
-  get reached(): number {
-    return Math.max(this.#candidate ?? 0, this.#positions.at(-1)?.value ?? 0)
   }
 
   /** Starts a scan. */

@@ -1,20 +1,22 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import type { DecodedLease } from './decode-leased.ts'
-import { LaneWalk } from './lane-walk.ts'
+import { filterArguments } from './lease-context.ts'
 import { SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
 
-/** The starting state of one lease of ready rows. */
+/** How far idle scans may lead their position before one spends a transaction id on advancing it. */
+const idleLeadMicros = 2_000_000
+
+/** The starting state of one lease. */
 export interface ScanTickets {
   /**
    * The scan positions at the start of the lease. If they are reset meanwhile, the result does not update the new ones.
    */
   readonly passed: PassedRows
-  readonly ready: ScanTicket
-  readonly due: ScanTicket
+  readonly line: ScanTicket
+  readonly unscoped: ScanTicket
   /** The server state known when the lease began. */
   readonly heard: DatabaseProgress
-  readonly limit: number
-  readonly dueLimit: number
+  readonly needsXid: boolean
 }
 
 /**
@@ -29,12 +31,11 @@ interface DatabaseProgress {
 
 /** Rows that scans need not walk over again. */
 export class PassedRows {
-  readonly ready: ScanPositions = new ScanPositions({ longestWay: 100_000 })
-  readonly due: ScanPositions = new ScanPositions()
-  /** No live row without a due time has a sequence at or below this mark. */
+  readonly line: ScanPositions = new ScanPositions()
+  /** With fair shares, the position among rows without a tenant. */
+  readonly unscoped: ScanPositions = new ScanPositions()
+  /** No row of the filter, waiting or leased, has a place below this mark. */
   readonly low: SafeMark = new SafeMark(0)
-  /** No live row has a due time below this mark. */
-  readonly dueLow: SafeMark = new SafeMark(0)
   /** The latest server state that a lease has reported. */
   heard: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 }
@@ -43,39 +44,32 @@ export class PassedRows {
 export class ScanState {
   /** The scan positions on the current server. */
   passed: PassedRows = new PassedRows()
-  /** Where the walk over ordering keys is. */
-  readonly walk: LaneWalk = new LaneWalk()
-  /** With fair shares: the tenant that had the last turn, and whether the tenants' rows went first in the last call. */
-  readonly shares: { cursor: string; wentFirst: boolean } = { cursor: '', wentFirst: false }
+  /** With fair shares, the tenant that had the last turn. */
+  lastTenant = ''
+  /** Sequences of the suspects that wait for a lease of their own. */
+  suspects: readonly string[] = []
   nextSweepMs = 0
   /** How long the last sweep took. */
   sweptInMs = 0
-  /** When the last lease ended. */
-  leasedAtMs: number | undefined
-  /** Every second scan gives due rows only half of the limit, so that retries cannot starve new messages. */
-  turn = 0
+  nextRepairMs = 0
+  /** The lane after which the repair pass continues. */
+  repairCursor = ''
 
-  /** Starts a lease of that many ready rows. */
-  begin(limit: number): ScanTickets {
-    this.turn += 1
+  /** Starts a lease. */
+  begin(): ScanTickets {
     const { passed } = this
-    return {
-      passed,
-      ready: passed.ready.begin(),
-      due: passed.due.begin(),
-      heard: passed.heard,
-      limit,
-      dueLimit: this.turn % 2 === 0 ? limit : Math.floor(limit / 2),
-    }
+    const line = passed.line.begin()
+    const needsXid = (line.candidate ?? 0) - line.start > idleLeadMicros
+    return { passed, line, unscoped: passed.unscoped.begin(), heard: passed.heard, needsXid }
   }
 
   /**
-   * Records a lease of ready rows. Returns false if the server has changed, or its clock or sequence went backwards.
+   * Records a lease. Returns false if the server has changed, or its clock or sequence went backwards.
    */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
-    const { header, envelopes, dueCount, dueMax, readyMax, server } = leased
+    const { header, envelopes, server } = leased
     const { passed, heard } = tickets
-    const { now = 0, sequence = 0 } = header
+    const { now, sequence } = header
     const isOther = heard.server !== '' && server !== heard.server
     if (isOther || now < heard.now || sequence < heard.sequence) {
       // Failover to a standby that may have lagged, or the clock was set back: finished rows may be queued again, and
@@ -88,15 +82,13 @@ export class ScanState {
       now: Math.max(now, passed.heard.now),
       sequence: Math.max(sequence, passed.heard.sequence),
     }
-    const xid = header.xid == null ? undefined : Number(header.xid)
-    const ends = { xid, xmin: Number(header.xmin) }
-    // A scan that came to the end has seen everything up to the last sequence that was taken before it began.
-    const value = header.full === true ? readyMax : Math.max(readyMax, sequence)
-    passed.ready.end(tickets.ready, { ...ends, value, leased: envelopes.length - dueCount })
-    // Due times are assigned after the transaction id, so a row this scan missed has a smaller id than the next scan.
-    const dueEnd = dueCount < tickets.dueLimit ? now : dueMax
-    const dueValue = Math.min(dueEnd, header.suspect ?? Infinity, header.dueTo ?? Infinity)
-    passed.due.end(tickets.due, { ...ends, value: dueValue, leased: dueCount })
+    this.lastTenant = header.tenant ?? this.lastTenant
+    // A scan also passes the rows that others lease and that its filter excludes. The sequence estimates their number.
+    const rows = Math.max(envelopes.length, sequence - heard.sequence)
+    const report = { xid: header.xid ?? undefined, xmin: header.xmin, leased: rows }
+    passed.line.end(tickets.line, { ...report, value: header.front })
+    if (header.unscopedFront !== null)
+      passed.unscoped.end(tickets.unscoped, { ...report, value: header.unscopedFront })
     return true
   }
 }
@@ -106,11 +98,8 @@ export class ScanStates {
   readonly #states = new Map<string, ScanState>()
 
   /** The state for the filter of a request. */
-  of({ tenants, contracts, fairTenants = false }: LeaseRequest): ScanState {
-    const key =
-      tenants === undefined && contracts === undefined && !fairTenants
-        ? ''
-        : JSON.stringify([tenants, contracts, fairTenants])
+  of(request: LeaseRequest): ScanState {
+    const key = JSON.stringify(filterArguments(request))
     const known = this.#states.get(key)
     if (known !== undefined) return known
     // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.

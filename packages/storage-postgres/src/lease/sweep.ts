@@ -1,20 +1,23 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { filterArguments, groupArguments, type LeaseContext } from './lease-context.ts'
+import { filterArguments, type LeaseContext } from './lease-context.ts'
 import type { ScanState } from './scan-state.ts'
 
 /** Share of the time that sweeps may take. */
 const maxShare = 0.05
 
+/** Sweeps per repair pass, while it finds nothing. */
+const sweepsPerRepair = 5
+
 interface SweepHeader {
   readonly low: number
-  readonly dueLow: number
+  readonly repair: { readonly woken: number; readonly repaired: number; readonly cursor: string } | null
   readonly full: boolean
   readonly xmin: string
   readonly xid: string
 }
 
 /** The interval between sweeps, unless they are slow. */
-export function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
+function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
   return Math.min(Math.max(leaseMs / 10, 50), 2000)
 }
 
@@ -33,21 +36,23 @@ export async function sweepWhenDue(
   const { passed } = state
   const [row] = await context.database.run(
     'recover expired leases',
-    `select ${context.axis.fn('sweep')}($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
+    `select ${context.axis.fn('sweep_line')}($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
     [
-      passed.low.value,
-      passed.ready.start,
-      passed.ready.reached,
-      Math.floor(passed.dueLow.value),
-      Math.floor(passed.due.start),
       ...filterArguments(request),
-      ...groupArguments(request),
+      passed.low.value,
+      passed.line.start,
+      startedMs < state.nextRepairMs ? null : state.repairCursor,
     ],
   )
   const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader
   const xid = Number(header.xid)
   passed.low.advance({ value: header.low, xid }, Number(header.xmin))
-  passed.dueLow.advance({ value: header.dueLow, xid }, Number(header.xmin))
+  const { repair } = header
+  if (repair !== null) {
+    state.repairCursor = repair.cursor
+    state.nextRepairMs = startedMs + (repair.woken > 0 ? 0 : sweepsPerRepair * sweepIntervalMs(request))
+    if (repair.repaired > 0) context.onRepaired(repair.repaired)
+  }
   const tookMs = context.monotonic() - startedMs
   // One slow sweep may have waited for a connection or a lock, and must not put off the next one by minutes.
   const costMs = Math.min(tookMs, state.sweptInMs)

@@ -1,8 +1,9 @@
-import { currentFunctions } from './current/functions.ts'
+import { currentFunctions, lineFunctions } from './current/functions.ts'
+import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
-import { grantLike } from './grants.ts'
+import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
 import { axisTables, sharedTables } from './released/v1-tables.ts'
@@ -114,9 +115,17 @@ export const migrations: readonly Migration[] = [
     name: 'timers, schedules and message identity',
     isAdditive: true,
     relations: 'timer_(firing|call)|lineage',
-    functions: 'timer_(change|serialize|start)',
+    functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
-      ...[names.inbox, names.outbox].flatMap((axis) => currentFunctions(names, axis)),
+      ...[names.inbox, names.outbox].flatMap((axis) => [
+        ...lineSchema(axis),
+        ...currentFunctions(names, axis),
+        grantFunctionLike(
+          `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
+          lineFunctions.map((name) => axis.fn(name)).join(', '),
+        ),
+      ]),
+      `alter table ${names.sleeper} add column statistics json`,
       ...timerRecords(names),
       ...timerFunctions(names),
       ...lineageTable(names),

@@ -11,12 +11,14 @@ const growth = 4
  */
 export class Wakers {
   readonly #clock: Clock
+  readonly #idleClock: Clock
   readonly #waiters = new Set<() => void>()
   #unseen = false
   #longestMs = Number.POSITIVE_INFINITY
 
-  /** `clock` times the waits. */
-  constructor(clock: Clock) {
+  /** `idleClock` times the waits of a whole poll interval, and `clock` the shorter ones. */
+  constructor(clock: Clock, idleClock: Clock = clock) {
+    this.#idleClock = idleClock
     this.#clock = clock
   }
 
@@ -33,7 +35,7 @@ export class Wakers {
   }
 
   /** Resolves when it is time to poll or the signal aborts; true if all of `maxWaitMs` has passed. */
-  wait(signal: AbortSignal, maxWaitMs: number): Promise<boolean> {
+  wait(signal: AbortSignal, maxWaitMs: number, pollMs: number = maxWaitMs): Promise<boolean> {
     if (signal.aborted || this.#unseen) return Promise.resolve(false)
     const waitMs = Math.min(maxWaitMs, this.#longestMs)
     return new Promise((resolve) => {
@@ -46,7 +48,7 @@ export class Wakers {
       const wake = (): void => {
         finish(false)
       }
-      const timer = this.#clock.schedule(waitMs, () => {
+      const timer = (waitMs === pollMs ? this.#idleClock : this.#clock).schedule(waitMs, () => {
         this.#longestMs = Math.max(this.#longestMs, waitMs * growth)
         finish(waitMs === maxWaitMs)
       })

@@ -10,6 +10,8 @@ export interface GroupSignal {
   raise(): void
   /** A processor is polling now, with the filter of this request. */
   looking(request: Pick<LeaseRequest, 'contracts' | 'tenants'>): void
+  /** Whether the last wait ended without any sign of work, so that the next poll will probably find none. */
+  isQuiet(): boolean
   /** The poll found work. */
   found(): void
   /** See `WorkSignal.waitForWork`. */
@@ -28,8 +30,11 @@ export function createGroupSignal(
 ): GroupSignal {
   const plan = new IdlePlan()
   let asked = false
+  let isQuiet = false
   return {
+    isQuiet: () => isQuiet,
     raise: () => {
+      isQuiet = false
       wakers.raise()
     },
     looking: (request) => {
@@ -39,6 +44,7 @@ export function createGroupSignal(
     found: () => {
       // The listener's connection also shows other processes that this one is alive.
       listener?.start()
+      isQuiet = false
       plan.reset()
       sleeper.wake()
     },
@@ -46,14 +52,15 @@ export function createGroupSignal(
       listener?.start()
       const { waitMs, asksBefore } = plan.current(maxWaitMs)
       if (listener === undefined) {
-        await wakers.wait(signal, maxWaitMs)
+        isQuiet = await wakers.wait(signal, maxWaitMs)
         return
       }
       if (asksBefore && listener.isListening) {
         asked = true
         await sleeper.sleep()
       }
-      if (await wakers.wait(signal, waitMs)) plan.advance()
+      isQuiet = await wakers.wait(signal, waitMs, maxWaitMs)
+      if (isQuiet) plan.advance()
     },
     isDegraded: () => listener?.isDegraded ?? false,
     async close() {

@@ -5,10 +5,12 @@ import type { Names } from '../schema/names.ts'
 export async function advanceTime(database: Database, names: Names, ms: number): Promise<void> {
   const earlier = "due_at - $1::float8 * interval '1 millisecond'"
   await database.transaction('advance time', async (run) => {
-    // Not into the past, which the lease scans have already passed.
-    await run(`update ${names.inbox.queue} set due_at = greatest(${earlier}, now()) where due_at > now()`, [
-      ms,
-    ])
+    // Not into the past, which the lease scans have already passed. They rely on a writer's id preceding its time.
+    await run('select pg_current_xact_id()::text', [])
+    await run(
+      `update ${names.inbox.queue} set due_at = greatest(${earlier}, (select clock_timestamp())) where due_at > now()`,
+      [ms],
+    )
     await run(
       `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
       [ms],

@@ -72,17 +72,6 @@ afterAll(async () => {
 })
 
 describe('a lease call whose later statement fails', () => {
-  it('returns the rows that the earlier statements leased', async () => {
-    await storage.inbox.append([message(), message({ orderingKey: 'k' })])
-    for (const step of [/lease_lanes/, /lease_ready/]) {
-      failOn = step
-      const { envelopes } = await storage.inbox.lease(request)
-      expect(envelopes.length > 0 || (await isNothingHeld())).toBe(true)
-      await storage.inbox.release(envelopes.map(({ lease }) => lease))
-      expect(await isNothingHeld()).toBe(true)
-    }
-  })
-
   it('releases the rows that it leased and cannot read', async () => {
     await storage.inbox.append([message({ body: Buffer.from([0xff, 0xfe]) }), message()])
     failOn = /encode\(m\.body/

@@ -15,6 +15,8 @@ const cases: readonly Case[] = [
   ['another group', { group: 'mail' }, { group: 'mail' }],
   ['a limited group', { group: 'api' }, { group: 'api', globalConcurrency: 1 }],
   ['another contract, with a filter', { contractName: 'reset' }, { contracts: ['reset'] }],
+  ['a handled version', { contractVersion: 2 }, { handles: [{ name: 'report', versions: [2] }] }],
+  ['a contract that nobody handles', { contractName: 'lost' }, { except: [{ name: 'report' }] }],
   ['another tenant, with a filter', { tenantId: 'z' }, { tenants: ['a', 'z'] }],
   ['another tenant, with fair shares', { tenantId: 'z' }, { fairTenants: true }],
 ]
@@ -77,8 +79,8 @@ describe.each([
         expect(leased.map(({ message }) => message.id)).toContain(urgent.id)
         return (await rowsRead()) - before
       }
-      // Within a group, unkeyed rows are skipped by a scan position, which advances only when older transactions have ended.
-      const deadline = performance.now() + (isKeyed || 'group' in filter ? 0 : 60_000)
+      // Within a group, rows are skipped by a scan position, which advances only when older transactions have ended.
+      const deadline = performance.now() + ('group' in filter ? 0 : 60_000)
       let read = await leaseNewMessage()
       while (read >= 1000 && performance.now() < deadline) read = await leaseNewMessage()
       expect(read).toBeLessThan(1000)

@@ -43,7 +43,7 @@ async function aKeyThatWentOn(): Promise<readonly string[]> {
  * leases.
  */
 async function requeueMeanwhile(meanwhile: () => Promise<unknown>): Promise<readonly string[]> {
-  const place = { leasing: 'lease_lanes', before: /select array_agg\(u\.lane order by u\.n\)/u } as const
+  const place = { before: /fetch v_cursor/u } as const
   const leased = await store.during(
     place,
     () => lease('slow'),
@@ -72,6 +72,23 @@ describe('a message that is requeued between the steps of a lease', () => {
     expect(other).toEqual([first])
     expect(slow).toEqual([])
   })
+})
+
+it('a message that looked like the only one of its key waits for a run that began meanwhile', async () => {
+  const { inbox } = store.storage
+  await store.operator.query('begin')
+  await inbox.append(messagesOf('key', 2), { transaction: store.operator })
+  await inbox.append(messagesOf('key', 1))
+  const slow = await store.during(
+    { before: /fetch v_cursor/u },
+    () => lease('slow'),
+    async () => {
+      await store.operator.query('commit')
+      const other = await inbox.lease({ owner: 'other', limit: 1, leaseMs: 60_000, maxAttempts: 5 })
+      expect(other.envelopes).toHaveLength(1)
+    },
+  )
+  expect(slow).toEqual([])
 })
 
 it('a locked message ends the run of its key, and of no other key', async () => {

@@ -33,7 +33,7 @@ describe('a dead letter that comes between the steps of a lease', () => {
   it('blocks its key when the lease has seen its message wait', async () => {
     await store.storage.inbox.append(messagesOf('key', 2))
     const { envelopes } = await store.during(
-      { leasing: 'lease_lanes', before: /select array_agg\(u\.lane order by u\.n\)/u },
+      { before: /fetch v_cursor/u },
       () => store.storage.inbox.lease(request('slow')),
       async () => deadLetter(await leaseFirst()),
     )
@@ -41,10 +41,11 @@ describe('a dead letter that comes between the steps of a lease', () => {
   })
 
   it('blocks its key when it is the first of all', async () => {
-    await store.storage.inbox.append(messagesOf('key', 2))
+    await store.storage.inbox.append(messagesOf('key', 1))
     const first = await leaseFirst()
+    await store.storage.inbox.append(messagesOf('key', 1))
     const { envelopes } = await store.during(
-      { leasing: 'lease_lanes', before: /with recursive k\(/u },
+      { before: /v_window := least/u },
       () => store.storage.inbox.lease(request('slow')),
       () => deadLetter(first),
     )
@@ -59,9 +60,8 @@ describe('a dead letter that comes between the steps of a lease', () => {
     try {
       const [first] = (await other.inbox.lease(request('fast'))).envelopes
       if (first === undefined) throw new Error('expected a lease')
-      // A lease call reads the head of the key last, after its checks for dead letters.
       const slow = await store.during(
-        { leasing: 'lease_suspect', before: /select q\.seq into v_head/u },
+        { before: /(?<=continue when v_listed is null;)/u },
         async () => {
           await operator.query(`update "${schema}".inbox_queue set lease_expires_at = null where seq = $1`, [
             first.lease.sequence,
@@ -91,7 +91,7 @@ describe('parking what waits behind a dead letter', () => {
     await store.storage.inbox.append(messages)
     await deadLetter(await leaseFirst('park'))
     const slow = await store.during<LeaseBatch>(
-      { leasing: 'lease_lanes', before: /if p_policy = 'park' and/u },
+      { before: /fetch v_cursor/u },
       () => store.storage.inbox.lease(request('slow', 'park')),
       async () => {
         expect(await store.storage.inbox.requeue({ states: ['parked'] })).toMatchObject({ requeued: 1 })

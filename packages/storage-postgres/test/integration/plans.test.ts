@@ -18,45 +18,44 @@ const gone = `insert into "${schema}".owner (owner, session, missed_at, timeout,
   values ('worker', 1, now() - interval '1 min', '10 s', pg_postmaster_start_time())`
 const leases = `array(select generate_series(${from} + 1, ${from} + 10)), array_fill(1::bigint, '{10}'), 'worker'`
 
+const all = `'', null, null, '{"*:a": true}', null, 'block'`
+const placeOf = (rows: string): string =>
+  `coalesce((select (date_part('epoch', queued_at) * 1000000)::bigint from ${queue} where ${rows}), 0)`
+const unkeyed = placeOf(`seq = ${from} + 1`)
+const lease = ({
+  filter = all,
+  limit = '10',
+  start = '0',
+  suspects = 'null',
+  lastTenant = 'null',
+} = {}): string =>
+  `lease(${filter}, 'worker', 60000, 5, ${limit}, 10, null, ${start}, true, ${suspects}, ${lastTenant}, 0)`
+const sweep = `sweep_line(${all}, ${unkeyed}, ${unkeyed}, null)`
+
 /** Calls that affect ten rows, each after a setup that is not counted. */
 const calls = [
-  ['a lease with few keys', '', `lease_lanes('', 20, 10, 10, 'worker', 60000, 5, 'block', '{}', null, null)`],
+  ['a lease with few keys', '', lease()],
   [
     'a lease of one message of a key whose run was given back',
     `insert into "${schema}".inbox_lane select lane, 1, min(seq), max(seq), 1, 1, 3, now()
       from ${queue} where lane = '0|rare' group by lane`,
-    `lease_lanes('0|rar', 1, 1, 10, 'worker', 60000, 5, 'block', '{}', null, null)`,
+    lease({ limit: '1', start: placeOf('seq = 5301') }),
   ],
-  [
-    'a lease without keys',
-    '',
-    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, null, null)`,
-  ],
-  [
-    'a lease of one tenant',
-    '',
-    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, '{""}', null)`,
-  ],
+  ['a lease without keys', '', lease({ start: unkeyed })],
+  ['a lease of one tenant', '', lease({ start: unkeyed, filter: `'', '{""}', null, null, null, 'block'` })],
+  ['a lease with fair shares', '', lease({ start: unkeyed, lastTenant: `''` })],
   [
     'a lease of what is due after an outage',
-    `update ${queue} set due_at = now() - interval '1 min' where seq > ${from}`,
-    `lease_ready(${from}, 0, 10, 10, 'worker', 60000, 5, true, true, true, null, null)`,
+    `update ${queue} set due_at = now() where seq > ${from}`,
+    lease({ start: unkeyed }),
   ],
   [
     'a lease of a message that may end its process, with others behind it',
-    `update ${queue} set losses = 2 where seq in (select min(seq) from ${queue} where lane = '0|a')`,
-    `lease_suspect(0, '{"0|a"}', 'worker', 60000, 5, 'block', null, null)`,
+    `update ${queue} set losses = 2 where seq = 2311`,
+    lease({ limit: '1', suspects: `'{2311}'` }),
   ],
-  [
-    'ending the leases of a dead worker',
-    `${gone}; ${held}`,
-    `sweep(${from}, ${from}, ${from} + 20, 0, 0, null, null)`,
-  ],
-  [
-    'ending them before many that are due',
-    `${gone}; update ${queue} set due_at = now() - interval '1 min' + seq * interval '1 us' where seq > ${from}; ${held}`,
-    `sweep(${from}, ${from}, ${from} + 20, 0, 0, null, null)`,
-  ],
+  ['ending the leases of a dead worker', `${gone}; ${held}`, sweep],
+  ['a repair pass', '', `repair(${all}, 'epoch', '')`],
   ['settling successes', held, `settle_succeeded(${leases})`],
   [
     'settling failures',
@@ -115,7 +114,8 @@ beforeAll(async () => {
   for (const key of ['a', 'b', 'c']) await storage.inbox.append(messagesOf(key, 1000))
   // Each key has had a run, so it has a lane row with its position.
   const run = { owner: 'worker', limit: 600, leaseMs: 60_000, maxAttempts: 5, maxPerKey: 10 }
-  const { envelopes } = await storage.inbox.lease(run)
+  const envelopes = []
+  for (let call = 0; call < 4; call += 1) envelopes.push(...(await storage.inbox.lease(run)).envelopes)
   await storage.inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
   for (let part = 0; part < 10; part += 1) {
     await storage.inbox.append([...messagesOf('rare', 1), ...messagesOf('z', 100)])

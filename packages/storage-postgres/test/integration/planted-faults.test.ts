@@ -3,13 +3,19 @@ import { storeConformance, type BoundCase } from '@litebus/conformance'
 import pg from 'pg'
 import { databaseUrl, postgresBinding } from '../postgres-fixture.ts'
 
-const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(u\.lane\) & \d+\)/u
-const locking = /where q\.ctid = any \(array\(select pick\.tid from pick\)\)/u
+const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(q\.lane\) & \d+\)/u
+const locking = /v_length := 0;/u
 
 /** Applies each replacement; one that matches nothing must not pass for a detected fault. */
 function replaced(definition: string, place: RegExp, replacement: string): string {
   if (definition.search(place) === -1) throw new Error(`nothing to plant: found no ${String(place)}`)
   return definition.replaceAll(new RegExp(place, 'gu'), replacement)
+}
+
+/** A late row normally proposes its key from below the position, which would hide a wrong position. */
+function trustingPositions(definition: string): string {
+  const examined = replaced(definition, /v_row\.is_single/u, 'v_row.lane is null')
+  return replaced(examined, /least\((coalesce\(t\.safe_from, 0\)), \w+\.seq\)/u, '$1')
 }
 
 /** A case of the suite, on a database whose function was changed by `plant`. */
@@ -24,7 +30,7 @@ function caseWith(titlePart: string, plant: (definition: string) => string): Bou
         await client.connect()
         scope.defer(() => client.end())
         const { rows } = await client.query<{ definition: string }>(
-          `select pg_get_functiondef(p.oid) as definition from pg_proc p where p.proname = 'outbox_lease_lanes'`,
+          `select pg_get_functiondef(p.oid) as definition from pg_proc p where p.proname = 'outbox_lease'`,
         )
         for (const { definition } of rows) await client.query(plant(definition))
         return fixture
@@ -38,24 +44,28 @@ function caseWith(titlePart: string, plant: (definition: string) => string): Bou
   return found
 }
 
-it('the checker notices a lease of ordering keys that reads and locks under one snapshot', async () => {
-  // Without the mutex, and with a delay between read and lock, as happens on busy servers.
+it('the checker notices a lease of ordering keys that takes no mutex', async () => {
+  // Without the mutex, and with a delay between read and write, as happens on busy servers.
   const checker = caseWith('holds with few keys, late commits', (definition) =>
-    replaced(replaced(definition, lanes, 'true'), locking, '$& and (select pg_sleep(0.002) is not null)'),
+    replaced(replaced(definition, lanes, 'true'), locking, '$& perform pg_sleep(0.01);'),
   )
   await expect(checker.run()).rejects.toThrow(/hold it at the same time|was handled before/u)
 }, 300_000)
 
 it('the suite notices a lane position that does not wait for transactions that write below it', async () => {
   const lateCommit = caseWith('does not skip what commits late', (definition) =>
-    replaced(replaced(definition, /t\.pending_xid <= v_xmin/u, 'true'), /t\.pending_xid > v_xmin/u, 'false'),
+    replaced(
+      replaced(trustingPositions(definition), /t\.pending_xid <= v_xmin/u, 'true'),
+      /t\.pending_xid > v_xmin/u,
+      'false',
+    ),
   )
   await expect(lateCommit.run()).rejects.toThrow(/2/u)
 })
 
 it('the suite notices that a run behind many late rows is overlooked', async () => {
   const inFlight = caseWith('leaves a key to its run in flight', (definition) =>
-    replaced(definition, /w\.last >= w\.run_to/u, 'true'),
+    replaced(definition, /coalesce\(v_key\.run_to, 9e18::bigint\)/u, '0'),
   )
   await expect(inFlight.run()).rejects.toThrow(/deep-equal/u)
 })

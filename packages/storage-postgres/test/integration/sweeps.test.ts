@@ -78,7 +78,8 @@ describe('sweeps', () => {
   it('take no locks for processes that are long gone, which would fill the lock table of the server', async () => {
     await pool.query(`insert into "${schema}".owner (owner, session, missed_at)
       select 'gone-' || n, n, now() - interval '1 hour' from generate_series(1, 100) n`)
-    const results: unknown = await pool.query(`select "${schema}".inbox_sweep(0, 0, 0, 0, 0, null, null);
+    const results: unknown =
+      await pool.query(`select "${schema}".inbox_sweep_line('', null, null, null, null, 'block', 0, 0, null);
       select count(*)::integer as locks from pg_locks where locktype = 'advisory' and objsubid = 1 and pid = pg_backend_pid()`)
     expect(results).toMatchObject([{}, { rows: [{ locks: 0 }] }])
   })

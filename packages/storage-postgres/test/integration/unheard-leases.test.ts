@@ -66,7 +66,7 @@ it('leases nothing for a call that timed out while it waited for a lock', async 
   await impatient.inbox.lease(request)
   await storage.inbox.append([message(), message({ orderingKey: 'k' })])
   await givenUpAtLock('inbox_queue', () => impatient.inbox.lease(request))
-  await untilServerEnded('lease_')
+  await untilServerEnded('inbox_lease')
   const { rows } = await admin.query(`select 1 from "${schema}".inbox_queue where owner is not null`)
   expect(rows).toEqual([])
 })
@@ -85,22 +85,24 @@ it('claims no key for a call that timed out while it waited for a lock', async (
 })
 
 it.each([
-  { name: 'lease_ready', over: {} },
-  { name: 'lease_lanes', over: { orderingKey: 'k' } },
+  { name: 'a call without keys', over: {} },
+  { name: 'a call for a key', over: { orderingKey: 'k' } },
 ])('releases what $name leased when its response was lost, and leases it again', async ({ name, over }) => {
   let loses = false
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const losing = poolWith(pool, async (statement, send) => {
     const answer = await send(statement)
-    if (!loses || !statement.text.includes(name)) return answer
+    if (!loses || !statement.text.includes('inbox_lease')) return answer
     loses = false
     throw new Error('Connection terminated unexpectedly')
   })
   await using unlucky = postgresStorage({ pool: losing, schema, listen: false })
   await unlucky.inbox.append([message(over), message(over)])
   loses = true
-  await expect(unlucky.inbox.lease(request)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
-  const { envelopes } = await unlucky.inbox.lease(request)
+  await expect(unlucky.inbox.lease({ ...request, owner: name })).rejects.toMatchObject({
+    code: 'STORE_UNAVAILABLE',
+  })
+  const { envelopes } = await unlucky.inbox.lease({ ...request, owner: name })
   expect(envelopes.map(({ attempt, suspect }) => ({ attempt, suspect }))).toEqual([
     { attempt: 1, suspect: false },
     { attempt: 1, suspect: false },

@@ -35,6 +35,10 @@ const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan,
       plan: { ...interrupted, leaseMs: 60_000, interruption: 'disconnect' },
     },
     {
+      title: 'holds while an operator purges and requeues',
+      plan: { ...interrupted, workers: 4, backlog: 40, leaseMs: 60_000, hasOperator: true },
+    },
+    {
       title: 'holds in a limited group with fair shares, while workers die',
       plan: { ...interrupted, keys: 30, leaseMs: 400, deaths: true, isShared: true },
     },

@@ -93,9 +93,9 @@ export const keyTurnCases: readonly StoreCase[] = [
     async run({ inbox }) {
       const later = { visibility: { afterMs: 3_600_000 } }
       await inbox.append(messages(1000, (index) => ({ orderingKey: `a-${String(index)}`, ...later })))
-      await inbox.append(messages(2000))
+      await inbox.append(messages(500))
       const keyed = aMessage({ orderingKey: 'b' })
-      await inbox.append([keyed])
+      await inbox.append([keyed, ...messages(1500)])
       const leased = new Set<string>()
       for (let call = 0; call < 100 && !leased.has(keyed.id); call += 1) {
         await inbox.lease(aRequest({ owner: 'idle', contracts: ['nobody.sends.this'] }))

@@ -28,6 +28,8 @@ export interface CheckerPlan {
   readonly interruption?: 'stall' | 'disconnect'
   /** Runs in a handler group with three tenants, fair shares and a global concurrency. */
   readonly isShared?: boolean
+  /** Keys stop behind dead letters and delayed messages, until an operator requeues or purges those. */
+  readonly hasOperator?: boolean
   readonly durationMs: number
   readonly seed: number
 }
@@ -75,7 +77,8 @@ export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Prom
   )
   const producers = Array.from({ length: plan.producers }, () => produce(checker))
   const workers = stores.map((store, index) => work(checker, store, `w${String(index)}`))
-  const ended = Promise.allSettled([...producers, ...workers])
+  const operators = plan.hasOperator === true ? [operate(checker, [...producers, ...workers])] : []
+  const ended = Promise.allSettled([...producers, ...workers, ...operators])
   // Also bounded by real time: timers on a busy machine fire late, which adds up to minutes.
   const endsAtMs = performance.now() + plan.durationMs
   for (; passedMs < plan.durationMs && performance.now() < endsAtMs; passedMs += 10) {
@@ -127,6 +130,33 @@ async function produce(checker: Checker): Promise<void> {
     ledger.ended(entries, commits)
     while (checker.isProducing() && ledger.outstanding > plan.backlog) await fixture.pass(1)
     await fixture.pass(random(3))
+  }
+}
+
+async function operate(
+  { fixture, ledger, random, plan }: Checker,
+  others: readonly Promise<void>[],
+): Promise<void> {
+  const { outbox } = fixture
+  const ended = new AbortController()
+  void Promise.allSettled(others).then(() => {
+    ended.abort()
+  })
+  while (!ended.signal.aborted) {
+    const delayed = aMessage({
+      orderingKey: `k${String(random(plan.keys))}`,
+      visibility: { afterMs: 3_600_000 },
+    })
+    await outbox.append([delayed])
+    await fixture.pass(1 + random(20))
+    for (const { message } of (await outbox.query({ states: ['parked'] })).records) {
+      if (random(2) === 0) await outbox.requeue({ ids: [message.id] })
+      else {
+        ledger.done(message.id)
+        await outbox.purge({ ids: [message.id] })
+      }
+    }
+    ok((await outbox.purge({ ids: [delayed.id] })) === 1, 'expected a waiting message to be purged')
   }
 }
 
@@ -232,7 +262,8 @@ async function handleRun(checker: Checker, store: MessageStore, keyRun: KeyRun):
   const [first] = outcomes
   if (keyRun.isInterrupted === true && first !== undefined) await interrupt(checker, mine, first.lease.id)
   if (failed !== undefined) {
-    outcomes.push({ kind: 'retry', lease: failed.lease, delayMs: random(20), category: 'UNKNOWN', code: 'R' })
+    const kind = plan.hasOperator === true && random(2) === 0 ? 'deadLettered' : 'retry'
+    outcomes.push({ kind, lease: failed.lease, delayMs: random(20), category: 'UNKNOWN', code: 'R' })
   }
   ledger.runEnded(mine)
   const rest = run.slice(outcomes.length).map((envelope) => envelope.lease)

@@ -94,7 +94,7 @@ begin
   with ${writtenMessages(names)}, q as (
     insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
     select s.seq, s.due_at, s.lane, ${copiedValues('s.', 's.lane')}
-    from s where s.seq in (select m.seq from m)
+    from s where s.seq in (select m.seq from m) order by s.seq
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;

@@ -17,21 +17,6 @@ export const writeTime =
 /** For functions whose plans do not depend on their arguments: planning every call anew would cost a tenth of it. */
 export const onePlan = 'set plan_cache_mode = force_generic_plan'
 
-/** Columns of a leased row, in the order of the decoder; the header row has a null sequence. */
-export const leasedColumns = `o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text,
-  o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea`
-
-/** Selects a leased row `l` with its message `m`; attempts may carry the due time of the row behind a colon. */
-export const leasedSelection: string = selectionWith('l.attempts::text')
-
-/** The same with another expression for the attempts. */
-export function selectionWith(attempts: string): string {
-  return `l.seq::text, ${attempts},
-    (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
-    (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
-    m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body`
-}
-
 /**
  * Refuses other isolation levels. Leasing decides in several statements, each of which must see what committed
  * before it; the caller answers this code with an explicit READ COMMITTED transaction.
@@ -44,12 +29,9 @@ export const isolationGuard = `if current_setting('transaction_isolation') <> 'r
 /** Ends an `exists` that is asked for few rows: without it the planner may read the whole table into a hash instead. */
 export const rowByRow = 'offset 0'
 
-/** True for rows of an alias that the request's tenants and contracts let through. */
-export function filterOf(names: AxisNames, alias = 'q'): string {
-  return `(v_unfiltered or exists (
-        select 1 from ${names.message} f where f.seq = ${alias}.seq
-          and (p_tenants is null or f.tenant = any (p_tenants))
-          and (p_contracts is null or f.contract_name = any (p_contracts)) ${rowByRow}))`
+/** Selects the dead letters that block a lane. */
+export function blockingLetters({ dead }: AxisNames, lane: string): string {
+  return `select from ${dead} d where d.lane = ${lane} and d.blocks`
 }
 
 /** Appends one failed attempt to a history, keeping the last 20. */
@@ -92,17 +74,3 @@ export function rowsOfLane(lane: string, from: string): string {
  * the queue was empty, each index would do.
  */
 export const hasLane = '(lane is null) is false'
-
-/**
- * True for rows `q` that become due after `v_now`. The upper end says nothing but to the planner, who takes a third of all rows
- * for later than a time that it does not know, and would rather sort the whole queue than use the index.
- */
-export const comesLater = `q.due_at > v_now and q.due_at < 'infinity'`
-
-/** The size of a message's body. It is read from the TOAST pointer, so a large body is not loaded. */
-export function bodyBytesOf(names: AxisNames, seq: string): string {
-  return `coalesce((select octet_length(m.body) from ${names.message} m where m.seq = ${seq}), 0)`
-}
-
-/** Window frame of the rows before the current one. */
-export const earlierRows = 'rows between unbounded preceding and 1 preceding'

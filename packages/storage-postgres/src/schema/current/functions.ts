@@ -3,11 +3,12 @@ import { appendFunction, appendNewFunction, appendWaitingFunction } from './appe
 import { appendOneFunctions } from './append-one.ts'
 import { sleepFunction } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
+import { fairFrontFunction } from './fair-front.ts'
 import { groupLimitFunctions } from './group-limits.ts'
-import { leaseLanesFunction } from './lease-lanes.ts'
-import { leaseReadyFunction } from './lease-ready.ts'
-import { leaseSharesFunction } from './lease-shares.ts'
-import { leaseSuspectFunction } from './lease-suspect.ts'
+import { restoreGroupFunction } from './group-parts.ts'
+import { leaseFunction } from './lease.ts'
+import { endLeasesFunction } from './lost-leases.ts'
+import { repairFunction } from './repair.ts'
 import {
   completeFunction,
   releaseFunction,
@@ -17,7 +18,13 @@ import {
 } from './settle.ts'
 import { sweepFunction } from './sweep.ts'
 
-/** Creates or replaces every function of one axis. A replaced function keeps its privileges. */
+/** The functions that version 4 adds for processors. */
+export const lineFunctions: readonly string[] = ['lease', 'fair_front', 'end_leases', 'sweep_line', 'repair']
+
+/**
+ * Creates or replaces the functions of one axis. A replaced function keeps its privileges. The leasing functions of
+ * version 3 stay installed for released packages.
+ */
 export function currentFunctions(names: Names, axis: AxisNames): readonly string[] {
   return [
     appendFunction(names, axis),
@@ -26,10 +33,11 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     appendNewFunction(names, axis),
     sleepFunction(names, axis),
     checkServerFunction(axis),
-    leaseReadyFunction(axis),
-    leaseLanesFunction(names, axis),
-    leaseSharesFunction(names, axis),
-    leaseSuspectFunction(axis),
+    restoreGroupFunction(axis),
+    leaseFunction(names, axis),
+    fairFrontFunction(axis),
+    endLeasesFunction(names, axis),
+    repairFunction(axis),
     ...groupLimitFunctions(names, axis),
     sweepFunction(names, axis),
     settleSucceededFunction(axis),

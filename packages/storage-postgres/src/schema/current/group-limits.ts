@@ -1,6 +1,6 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
-import { isKeyedRow, isTimedRow, position } from './group-parts.ts'
+import { isInLine, place } from './line.ts'
 import { goneOwners, isOver } from './lost-leases.ts'
 
 /** A limit that is not set is null. `p_rate` is in tokens per second. */
@@ -8,9 +8,6 @@ const parameters = 'p_group text, p_concurrency integer, p_rate double precision
 
 /** The tokens of a row `t` now; all of them without a row. `abs` keeps a clock that is set back from stopping the group. */
 const tokens = `least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))`
-
-/** Rows with an ordering key that are examined for a due one. A longer queue is assumed to have one. */
-const examinedRows = '1000'
 
 /**
  * The functions that apply `globalConcurrency` and `rateLimit`. One statement calls `admit`, a lease function and `charge`,
@@ -21,7 +18,6 @@ export function groupLimitFunctions(shared: Names, names: AxisNames): readonly s
 as $litebus$
 declare
   v_now timestamptz := clock_timestamp();`
-  const waits = '(q.lease_expires_at > v_now) is not true'
   return [
     `create or replace function ${names.fn('allowance')}(${parameters}, out o_slots integer, out o_tokens double precision)
 ${head}
@@ -61,15 +57,8 @@ end $litebus$`,
 ${head}
 begin
   -- Backwards, since the dead index entries are at the front.
-  perform from ${names.queue} q where q.group_name = p_group and q.lane is null and q.due_at is null and ${waits}
-  order by ${position} desc limit 1;
-  if found then return true; end if;
-  perform from ${names.queue} q where ${isTimedRow} and q.due_at <= v_now and ${waits} order by q.due_at desc limit 1;
-  if found then return true; end if;
-  perform from (
-    select q.due_at, q.lease_expires_at, row_number() over (order by q.lane, q.seq rows unbounded preceding) as n
-    from ${names.queue} q where ${isKeyedRow}) q
-  where q.n = ${examinedRows} or (${waits} and (q.due_at > v_now) is not true) limit 1;
+  perform from ${names.queue} q where ${isInLine} and ${place} <= v_now and (q.lease_expires_at > v_now) is not true
+  order by ${place} desc limit 1;
   return found;
 end $litebus$`,
   ]

@@ -1,3 +1,6 @@
+import type { AxisNames } from '../names.ts'
+import { leasingSettings } from './function-parts.ts'
+
 /**
  * The group of a message, from its metadata, where it is the first member. The default group is the empty string in
  * SQL. The text is not parsed: JSON types reject some header values, and the metadata of a foreign row may be invalid.
@@ -7,32 +10,33 @@ export function groupIn(metadata: string): string {
 }
 
 /** The indexed part of a contract name. A whole name and a lane could exceed the size of an index entry. */
-export function contractPrefix(contract: string): string {
+function contractPrefix(contract: string): string {
   return `left(${contract}, 100)`
 }
 
 /** The columns that a queue row copies from its message. */
-export const copiedColumns = 'group_name, tenant, contract'
+export const copiedColumns = 'group_name, tenant, line_tenant, contract'
 
-/** The values of {@link copiedColumns}. A lane includes its tenant, and only lanes are searched by contract. */
+/** The values of {@link copiedColumns}. Only the functions of version 3 read `contract`. */
 export function copiedValues(prefix: string, lane: string): string {
   return `${groupIn(`${prefix}metadata`)},
       case when ${lane} is null then nullif(${prefix}tenant, '') end,
+      case when ${lane} is not null then nullif(${prefix}tenant, '') end,
       case when ${lane} is null then '' else ${contractPrefix(`${prefix}contract`)} end`
 }
 
-/** The sequence of a row `q` as the group indexes have it. The planner cannot use the primary key for this expression. */
-export const position = '(q.seq + 0)'
+/** The start of the group's lanes, which end before this text followed by a colon; see `laneIdOf`. */
+export const lanePrefix = `case when p_group = '' then '' else '@' || p_group || '|' end`
 
-/** True for the group's rows `q` without ordering key and due time. With `p_fair`, `lease_shares` takes those of tenants. */
-export const isReadyRow =
-  'q.group_name = p_group and q.lane is null and q.due_at is null and (q.tenant is null or not p_fair)'
-
-/** True for the group's rows `q` that have a due time and no ordering key. */
-export const isTimedRow = 'q.group_name = p_group and q.lane is null and q.due_at is not null'
-
-/** The start of the group's lanes; see `lanesOfGroup`. */
-const lanePrefix = `(case when p_group = '' then '' else '@' || p_group || '|' end)`
-
-/** True for the group's rows `q` with an ordering key. */
-export const isKeyedRow: string = `q.lane > ${lanePrefix} and q.lane < ${lanePrefix} || ':'`
+/** Replaces the trigger function that gives a requeued row the columns that it copies from its message. */
+export function restoreGroupFunction(names: AxisNames): string {
+  return `create or replace function ${names.fn('restore_group')}() returns trigger
+${leasingSettings}
+as $litebus$
+begin
+  update ${names.queue} q set (${copiedColumns}) = (${copiedValues('m.', 'q.lane')})
+  from (select m.metadata, m.tenant, m.contract_name as contract from ${names.message} m where m.seq = old.seq) m
+  where q.seq = old.seq;
+  return null;
+end $litebus$`
+}

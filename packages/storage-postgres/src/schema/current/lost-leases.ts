@@ -1,5 +1,5 @@
 import type { AxisNames, Names } from '../names.ts'
-import { failureRecord, withFailure } from './function-parts.ts'
+import { failureRecord, leasingSettings, onePlan, withFailure } from './function-parts.ts'
 
 /**
  * The dead owners, as `text[]`: the locks of all their sessions have been missing for their timeout. Rows from an earlier
@@ -19,58 +19,79 @@ export function takeoverLock({ inbox }: Names): string {
   return `${String(inbox.laneLockClass)}, -1`
 }
 
-/** Statement that sets `v_gone` to the owners whose leases this transaction may end. */
-export function lockGoneOwners(names: Names): string {
-  return `v_gone := '{}';
-  if pg_try_advisory_xact_lock_shared(${takeoverLock(names)}) then
-    v_gone := ${goneOwners(names)};
-  end if;`
-}
-
 /** True for leased rows of an alias whose lease is over: it has expired, or its owner is gone. */
 export function isOver(alias = 'q'): string {
   return `${alias}.lease_expires_at <= case when ${alias}.owner = any (v_gone) then 'infinity' else v_now end`
 }
 
 /**
- * Makes a row `q` available again after its lease has lapsed, and counts the loss. Unless owner and generation are
- * cleared too, the owner can still settle or renew until the row is leased again. Rows that are not leased are unchanged.
+ * Selects the leased rows of a lane from a sequence on, last first. The search ends with the latest run if the lane has a
+ * position, but not before `through`.
  */
-export const endLostLease: string = `lease_expires_at = null, losses = q.losses + (q.lease_expires_at is not null)::integer,
-      first_failure_at = case when q.lease_expires_at is null then q.first_failure_at
-        else coalesce(q.first_failure_at, v_now) end,
-      failures = case when q.lease_expires_at is null then q.failures else ${withFailure(
-        'q.failures',
-        failureRecord({
-          attempt: 'q.attempts',
-          category: `'UNKNOWN'`,
-          code: `'LEASE_EXPIRED'`,
-          at: 'v_now',
-        }),
-      )} end`
-
-/**
- * Consecutive lost leases that are tolerated before a message is a suspect, for `v_trusted integer`: one, since most
- * crashes are not caused by the message; none if `maxAttempts` is 2 or less.
- */
-export const trustedLosses = 'case when p_max_attempts > 2 then 1 else 0 end'
-
-/** True for waiting rows of an alias that lost a lease and have no attempts left. */
-export function isExhausted(alias = 'q'): string {
-  return `(${alias}.losses > 0 and ${alias}.attempts >= p_max_attempts)`
+export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, through: string): string {
+  const end = `coalesce((select greatest(t.run_to, ${through}) from ${names.lane} t where t.lane = ${lane}), 9e18::bigint)`
+  return `select q.seq from ${names.queue} q
+      where (q.lane, q.seq) >= (${lane}, ${from}) and (q.lane, q.seq) <= (${lane}, ${end})
+        and q.lane is not null and q.lease_expires_at is not null
+      order by q.lane desc, q.seq desc`
 }
 
 /**
- * Statement that parks exhausted rows; `rows` selects their sequences and locks them. Their number goes to `v_parked`.
+ * Ends the lost leases of some rows and of their runs, and returns their number. The rows go to the back of the line. One
+ * without an ordering key keeps its owner, who can still settle or renew it until it is leased again.
  */
-export function parkExhausted(names: AxisNames, rows: string): string {
+export function endLeasesFunction(shared: Names, names: AxisNames): string {
+  const { queue } = names
+  const failure = failureRecord({
+    attempt: 'q.attempts',
+    category: `'UNKNOWN'`,
+    code: `'LEASE_EXPIRED'`,
+    at: 'v_now',
+  })
+  return `create or replace function ${names.fn('end_leases')}(p_seqs bigint[]) returns integer
+${leasingSettings} set enable_sort = off ${onePlan}
+as $litebus$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_gone text[] := '{}';
+  v_ended bigint[];
+  v_run record;
+  v_seq bigint;
+begin
+  if pg_try_advisory_xact_lock_shared(${takeoverLock(shared)}) then
+    v_gone := ${goneOwners(shared)};
+  end if;
+  v_ended := array(
+    select q.seq from ${queue} q where q.seq = any (p_seqs) and q.lane is null and ${isOver()} for update skip locked);
+  for v_run in
+    select r.lane, max(r.seq) as seq from (select q.lane, q.seq from ${queue} q where q.seq = any (p_seqs) offset 0) r
+    where r.lane is not null group by r.lane
+  loop
+    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
+    -- backwards, up to the first that its owner has renewed or is settling.
+    for v_seq in ${leasedRowsOfLane(names, 'v_run.lane', '0', 'v_run.seq')} loop
+      perform from ${queue} q where q.seq = v_seq and ${isOver()} for update skip locked;
+      exit when not found;
+      v_ended := v_ended || v_seq;
+    end loop;
+  end loop;
+  update ${queue} q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
+    owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
+    first_failure_at = coalesce(q.first_failure_at, v_now), failures = ${withFailure('q.failures', failure)}
+  where q.seq = any (v_ended);
+  return cardinality(v_ended);
+end $litebus$`
+}
+
+/** Statement that parks the locked rows `v_exhausted`, which lost their last attempt, and adds them to `v_parked`. */
+export function parkExhausted(names: AxisNames): string {
   return `with x as (
-      delete from ${names.queue} q where q.seq = any (array(${rows}))
+      delete from ${names.queue} q where q.seq = any (v_exhausted)
       returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
     ), i as (
       insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
       select x.seq, v_now, x.attempts, true, x.lane, 'UNKNOWN', 'LEASE_EXPIRED', coalesce(x.first_failure_at, v_now),
         coalesce(x.failures, '[]')
       from x
-    ) select count(*) into v_parked from x;`
+    ) select v_parked + count(*) into v_parked from x;`
 }

@@ -97,7 +97,7 @@ begin
         select q.ctid as tid from ${names.queue} q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
-    update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0,
+    update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
       due_at = v_now + l.delay * interval '1 millisecond',
       first_failure_at = coalesce(q.first_failure_at, v_now), failures = ${withFailure('q.failures', failure)}
     from l where q.ctid = l.tid and l.delay is not null
@@ -126,7 +126,7 @@ begin
   ${isolationGuard}
   with l as materialized (
     ${fencedRows(names)}
-  ) update ${names.queue} q set lease_expires_at = null, owner = null, generation = null,
+  ) update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = clock_timestamp() + p_delay * interval '1 millisecond'
     where q.seq = any (array(select l.seq from l));
 end $litebus$`

@@ -1,43 +1,45 @@
 import type { AxisNames, Names } from '../names.ts'
-import { filterOf, fromMicros, isolationGuard, leasingSettings, micros } from './function-parts.ts'
-import { isReadyRow, isTimedRow, position } from './group-parts.ts'
-import { endLostLease, isOver, lockGoneOwners } from './lost-leases.ts'
+import { fromMicros, isolationGuard, micros } from './function-parts.ts'
+import {
+  filterNames,
+  filterParameters,
+  isBehindRun,
+  isCandidate,
+  lineFrom,
+  lineSettings,
+  place,
+} from './line.ts'
+import { goneOwners, isOver } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */
-const portion = 1000
+const portion = '1000'
 
 /**
- * Finds messages that lease scans no longer reach because their lease expired, their process died, or their transaction
- * committed late. Makes them due now, which puts them after every scan position. The search of due rows stops at the
- * first row that a normal scan would lease anyway, since an outage can leave a million due rows.
+ * Detects dead owners, and moves to the back of the line the rows that scans have passed: their lease is lost, or their
+ * transaction committed late. A row at the front that waits for a long run is moved too, since it holds the scans back.
  *
- * - `p_from`, `p_to`: the range of sequences to sweep, from the low-water mark to the end of the last scan.
- * - `p_start`: where the next scan starts. Waiting rows up to it were committed late.
- * - `p_due_from`, `p_due_to`: the low-water mark and the scan start of delayed rows, as due times in microseconds.
+ * - `p_low`, `p_start`: the low-water mark, and the place at which the next scan starts, in microseconds.
+ * - `p_repair_cursor`: where `repair` continues; null if it is not due.
  */
 export function sweepFunction(shared: Names, names: AxisNames): string {
   const { owner } = shared
-  const searched = `${isTimedRow} and q.due_at >= v_due_from`
-  return `create or replace function ${names.fn('sweep')}(
-  p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[],
-  p_group text default '', p_fair boolean default false
+  const isMoved = `q.lease_expires_at is null and ${place} < coalesce(v_front, v_now)
+      and (${place} < v_start or (${place} < v_now - interval '1 second' and ${isBehindRun(names)}))`
+  return `create or replace function ${names.fn('sweep_line')}(
+  ${filterParameters}, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text
 ) returns text
-${leasingSettings} set enable_hashjoin = off
+${lineSettings}
 as $litebus$
-#variable_conflict use_column
 declare
   v_now timestamptz := clock_timestamp();
   v_xmin text := pg_snapshot_xmin(pg_current_snapshot())::text;
-  v_due_from timestamptz := ${fromMicros('p_due_from')};
-  v_due_to timestamptz := ${fromMicros('p_due_to')};
-  v_unfiltered boolean := p_tenants is null and p_contracts is null;
+  v_start timestamptz := ${fromMicros('p_start')};
   v_gone text[];
-  v_to bigint := p_to;
-  v_reach timestamptz;
-  v_low bigint;
-  v_due_low timestamptz;
-  v_ready bigint;
-  v_due bigint;
+  v_low timestamptz;
+  v_front timestamptz;
+  v_ended integer := 0;
+  v_moved integer := 0;
+  v_repair json;
 begin
   ${isolationGuard}
   -- A shared lock: sweeps do not block each other, so failing to get it means that the owner is alive.
@@ -51,40 +53,20 @@ begin
   )
   update ${owner} o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
-  ${lockGoneOwners(shared)}
-  -- No scan has run yet. Sweep the rows that the first scan will skip: this process may exit before its next sweep.
-  if p_to = 0 then
-    select q.seq - 1 into v_to from ${names.queue} q
-    where ${isReadyRow} and q.lease_expires_at is null and ${filterOf(names)}
-    order by ${position} limit 1;
-    if v_to is null then select last_value into v_to from ${names.sequence}; end if;
+  select ${place} into v_low ${lineFrom(names, fromMicros('p_low'), 'true')} limit 1;
+  if found then
+    v_gone := ${goneOwners(shared)};
+    select ${place} into v_front ${lineFrom(names, 'greatest(v_low, v_start)', `q.lease_expires_at is null and ${isCandidate(names)}`)} limit 1;
+    v_ended := ${names.fn('end_leases')}(array(
+      select q.seq ${lineFrom(names, 'v_low', `${place} < coalesce(v_front, v_now) and ${isOver()}`)} limit ${portion}));
+    update ${names.queue} q set queued_at = clock_timestamp() where q.seq = any (array(
+      select q.seq ${lineFrom(names, 'v_low', isMoved)} limit ${portion} for update of q skip locked));
+    get diagnostics v_moved = row_count;
   end if;
-  update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
-  where q.seq = any (array(
-    select q.seq from ${names.queue} q
-    where ${position} > p_from and ${position} <= v_to and ${isReadyRow}
-      and ((q.lease_expires_at is null and q.seq <= p_start) or ${isOver()}) and ${filterOf(names)}
-    order by ${position} limit ${String(portion)} for update skip locked));
-  get diagnostics v_ready = row_count;
-  select q.due_at into v_reach from ${names.queue} q
-  where ${isTimedRow} and q.due_at >= v_due_to and q.due_at <= v_now
-    and q.lease_expires_at is null and q.losses = 0 and ${filterOf(names)}
-  order by q.due_at limit 1;
-  update ${names.queue} q set due_at = clock_timestamp(), ${endLostLease}
-  where q.seq = any (array(
-    select q.seq from ${names.queue} q
-    where ${searched} and q.due_at <= v_now and q.due_at < coalesce(v_reach, 'infinity')
-      and ((q.lease_expires_at is null and q.due_at < v_due_to) or ${isOver()}) and ${filterOf(names)}
-    order by q.due_at limit ${String(portion)} for update skip locked));
-  get diagnostics v_due = row_count;
-  select q.seq into v_low from ${names.queue} q
-  where ${position} > p_from and ${position} <= p_to and ${isReadyRow} and ${filterOf(names)}
-  order by ${position} limit 1;
-  select q.due_at into v_due_low from ${names.queue} q
-  where ${searched} and q.due_at < v_due_to and ${filterOf(names)}
-  order by q.due_at limit 1;
-  return json_build_object(
-    'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce(${micros('v_due_low')}, p_due_to),
-    'full', greatest(v_ready, v_due) = ${String(portion)}, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+  if p_repair_cursor is not null then
+    v_repair := ${names.fn('repair')}(${filterNames}, p_policy, ${fromMicros('p_low')}, p_repair_cursor);
+  end if;
+  return json_build_object('low', least(${micros('v_low')}, p_start), 'full', greatest(v_ended, v_moved) >= ${portion},
+    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $litebus$`
 }

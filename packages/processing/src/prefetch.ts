@@ -1,0 +1,93 @@
+import type { Clock } from '@litebus/core'
+import type { LeasedEnvelope, Timer } from '@litebus/core/adapter'
+import type { DispatchPolicies } from './dispatch-policies.ts'
+import type { Dispatcher } from './dispatcher.ts'
+import type { HeldWork } from './held-work.ts'
+import type { RunQueue } from './run-queue.ts'
+import type { Runner } from './runner.ts'
+
+/** Decides whether the loop may hold rows for which it has no free slot. */
+export interface Prefetch {
+  /** How many rows may be leased now; infinite while prefetching. */
+  limit(): number
+  /** Records a leased batch. */
+  leased(envelopes: readonly LeasedEnvelope[]): void
+  /** Has to be called after the free slots were filled. */
+  watchQueue(): void
+  /** Cancels its timer. */
+  close(): void
+}
+
+interface PrefetchOptions {
+  readonly clock: Clock
+  readonly concurrency: number
+  readonly dispatcher: Dispatcher
+  readonly policies: DispatchPolicies
+  readonly queue: RunQueue
+  readonly runner: Runner
+}
+
+/** A row that waits for a slot at two consecutive checks is released. */
+const checkMs = 2000
+
+/** Prefetching resumes when the slots have been filled this many times within `checkMs`. */
+const resumeTurns = 8
+
+/**
+ * Releases rows that do not start soon, so that other instances can run them. The loop then leases only for free slots
+ * until its handlers are fast again; otherwise it would take the same rows back.
+ */
+export function createPrefetch(options: PrefetchOptions): Prefetch {
+  const { clock, concurrency, policies, queue, runner } = options
+  const { batches } = options.dispatcher
+  /** While prefetching is suspended: since when starts are counted, and their number at that time. */
+  let suspended: { readonly at: number; readonly starts: number } | undefined
+  let rowsPerSlot = 1
+  let mayHoldOnlyAttempt = false
+  let timer: Timer | undefined
+
+  const suspend = (): void => {
+    suspended = { at: clock.monotonic(), starts: runner.starts }
+  }
+  const release = (matches: (work: HeldWork) => boolean): void => {
+    // The rows of a split batch stay: after a release they would form the failing batch again.
+    const works = queue.takeStartable((work) => work.batchLimit === Infinity && matches(work))
+    if (works.length > 0) suspend()
+    runner.release(works)
+  }
+  const schedule = (): void => {
+    if (timer !== undefined || queue.startable === 0) return
+    const waiting = new WeakSet(queue.listStartable())
+    timer = clock.schedule(checkMs, () => {
+      timer = undefined
+      // A suspect stays: it is the next to start, and would otherwise have to wait for its turn again.
+      release((work) => waiting.has(work) && !work.envelope.suspect)
+      schedule()
+    })
+  }
+  const mayNeverHaveRun = ({ suspect }: LeasedEnvelope): boolean => suspect || policies.forbidsPrefetch
+  return {
+    limit: () =>
+      suspended === undefined && !policies.forbidsPrefetch
+        ? Infinity
+        : runner.freeSlots * rowsPerSlot - queue.startable,
+    leased(envelopes) {
+      const last = envelopes.at(-1)
+      if (last === undefined) return
+      rowsPerSlot = last.attempt === 1 ? (batches?.of(last.message)?.maxMessages ?? 1) : 1
+      mayHoldOnlyAttempt ||= mayNeverHaveRun(last)
+      if (suspended === undefined) return
+      if (clock.monotonic() - suspended.at > checkMs) suspend()
+      else if (runner.starts - suspended.starts >= resumeTurns * concurrency) suspended = undefined
+    },
+    watchQueue() {
+      // The lease has counted the attempt, so a crash would dead-letter such a row.
+      if (mayHoldOnlyAttempt) release((work) => work.isLastAttempt && mayNeverHaveRun(work.envelope))
+      mayHoldOnlyAttempt = false
+      schedule()
+    },
+    close() {
+      timer?.cancel()
+    },
+  }
+}

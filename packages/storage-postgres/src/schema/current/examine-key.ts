@@ -1,0 +1,256 @@
+import type { AxisNames } from '../names.ts'
+import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
+import { place, rowsWithMessages } from './line.ts'
+import { isOver, leasedRowsOfLane } from './lost-leases.ts'
+
+/** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
+export const laneLockSlots = 1024
+
+/** Takes the mutex of a lane without waiting. */
+export function laneMutex({ laneLockClass }: AxisNames, lane: string): string {
+  return `pg_try_advisory_xact_lock(${String(laneLockClass)}, hashtext(${lane}) & ${String(laneLockSlots - 1)})`
+}
+
+/**
+ * What a lease can do with a row `q`, apart from its key. One lost lease makes no suspect, since most crashes are not
+ * caused by the message, unless `maxAttempts` is 2 or less.
+ */
+export const stateOfRow: string = `case when q.lease_expires_at is not null then case when ${isOver()} then 'lost' else 'leased' end
+        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.attempts >= p_max_attempts then 'exhausted'
+        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end`
+
+/** The variables of {@link examineKey} and {@link recordKeys}. */
+export const keyVariables = `-- One element for each examined key.
+  v_lanes text[] collate "C" := '{}';
+  v_anchors bigint[];
+  v_behind bigint[];
+  v_run_from bigint[];
+  v_sleep_after bigint[];
+  v_deferred bigint[];
+  -- The key that is being examined.
+  v_slot integer;
+  v_key record;
+  v_single record;
+  v_window integer;
+  v_length integer;
+  v_locked tid[];
+  v_anchor bigint;
+  -- Over all keys.
+  v_runs integer := 0;
+  v_single_seqs bigint[];
+  v_single_lanes text[];
+  v_has_dropped boolean := false;
+  v_sleepers tid[];
+  v_woken bigint[];
+  v_leased_anchors bigint[] := '{}';
+  v_count bigint;`
+
+/**
+ * The part of `lease` for a row `v_row` with an ordering key, whose mutex it holds. The row only proposes its key: the
+ * snapshot of the cursor is older than the mutex, so the key is read again.
+ */
+export function examineKey(names: AxisNames): string {
+  return `v_slot := array_position(v_lanes, v_row.lane);
+        if v_slot is null or v_row.seq = v_deferred[v_slot] then
+          v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
+          v_lanes[v_slot] := v_row.lane;
+          v_deferred[v_slot] := null;
+          v_run_from[v_slot] := null;
+          v_anchor := null;
+          ${readKey(names)}
+          if v_key.running is null and v_key.is_blocked then
+            ${stopBehindLetter(names)}
+          elsif v_key.running is null and v_key.states[1] = v_leasable
+            and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
+            ${takeRun(names)}
+          else
+            ${chooseAnchor(names)}
+          end if;
+          v_anchors[v_slot] := v_anchor;
+          v_behind[v_slot] := v_key.running;
+        end if;
+        if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
+          v_sleepers := v_sleepers || v_row.tid;
+          v_steps := v_steps + 1;
+        end if;`
+}
+
+/** True for a row that is the only one of its key, if that has no dead letter. `safeFrom` is the key's position or null. */
+function isSingle(names: AxisNames, row: string, safeFrom: string): string {
+  return `((select o.seq from ${names.queue} o
+          where (o.lane, o.seq) >= (${row}.lane, least(coalesce(${safeFrom}, 0), ${row}.seq)) and o.lane <= ${row}.lane
+            and o.seq <> ${row}.seq order by o.lane, o.seq limit 1) is null
+        and not exists (${blockingLetters(names, `${row}.lane`)} offset 0))`
+}
+
+/** {@link isSingle} for a row `q` of the cursor. It spares the search in a key whose last run had several rows. */
+export function looksSingle(names: AxisNames): string {
+  return `coalesce(
+        (select t.run_from = t.run_to and ${isSingle(names, 'q', 't.safe_from')} from ${names.lane} t where t.lane = q.lane),
+        ${isSingle(names, 'q', 'null')})`
+}
+
+/**
+ * Most keys have one row, and a statement for each would triple their cost. So the cursor takes the rows that look single,
+ * and this reads all their keys again, under the mutexes. A row that is no longer single is left for the next call.
+ */
+export function confirmSingles(names: AxisNames): string {
+  return `if v_single_seqs is not null then
+      for v_single in
+        select u.seq, u.lane, t.lane is not null as has_position, ${isSingle(names, 'u', 't.safe_from')} as is_confirmed
+        from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
+          left join lateral (select t.lane, t.safe_from from ${names.lane} t where t.lane = u.lane offset 0) t on true
+      loop
+        v_slot := cardinality(v_lanes) + 1;
+        v_lanes[v_slot] := v_single.lane;
+        v_behind[v_slot] := v_single.seq;
+        v_run_from[v_slot] := case when v_single.is_confirmed
+          and (v_single.has_position or ${isSampled('v_single.seq', '1')}) then v_single.seq end;
+        continue when v_single.is_confirmed;
+        v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
+        v_seqs := array_remove(v_seqs, v_single.seq);
+        v_has_dropped := true;
+      end loop;
+      v_single_seqs := null;
+      v_single_lanes := null;
+    end if;`
+}
+
+/** Gives a key its position after about 32 rows, without a counter for each key. */
+function isSampled(seq: string, runLength: string): string {
+  return `hashint8(${seq}) & 31 < ${runLength}`
+}
+
+/** Reads the rows for one run, and one more. Within one snapshot, a failed row is either still leased or a dead letter. */
+function readKey(names: AxisNames): string {
+  const isBlocked = `p_policy <> 'skip' and exists (${blockingLetters(names, 'v_row.lane')})`
+  return `v_window := least(p_per_key, p_limit - cardinality(v_seqs));
+          select k.*, t.run_to, ${isBlocked} as is_blocked into v_key
+          from (select) one left join ${names.lane} t on t.lane = v_row.lane cross join lateral (
+            select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
+              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.attempts) as attempts,
+              max(r.seq) filter (where r.state in ('leased', 'lost')) as running
+            from (
+              select q.seq, q.ctid as tid, q.attempts, m.bytes, ${stateOfRow} as state,
+                case when not q.is_asleep then ${place} end as place
+              from ${rowsWithMessages(names)}
+              where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')}
+              order by q.lane, q.seq limit v_window + 1) r) k;
+          if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
+            and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
+            -- Rows that were requeued or committed late can hide a run in flight behind them.
+            select (${leasedRowsOfLane(names, 'v_row.lane', 'v_key.seqs[1]', '0')} limit 1), ${isBlocked}
+            into v_key.running, v_key.is_blocked;
+          end if;`
+}
+
+/** Takes the first rows of the key, up to one that cannot run or is locked. The row after them becomes the anchor. */
+function takeRun({ queue }: AxisNames): string {
+  return `-- A retried row runs alone: if it failed again, the rows behind it would have to be released.
+            if v_key.attempts[1] > 0 then v_window := 1; end if;
+            v_locked := array[v_row.tid];
+            if v_key.tids <> v_locked then
+              v_locked := array(select q.ctid from ${queue} q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
+            end if;
+            v_length := 0;
+            while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
+              and v_key.tids[v_length + 1] = any (v_locked)
+            loop
+              v_length := v_length + 1;
+              v_seqs := v_seqs || v_key.seqs[v_length];
+              v_tids := v_tids || v_key.tids[v_length];
+              v_bytes_left := v_bytes_left - v_key.sizes[v_length];
+            end loop;
+            if v_length > 0 then
+              v_runs := v_runs + 1;
+              v_key.running := v_key.seqs[v_length];
+              if v_key.tids[v_length + 1] = any (v_locked) then
+                v_anchor := v_key.seqs[v_length + 1];
+                if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
+              elsif cardinality(v_key.seqs) > v_length then
+                v_leased_anchors := v_leased_anchors || v_key.running;
+              end if;
+              -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
+              if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
+                v_woken := v_woken || v_key.seqs[:v_length];
+              end if;
+              if v_key.run_to is not null or v_anchor is not null or ${isSampled('v_key.running', 'v_length')} then
+                v_run_from[v_slot] := v_key.seqs[1];
+              end if;
+            end if;`
+}
+
+/** For a key that does not run now: its first row without a lease stays in the line for all later ones. */
+function chooseAnchor({ queue }: AxisNames): string {
+  return `select q.seq into v_anchor from ${queue} q where q.seq = (
+              select q.seq from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null
+              order by q.lane, q.seq limit 1) for update skip locked;
+            if v_key.running is not null then
+              perform from ${queue} q where q.seq = v_key.running and ${isOver()};
+              if found then v_lost := v_lost || v_key.running; end if;
+            elsif v_anchor = v_key.seqs[1] then
+              case v_key.states[1]
+                when v_leasable then v_deferred[v_slot] := v_anchor;
+                when 'suspect' then v_suspects := v_suspects || v_anchor;
+                when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
+                else null;
+              end case;
+            end if;`
+}
+
+/** Applies `block` or `park`. Rows sleep behind a dead letter only under its lock, so that its removal cannot miss them. */
+function stopBehindLetter(names: AxisNames): string {
+  const parked = failureRecord({
+    attempt: 'x.attempts',
+    category: `'UNKNOWN'`,
+    code: `'KEY_PARKED'`,
+    at: 'v_now',
+  })
+  return `if p_policy = 'block' then
+              perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
+              if found then v_sleep_after[v_slot] := 0; end if;
+            else
+              with x as (
+                delete from ${names.queue} q where q.seq = any (array(
+                  select q.seq from ${rowsWithMessages(names)}
+                  where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null and m.is_wanted
+                  order by q.lane, q.seq limit 1000 for update of q skip locked))
+                returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+              ) insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+              select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+                coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', parked)}
+              from x;
+              get diagnostics v_count = row_count;
+              v_parked := v_parked + v_count;
+              v_steps := v_steps + v_count;
+            end if;`
+}
+
+/**
+ * Writes the sleepers, anchors and positions, after the leases: a row that was leased after all has a new `ctid`, and does
+ * not fall asleep. The anchor of a new run goes to the back of the line, so that busy keys take turns.
+ */
+export function recordKeys({ queue, lane }: AxisNames): string {
+  return `if v_sleepers is not null then
+    update ${queue} q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
+  end if;
+  for v_at in 1..cardinality(v_lanes) loop
+    continue when v_anchors[v_at] is null;
+    update ${queue} q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
+      queued_at = case when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+    where q.seq = v_anchors[v_at]
+      and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
+  end loop;
+  if cardinality(v_lanes) > 0 and v_generation is not null then
+    insert into ${lane} as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
+    select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
+      pg_current_xact_id()::text::bigint, v_now
+    from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
+    on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
+      run_to = excluded.run_to, used_at = excluded.used_at,
+      safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
+      pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
+      pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
+  end if;`
+}

@@ -1,0 +1,168 @@
+import { literal, type AxisNames, type Names } from '../names.ts'
+import {
+  confirmSingles,
+  examineKey,
+  keyVariables,
+  laneMutex,
+  looksSingle,
+  recordKeys,
+  stateOfRow,
+} from './examine-key.ts'
+import { fromMicros, isolationGuard, micros } from './function-parts.ts'
+import {
+  filterNames,
+  filterParameters,
+  isCandidate,
+  isFree,
+  isInLine,
+  lineFrom,
+  lineOrder,
+  lineSettings,
+  place,
+  rowsWithMessages,
+  tenantOfRow,
+} from './line.ts'
+import { goneOwners, parkExhausted } from './lost-leases.ts'
+
+/** Limit on the runs that one call leases, and on the rows that it takes out of the line without leasing them. */
+const maxSteps = '1000'
+
+/**
+ * Leases from the front of the line; docs/contributing/leasing.md has the rules. A cursor locks one row at a time, so a call
+ * holds only what it uses, and concurrent calls pass each other. The writes follow in bulk. The last row is a header.
+ *
+ * - `p_from`: the scan position. `p_needs_xid`: take a transaction id even if idle, so that the position can advance.
+ * - `p_suspects`: lease one of these suspects instead of ordinary rows.
+ * - `p_last_tenant`, `p_unscoped_from`: for fair shares, see `fair_front`; otherwise null.
+ */
+export function leaseFunction(shared: Names, names: AxisNames): string {
+  const { queue } = names
+  const columns = `q.ctid as tid, q.seq, q.lane, ${place} as place, ${tenantOfRow} as tenant, m.bytes, ${stateOfRow} as state,
+        q.lane is null or ${looksSingle(names)} as is_single`
+  // The case keeps the mutex from being taken before the filter is checked.
+  const isAvailable = `${isCandidate(names)}
+      and case when not m.is_wanted then false when q.lane is null then true else ${laneMutex(names, 'q.lane')} end`
+  const wakes = 'q.is_asleep and q.seq in (select unnest(v_woken))'
+  return `create or replace function ${names.fn('lease')}(
+  ${filterParameters},
+  p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer,
+  p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint
+) returns table (o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text,
+  o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
+${lineSettings}
+as $litebus$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
+  v_gone text[] := ${goneOwners(shared)};
+  v_leasable text := case when p_suspects is null then 'ready' else 'suspect' end;
+  v_sequence bigint;
+  v_generation bigint;
+  v_front timestamptz;
+  v_unscoped timestamptz;
+  v_next_due timestamptz;
+  v_source text;
+  v_listed bigint[] := p_suspects;
+  v_cursor refcursor;
+  v_row record;
+  v_tenant text;
+  v_seqs bigint[] := '{}';
+  v_tids tid[] := '{}';
+  v_ranks bigint[];
+  v_bytes_left bigint := coalesce(p_max_bytes, 9e18);
+  v_is_full boolean := false;
+  v_steps integer := 0;
+  v_suspects bigint[];
+  v_exhausted bigint[];
+  v_lost bigint[];
+  v_ended integer := 0;
+  v_parked bigint := 0;
+  ${keyVariables}
+begin
+  ${isolationGuard}
+  -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
+  select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
+  select ${place} into v_front ${lineFrom(names, fromMicros('p_from'), isFree)} limit 1;
+  select ${place} into v_next_due from ${queue} q where ${isInLine} and ${place} > v_now order by ${lineOrder} limit 1;
+  if p_last_tenant is not null and p_suspects is null and v_front is not null then
+    select * into v_listed, v_unscoped from ${names.fn('fair_front')}(
+      ${filterNames}, p_limit, p_last_tenant, v_front, ${fromMicros('p_unscoped_from')}, v_now, v_gone);
+  end if;
+
+  foreach v_source in array array['listed', 'line', 'deferred'] loop
+    if v_source = 'line' then
+      continue when v_front is null or p_suspects is not null;
+      open v_cursor for select ${columns}
+      ${lineFrom(names, 'v_front', `q.seq not in (select unnest(v_seqs)) and ${isAvailable}`)} for update of q skip locked;
+    else
+      -- Keys whose turn the scan did not reach fill the batch, so that work goes on while a backlog is put to sleep.
+      if v_source = 'deferred' then v_listed := nullif(array_remove(v_deferred, null), '{}'); end if;
+      continue when v_listed is null;
+      open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
+        select ${columns} from ${rowsWithMessages(names)}
+        where q.seq = u.seq and ${isAvailable} for update of q skip locked) r;
+    end if;
+    loop
+      fetch v_cursor into v_row;
+      exit when not found;
+      if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
+      if v_row.is_single and v_row.state = v_leasable then
+        v_seqs := v_seqs || v_row.seq;
+        v_tids := v_tids || v_row.tid;
+        v_bytes_left := v_bytes_left - v_row.bytes;
+        if v_row.lane is not null then
+          v_single_seqs := v_single_seqs || v_row.seq;
+          v_single_lanes := v_single_lanes || v_row.lane;
+        end if;
+      elsif v_row.state = 'lost' then
+        v_lost := v_lost || v_row.seq;
+        v_steps := v_steps + 1;
+      elsif v_row.lane is not null then
+        ${examineKey(names)}
+      elsif v_row.state = 'exhausted' then
+        v_exhausted := v_exhausted || v_row.seq;
+        v_steps := v_steps + 1;
+      elsif v_row.state = 'suspect' then
+        v_suspects := v_suspects || v_row.seq;
+      end if;
+      v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= ${maxSteps};
+      exit when v_is_full or (v_steps >= ${maxSteps} and v_source <> 'deferred');
+    end loop;
+    close v_cursor;
+    ${confirmSingles(names)}
+    exit when v_is_full;
+  end loop;
+
+  if cardinality(v_seqs) > 0 then
+    v_generation := nextval(${literal(names.generation)}::regclass);
+    -- Restores the order in which the rows were chosen without a join, for which the planner has no safe plan.
+    v_ranks := array(select u.n from unnest(v_seqs) with ordinality u(seq, n) order by u.seq);
+    return query with l as (
+      update ${queue} q
+      set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner, generation = v_generation,
+        attempts = q.attempts + 1, behind_seq = null, is_anchor = q.seq = any (v_leased_anchors),
+        is_asleep = q.is_asleep and not (${wakes}),
+        queued_at = case when ${wakes} then clock_timestamp() else q.queued_at end
+      where q.ctid = any (v_tids)
+      returning q.seq, q.attempts, q.first_failure_at
+    )
+    select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+      (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
+      m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
+    from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
+      cross join lateral (select m.* from ${names.message} m where m.seq = l.seq offset 0) m;
+  end if;
+  ${recordKeys(names)}
+  if v_exhausted is not null then
+    ${parkExhausted(names)}
+  end if;
+  if v_lost is not null then v_ended := ${names.fn('end_leases')}(v_lost); end if;
+  o_metadata := json_build_object(
+    'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', ${micros('v_now')},
+    'front', ${micros('coalesce(v_front, v_now)')}, 'unscopedFront', ${micros('v_unscoped')},
+    'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
+    'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
+  return next;
+end $litebus$`
+}

@@ -1,0 +1,96 @@
+import type { AxisNames } from '../names.ts'
+import { leasingSettings, onePlan, rowsOfLane } from './function-parts.ts'
+import { isOver } from './lost-leases.ts'
+
+/**
+ * The place of a row `q` in the line: the time at which it became, or will become, ready. Rows from before version 4 may
+ * have neither time, and stand at the front in sequence order.
+ */
+export const place =
+  'coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000))'
+
+/** The order of the line. */
+export const lineOrder: string = `${place}, q.seq`
+
+/** True for the rows `q` in the line of the group. */
+export const isInLine = 'q.group_name = p_group and not q.is_asleep'
+
+/** The same for the index by tenant. The expression keeps the planner from using one index in place of the other. */
+export const isInTenantLine = `q.group_name || '' = p_group and not q.is_asleep`
+
+/** The tenant of a row `q`. Version 3 takes every row with a `tenant` for one without an ordering key. */
+export const tenantOfRow = 'coalesce(q.tenant, q.line_tenant)'
+
+/** Head of the functions that read the line. */
+export const lineSettings: string = `${leasingSettings} set enable_hashjoin = off set enable_sort = off ${onePlan}`
+
+/** The parameters that select a part of the line; see `filterArguments`. */
+export const filterParameters =
+  'p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb'
+
+/** Passes {@link filterParameters} on to another function. */
+export const filterNames = 'p_group, p_tenants, p_contracts, p_handles, p_except'
+
+/** Queue rows `q` with `m.is_wanted` by the filter, and `m.bytes`, which is read without loading a large body. */
+export function rowsWithMessages({ queue, message }: AxisNames): string {
+  const selected = (set: string): string =>
+    `coalesce(${set} -> (m.contract_version || ':' || m.contract_name), ${set} -> ('*:' || m.contract_name))`
+  return `${queue} q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or ${selected('p_handles')} is not null)
+        and (p_except is null or ${selected('p_except')} is null) as is_wanted
+      from ${message} m where m.seq = q.seq offset 0) m`
+}
+
+/** True for rows `q` that no live lease holds. */
+export const isFree: string = `(${isOver()}) is not false`
+
+/** True for rows `q` that wait for a run of their key that is still in flight. */
+export function isBehindRun({ queue }: AxisNames): string {
+  return `(q.behind_seq is not null and exists (select from ${queue} b where b.seq = q.behind_seq and not ${isOver('b')} offset 0))`
+}
+
+/** True for rows `q` that a lease examines. */
+export function isCandidate(names: AxisNames): string {
+  return `${isFree} and not ${isBehindRun(names)}`
+}
+
+/** The `from` and later clauses for the wanted rows of the line that meet a condition, from a place up to `v_now`. */
+export function lineFrom(names: AxisNames, start: string, condition: string): string {
+  return `from ${rowsWithMessages(names)}
+    where ${isInLine} and ${place} between ${start} and v_now and m.is_wanted and ${condition}
+    order by ${lineOrder}`
+}
+
+/** Wakes a row `q` at the back of the line. A row that is awake keeps its place. */
+export const wakeUp =
+  'is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end'
+
+/** Adds the line to the queue, without rewriting it. Existing rows are awake, and fall asleep when a lease reaches them. */
+export function lineSchema(names: AxisNames): readonly string[] {
+  const { queue, dead } = names
+  const indexed = (expression: string): string => `(${expression.replaceAll('q.', '')})`
+  const wakeKey = `execute function ${names.fn('wake_key')}()`
+  return [
+    `alter table ${queue} add column queued_at timestamptz, add column behind_seq bigint,
+  add column is_asleep boolean not null default false, add column is_anchor boolean not null default false,
+  add column line_tenant text collate "C"`,
+    `alter table ${queue} alter column queued_at set default clock_timestamp()`,
+    `create index ${names.index('queue_line')} on ${queue} (group_name, ${indexed(place)}, seq) where not is_asleep`,
+    `create index ${names.index('queue_turns')} on ${queue} ((group_name || ''), ${indexed(tenantOfRow)}, ${indexed(place)}, seq)
+  where not is_asleep and ${indexed(tenantOfRow)} is not null`,
+    // Triggers, so that the rule also holds for the statements of released packages and of operators.
+    `create function ${names.fn('wake_key')}() returns trigger
+${lineSettings}
+as $litebus$
+begin
+  update ${queue} q set is_anchor = true, ${wakeUp}
+  where q.seq = (select q.seq from ${queue} q where ${rowsOfLane('old.lane', '0')} order by q.lane, q.seq limit 1 for update)
+    and (q.is_asleep or not q.is_anchor);
+  return null;
+end $litebus$`,
+    `create trigger wake_key after delete on ${queue} for each row when (old.is_anchor) ${wakeKey}`,
+    `create trigger wake_key after delete on ${dead} for each row when (old.blocks and old.lane is not null) ${wakeKey}`,
+  ]
+}

@@ -1,0 +1,75 @@
+import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
+import { coalesce, defaultGroup } from '@litebus/core/internal'
+import type { Database } from '../database/database.ts'
+import { storedGroup } from '../database/group-name.ts'
+import { lanePrefix } from '../schema/current/group-parts.ts'
+import type { AxisNames } from '../schema/names.ts'
+
+/** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
+const ownLeaseMs = 60_000
+
+/** The shared query has no scan positions, so an old snapshot slows it down. Beyond this time, groups poll separately. */
+const slowMs = 100
+
+/** Answers the polls of idle groups with one statement. */
+export interface IdleGroups {
+  /** An empty batch if the group certainly has nothing to lease or to recover; otherwise undefined. */
+  poll(request: LeaseRequest): Promise<LeaseBatch | undefined>
+  /** Records the result of a lease. */
+  leased(group: string, batch: LeaseBatch): void
+}
+
+/** Leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
+export function createIdleGroups({
+  database,
+  axis: { queue },
+  monotonic,
+}: {
+  readonly database: Database
+  readonly axis: AxisNames
+  readonly monotonic: () => number
+}): IdleGroups {
+  const idleUntil = new Map<string, number>()
+  let restsUntil = Number.NEGATIVE_INFINITY
+  let slowReads = 0
+  // Each subquery is ordered like its index. Taking a transaction id fails on a demoted server, as a sweep would.
+  const text = `select p_group, (date_part('epoch', (
+        select q.due_at from ${queue} q where q.group_name = p_group and q.due_at is not null and q.lane is null
+        order by q.due_at limit 1) - clock_timestamp()) * 1000)::text,
+      coalesce(
+        (select q.seq from ${queue} q where q.group_name = p_group and q.due_at is null and q.lane is null
+          order by q.seq + 0 limit 1),
+        (select q.seq from ${queue} q where q.lane > ${lanePrefix} and q.lane < ${lanePrefix} || ':'
+          order by q.lane, q.seq limit 1))::text,
+      (date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000)::text, pg_current_xact_id()::text
+    from unnest($1::text[]) g(p_group)`
+  const read = coalesce(async (groups: readonly string[]) => {
+    if (new Set(groups).size === 1) return []
+    const rows = await database.run('poll idle groups', text, [groups])
+    slowReads = Number(rows.at(-1)?.[3]) > slowMs ? slowReads + 1 : 0
+    if (slowReads > 1) restsUntil = monotonic() + ownLeaseMs
+    return rows
+  })
+  return {
+    async poll(request) {
+      assertLeaseRequest(request)
+      request.signal?.throwIfAborted()
+      const { group = defaultGroup } = request
+      const now = monotonic()
+      if (now < restsUntil || now >= (idleUntil.get(group) ?? now)) return undefined
+      const stored = storedGroup(group)
+      const [, dueInMs, work] = (await read(stored)).find(([name]) => name === stored) ?? []
+      if (work !== null || Number(dueInMs ?? Infinity) <= 0) return undefined
+      return {
+        envelopes: [],
+        parked: 0,
+        more: false,
+        ...(dueInMs != null && { nextDueInMs: Number(dueInMs) }),
+      }
+    },
+    leased(group, { envelopes, more, withheld = false }) {
+      if (envelopes.length > 0 || more || withheld) idleUntil.delete(group)
+      else idleUntil.set(group, monotonic() + ownLeaseMs)
+    },
+  }
+}

@@ -1,0 +1,55 @@
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
+import pg from 'pg'
+import { uuidV7 } from '@litebus/core'
+import { postgresStorage } from '../../src/index.ts'
+import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+
+const schema = freshSchema()
+const open = () => postgresStorage({ connection: databaseUrl(), schema, listen: false })
+const [storage, other] = [open(), open()]
+const request = { limit: 10, leaseMs: 500, maxAttempts: 10 }
+
+beforeAll(() => storage.schema.migrate())
+afterAll(async () => {
+  await Promise.all([storage.close(), other.close()])
+  await dropSchema(schema)
+})
+
+/** One wait and one poll of each group, as their processors do. */
+const poll = (groups: readonly string[]) =>
+  Promise.all(
+    groups.map(async (group) => {
+      await storage.inbox.waitForWork(new AbortController().signal, 100, group)
+      return storage.inbox.lease({ ...request, owner: group, group })
+    }),
+  )
+
+it('twenty idle groups poll with one statement, and read their pauses with another', async () => {
+  const groups = Array.from({ length: 20 }, (_, index) => `idle-${String(index)}`)
+  await poll(groups)
+  using query = jest.spyOn(pg.Client.prototype, 'query')
+  await poll(groups)
+  await Promise.all(groups.map((group) => storage.control.desiredState(group)))
+  expect(query).toHaveBeenCalledTimes(2)
+})
+
+it('without notifications, the next poll of an idle group finds every kind of work', async () => {
+  const groups = ['default', 'keyed', 'released', 'delayed', 'empty']
+  await poll(groups)
+  const message = () => ({ id: uuidV7(), contractName: 'job', contractVersion: 1, body: Buffer.from('{}') })
+  await other.inbox.append([message(), { ...message(), group: 'keyed', orderingKey: 'order-7' }])
+  for (const [group, delayMs] of [
+    ['released', 0],
+    ['delayed', 3_600_000],
+  ] as const) {
+    await other.inbox.append([{ ...message(), group }])
+    const { envelopes } = await other.inbox.lease({ ...request, owner: 'other', group })
+    await other.inbox.release(
+      envelopes.map(({ lease }) => lease),
+      { delayMs },
+    )
+  }
+  const batches = await poll(groups)
+  expect(batches.map(({ envelopes }) => envelopes.length)).toEqual([1, 1, 1, 0, 0])
+  expect(batches[3]?.nextDueInMs).toBeGreaterThan(3_000_000)
+})
