@@ -11,7 +11,7 @@ import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
-import { handledIn, replacementOf, wasJustForwarded } from './forwarding.ts'
+import { handledIn, replacementOf } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
@@ -169,7 +169,6 @@ export function createWorkers<TTransaction>(
   const throttle = createLogThrottle(options.clock, 60_000)
   const replaceUnhandled = async (message: StoredMessage): Promise<ReturnType<typeof replacementOf>> => {
     if (message.contractName === unreadable.contract.name) return undefined
-    if (wasJustForwarded(message, options.clock.now())) return undefined
     await subscriptions.refresh()
     const rows = replacementOf(message, { groups }, subscriptions)
     const { id: messageId, contractName, group = defaultGroup } = message

@@ -36,14 +36,6 @@ export function replacementOf<TTransaction>(
   return isDropped || (isDelivery && groups[0]?.ignoresDelivery(contract) === true) ? [] : undefined
 }
 
-/**
- * Instances can disagree about the direction of a move until all have recorded and read their subscriptions. A row that has
- * just arrived in a group therefore stays for a second, which lets the instance that sent it there lease it.
- */
-export function wasJustForwarded({ originalId, createdAt }: StoredMessage, now: number): boolean {
-  return originalId !== undefined && Math.abs(now - createdAt.getTime()) < 1000
-}
-
 function targetsOf(
   message: StoredMessage,
   { current, recorded }: ContractView,

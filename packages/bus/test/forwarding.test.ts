@@ -3,7 +3,7 @@ import { defineHandler } from '@litebus/core'
 import type { SubscriptionStore } from '@litebus/core/adapter'
 import { contractNamed, fixture } from './fixture.ts'
 
-it('two releases that disagree about a move do not pass a message back and forth without a pause', async () => {
+it('two releases that disagree about a move do not pass a message back and forth', async () => {
   await using f = fixture()
   const job = contractNamed('job')
   let forwards = 0
@@ -29,9 +29,6 @@ it('two releases that disagree about a move do not pass a message back and forth
   const old = await start('default', 'mail')
   await start('mail', 'default')
   await old.send(job, { n: 1 })
-  await f.clock.advance(500)
-  expect(forwards).toBe(1)
-  await f.clock.advance(5000)
-  expect(forwards).toBeGreaterThan(1)
-  expect(forwards).toBeLessThan(8)
+  await f.clock.advance(20_000)
+  expect(forwards).toBe(0)
 })

@@ -111,19 +111,19 @@ export function createRunner(options: RunnerOptions): Runner {
   const givenBack: ReleaseCallback = (work, answer) => {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')
   }
-  const giveBack = (work: HeldWork, delayMs: number): void => {
+  const giveBack = (work: HeldWork, delayMs?: number): void => {
     work.stage = 'settling'
     work.isReturning = true
     settler.release(work, delayMs, givenBack)
   }
-  const giveBackRestOfKey = (work: HeldWork, delayMs: number): void => {
+  const giveBackRestOfKey = (work: HeldWork, delayMs?: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
   /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
-    giveBackRestOfKey(work, 0)
+    giveBackRestOfKey(work)
     if (work.leasedAgain && !work.lostInStore) {
-      giveBack(work, 0)
+      giveBack(work)
       return
     }
     // Local lease expiry only: no other owner is known and no outcome was stored, so report a persist failure.
@@ -178,7 +178,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   /** Handles a completion of unknown result. The last attempt is left to expire, which dead-letters it if it had failed. */
   const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
-    giveBackRestOfKey(work, 0)
+    giveBackRestOfKey(work)
     const { lease, attempt } = work.envelope
     if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || work.isLastAttempt) {
       done(work, 'persistFailed')
@@ -241,7 +241,7 @@ export function createRunner(options: RunnerOptions): Runner {
     work.isReturning = settled.kind === 'retry'
     settler.settle(work, settled, onAnswer)
     if (settled.kind === 'succeeded') queue.goOn(work)
-    else giveBackRestOfKey(work, 0)
+    else giveBackRestOfKey(work)
   }
   const run = createDispatch(options, (work, outcome) => {
     if (work.stage === 'running') finish(work, outcome)
@@ -295,7 +295,7 @@ export function createRunner(options: RunnerOptions): Runner {
     pump()
   }
   const release: Runner['release'] = (works) => {
-    for (const work of works) giveBack(work, 0)
+    for (const work of works) giveBack(work)
   }
   const releaseQueued = (): void => {
     release(queue.drain())
@@ -319,8 +319,8 @@ export function createRunner(options: RunnerOptions): Runner {
       })
     } else {
       overdueShare.leave(work.envelope.message.id, false)
-      giveBackRestOfKey(work, 0)
-      giveBack(work, 0)
+      giveBackRestOfKey(work)
+      giveBack(work)
     }
   }
   const startSome = (): void => {

@@ -29,8 +29,8 @@ export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') =>
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
-  /** Releases one row, due again after `delayMs`, and calls `onAnswer` with the result. */
-  release(work: HeldWork, delayMs: number, onAnswer: ReleaseCallback): void
+  /** Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its turn. */
+  release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
   /** From now on each release is tried once; failed ones are not repeated. */
   giveUpReleases(): void
   /** Stops retrying failed settles and releases. */
@@ -57,7 +57,7 @@ interface Settling {
 
 interface Releasing {
   readonly work: HeldWork
-  readonly delayMs: number
+  readonly delayMs: number | undefined
   readonly onAnswer: ReleaseCallback
 }
 
@@ -93,7 +93,8 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
     ending: releasing.signal,
     operation: 'release',
     async commit(entries) {
-      for (const [delayMs, leases] of byDelay(entries)) await store.release(leases, { delayMs })
+      for (const [delayMs, leases] of byDelay(entries))
+        await store.release(leases, delayMs === undefined ? {} : { delayMs })
       return entries.map(() => 'released')
     },
     onAnswer({ work, onAnswer }, answer) {
@@ -142,8 +143,8 @@ async function lookUp(
   }
 }
 
-function byDelay(entries: readonly Releasing[]): ReadonlyMap<number, readonly Lease[]> {
-  const groups = new Map<number, Lease[]>()
+function byDelay(entries: readonly Releasing[]): ReadonlyMap<number | undefined, readonly Lease[]> {
+  const groups = new Map<number | undefined, Lease[]>()
   for (const { work, delayMs } of entries) {
     const { lease } = work.envelope
     const group = groups.get(delayMs)

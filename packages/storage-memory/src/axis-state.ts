@@ -34,7 +34,7 @@ export class AxisState {
 
   /** Puts a row behind all that are ready by then. It must not be in a heap. */
   sendToBack(row: Row, now: number): void {
-    row.queuedAt = now
+    row.queuedAt = Math.max(now, row.dueAt)
     row.ticket = ++this.#ticket
   }
 

@@ -51,5 +51,5 @@ function smaller(rows: readonly Row[], left: number): number {
 }
 
 function before(a: Row, b: Row): boolean {
-  return (Math.max(a.dueAt, a.queuedAt) - Math.max(b.dueAt, b.queuedAt) || a.ticket - b.ticket) < 0
+  return (a.queuedAt - b.queuedAt || a.ticket - b.ticket) < 0
 }

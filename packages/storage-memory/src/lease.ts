@@ -114,7 +114,6 @@ function endLease(state: AxisState, row: Row, now: number): void {
   recordFailure(row, leaseExpired, now)
   row.losses += 1
   row.dueAt = dueAtOf(row)
-  state.sendToBack(row, now)
   row.lease = undefined
   leasedLike(state, row).delete(row)
 }

@@ -128,9 +128,9 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
     },
     release(leases, releaseOptions) {
       return attempt(() => {
-        const delayMs = boundedDelayMs(releaseOptions?.delayMs ?? 0)
-        for (const lease of leases) release(state, lease, clock.now() + delayMs)
-        if (delayMs === 0) signal.raise()
+        const delayMs = releaseOptions?.delayMs
+        for (const lease of leases) release(state, lease, clock.now(), delayMs)
+        if (boundedDelayMs(delayMs ?? 0) === 0) signal.raise()
       })
     },
     completeInTransaction: (lease, work, given) => complete(parts, [lease], { ...given, work }),

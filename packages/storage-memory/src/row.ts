@@ -14,7 +14,7 @@ export interface Row {
   bodyDigest: string | undefined
   place: Place
   dueAt: number
-  /** When the row last went to the back of the line without a new due time. */
+  /** The row's place in the line. */
   queuedAt: number
   /** Orders the rows that have the same place in the line. */
   ticket: number

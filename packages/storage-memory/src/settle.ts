@@ -29,7 +29,7 @@ export function settle(state: AxisState, outcome: SettleOutcome, now: number): S
     else {
       recordFailure(row, failure, now)
       row.losses = 0
-      wait(state, row, now + boundedDelayMs(outcome.delayMs))
+      wait(state, row, now, outcome.delayMs)
     }
   }
   return 'applied'
@@ -57,18 +57,18 @@ export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewR
 }
 
 /** Releases a lease and refunds its attempt. A suspect stays a suspect, since it has not run to completion. */
-export function release(state: AxisState, lease: Lease, dueAt: number): void {
+export function release(state: AxisState, lease: Lease, now: number, delayMs?: number): void {
   const row = fenced(state, lease)
   if (row === undefined) return
   row.attempts = Math.max(0, row.attempts - 1)
-  wait(state, row, dueAt)
+  wait(state, row, now, delayMs)
 }
 
-function wait(state: AxisState, row: Row, dueAt: number): void {
+function wait(state: AxisState, row: Row, now: number, delayMs?: number): void {
   row.lease = undefined
   row.lostLease = undefined
-  row.dueAt = dueAt
-  state.sendToBack(row, row.queuedAt)
+  row.dueAt = now + boundedDelayMs(delayMs ?? 0)
+  if (delayMs !== undefined) state.sendToBack(row, now)
   leasedLike(state, row).delete(row)
   if (row.message.orderingKey !== undefined) return
   state.queueOf(row.message).lost.delete(row)

@@ -137,9 +137,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       return results
     },
     async release(leases, releaseOptions) {
-      const delayMs = releaseOptions?.delayMs ?? 0
+      const delayMs = releaseOptions?.delayMs
       await release(context, leases, delayMs)
-      if (delayMs === 0) signals.raise(groups.groupOf(leases[0]))
+      if ((delayMs ?? 0) === 0) signals.raise(groups.groupOf(leases[0]))
       else ended(leases[0])
     },
     completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),

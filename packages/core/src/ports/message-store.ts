@@ -111,7 +111,10 @@ export interface MessageLeaser<TTransaction> {
   renew(leases: readonly Lease[], leaseMs: number): Promise<readonly RenewResult[]>
   /** Records outcomes in one round trip; returns one result per outcome. Settling the same lease twice is `leaseLost`. */
   settle(outcomes: readonly SettleOutcome[], options?: SettleOptions): Promise<readonly SettleResult[]>
-  /** Releases leases without using their attempts; lost leases are ignored. */
+  /**
+   * Releases leases without using their attempts; lost leases are ignored. With `delayMs`, even 0, the messages go behind
+   * those that are ready by then. Without it, they keep their turn.
+   */
   release(leases: readonly Lease[], options?: { readonly delayMs?: number }): Promise<void>
   /**
    * Runs `work` and the fenced completion of `lease` in one transaction of the store. A throw of `work` rolls back and

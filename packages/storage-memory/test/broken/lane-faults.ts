@@ -131,6 +131,14 @@ export const laneFaults: readonly BrokenStore[] = [
     ],
   },
   {
+    name: 'sends released messages to the back',
+    damage: (store) => ({ release: (leases, options) => store.release(leases, { delayMs: 0, ...options }) }),
+    foundBy: [
+      'line: keeps the turn of a released or lost lease, but not of a postponed one',
+      'line: keeps the turn of a released or lost lease, but not of a postponed one, with ordering keys',
+    ],
+  },
+  {
     name: 'ignores excepted contracts',
     damage: (store) => ({ lease: (request) => store.lease({ ...request, except: [] }) }),
     foundBy: [

@@ -106,7 +106,7 @@ async function giveBack(context: LeaseContext, rows: readonly Row[], owner: stri
     owner,
   }))
   // If the release fails too, the leases expire.
-  if (leases.length > 0) await release(context, leases, 0).catch(() => undefined)
+  if (leases.length > 0) await release(context, leases).catch(() => undefined)
 }
 
 /** Fetches bodies in hexadecimal form: those that are not UTF-8. */

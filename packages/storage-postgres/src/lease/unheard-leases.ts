@@ -55,7 +55,7 @@ export class UnheardLeases {
     // Rows from a later successful call are in use, and cannot be told apart from those of the lost call.
     if (heard > lostAfter) return
     const find = `select ${axis.fn('release')}(
-        array_agg(q.seq order by q.seq), array_agg(q.generation order by q.seq), $1::text, 0)::text
+        array_agg(q.seq order by q.seq), array_agg(q.generation order by q.seq), $1::text, null)::text
       from ${axis.queue} q
       where q.owner = $1::text and q.generation > $2::bigint and q.lease_expires_at > clock_timestamp()
       having count(*) > 0`

@@ -7,7 +7,7 @@ import { byOwner, leaseArrays } from './lease-arrays.ts'
 export async function release(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   leases: readonly Lease[],
-  delayMs: number,
+  delayMs?: number,
 ): Promise<void> {
   for (const group of byOwner(leases, (lease) => lease)) {
     const { sequences, generations, owner } = leaseArrays(group)
@@ -15,7 +15,7 @@ export async function release(
       sequences,
       generations,
       owner,
-      boundedDelayMs(delayMs),
+      delayMs === undefined ? null : boundedDelayMs(delayMs),
     ])
   }
 }

@@ -100,3 +100,10 @@ it('resumes a key whose anchor the functions of version 3 have handled', async (
   await sql(`delete from inbox_queue where owner = 'old'`)
   expect(idsOf(await lease())).toEqual(ids.slice(3))
 })
+
+it('resumes ready rows after the clock was set back', async () => {
+  await store.storage.inbox.release([first.lease], { delayMs: 0 })
+  await sql("update inbox_queue set queued_at = queued_at + interval '1 hour'")
+  await using other = postgresStorage({ connection: databaseUrl(), schema: store.schema, listen: false })
+  expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids)
+})

@@ -1,4 +1,5 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
+import type { LeasedEnvelope } from '@litebus/core/adapter'
 import {
   aMessage,
   aRequest,
@@ -6,6 +7,7 @@ import {
   idsOf,
   leaseAll,
   messages,
+  only,
   rejects,
   succeeded,
   withAndWithoutKeys,
@@ -72,6 +74,26 @@ export const lineCases: readonly StoreCase[] = [
       deepStrictEqual(order, 'aabb--aabbaa')
     },
   },
+  ...withAndWithoutKeys((keyOf) => ({
+    ...line,
+    title: 'keeps the turn of a released or lost lease, but not of a postponed one',
+    async run(fixture) {
+      const { inbox } = fixture
+      const written = messages(30, keyOf)
+      await inbox.append(written)
+      const next = async (): Promise<LeasedEnvelope> =>
+        only((await inbox.lease(aRequest({ limit: 1, leaseMs: 60_000 }))).envelopes)
+      const [released, postponed, lost] = [await next(), await next(), await next()]
+      for (let call = 0; call < 7; call += 1) await inbox.settle(succeeded([await next()]))
+      await inbox.release([postponed.lease], { delayMs: 0 })
+      await inbox.release([released.lease])
+      deepStrictEqual(idsOf([await next(), await next()]), [released.message.id, at(written, 10).id])
+      await inbox.renew([lost.lease], 100)
+      // Long enough for a store that recovers leases periodically.
+      await fixture.pass(2200)
+      ok(idsOf([await next(), await next()]).includes(lost.message.id))
+    },
+  })),
   ...withAndWithoutKeys((keyOf) => ({
     ...handled,
     title: 'selects by name and version, within the other filters',

@@ -1,7 +1,7 @@
 import type { AxisNames } from '../names.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
-import { place, rowsWithMessages } from './line.ts'
-import { isOver, leasedRowsOfLane } from './lost-leases.ts'
+import { isOver, place, rowsWithMessages } from './line.ts'
+import { leasedRowsOfLane } from './lost-leases.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
 export const laneLockSlots = 1024

@@ -1,13 +1,13 @@
 import type { AxisNames } from '../names.ts'
 import { leasingSettings, onePlan, rowsOfLane } from './function-parts.ts'
-import { isOver } from './lost-leases.ts'
 
 /**
  * The place of a row `q` in the line: the time at which it became, or will become, ready. Rows from before version 4 may
- * have neither time, and stand at the front in sequence order.
+ * have neither time, and stand at the front in sequence order. A row that returns from a lease without an outcome
+ * `keeps_turn`: it gets a new `due_at` only because the scans of version 3 would not find it otherwise.
  */
 export const place =
-  'coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000))'
+  'coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))'
 
 /** The order of the line. */
 export const lineOrder: string = `${place}, q.seq`
@@ -43,6 +43,11 @@ export function rowsWithMessages({ queue, message }: AxisNames): string {
       from ${message} m where m.seq = q.seq offset 0) m`
 }
 
+/** True for leased rows of an alias whose lease is over: it has expired, or its owner is gone. */
+export function isOver(alias = 'q'): string {
+  return `${alias}.lease_expires_at <= case when ${alias}.owner = any (v_gone) then 'infinity' else v_now end`
+}
+
 /** True for rows `q` that no live lease holds. */
 export const isFree: string = `(${isOver()}) is not false`
 
@@ -75,7 +80,7 @@ export function lineSchema(names: AxisNames): readonly string[] {
   return [
     `alter table ${queue} add column queued_at timestamptz, add column behind_seq bigint,
   add column is_asleep boolean not null default false, add column is_anchor boolean not null default false,
-  add column line_tenant text collate "C"`,
+  add column keeps_turn boolean not null default false, add column line_tenant text collate "C"`,
     `alter table ${queue} alter column queued_at set default clock_timestamp()`,
     `create index ${names.index('queue_line')} on ${queue} (group_name, ${indexed(place)}, seq) where not is_asleep`,
     `create index ${names.index('queue_turns')} on ${queue} ((group_name || ''), ${indexed(tenantOfRow)}, ${indexed(place)}, seq)

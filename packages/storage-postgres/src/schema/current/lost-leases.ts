@@ -1,5 +1,6 @@
 import type { AxisNames, Names } from '../names.ts'
 import { failureRecord, leasingSettings, onePlan, withFailure } from './function-parts.ts'
+import { isOver, place } from './line.ts'
 
 /**
  * The dead owners, as `text[]`: the locks of all their sessions have been missing for their timeout. Rows from an earlier
@@ -19,11 +20,6 @@ export function takeoverLock({ inbox }: Names): string {
   return `${String(inbox.laneLockClass)}, -1`
 }
 
-/** True for leased rows of an alias whose lease is over: it has expired, or its owner is gone. */
-export function isOver(alias = 'q'): string {
-  return `${alias}.lease_expires_at <= case when ${alias}.owner = any (v_gone) then 'infinity' else v_now end`
-}
-
 /**
  * Selects the leased rows of a lane from a sequence on, last first. The search ends with the latest run if the lane has a
  * position, but not before `through`.
@@ -37,7 +33,7 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
 }
 
 /**
- * Ends the lost leases of some rows and of their runs, and returns their number. The rows go to the back of the line. One
+ * Ends the lost leases of some rows and of their runs, and returns their number. The rows keep their turn. One
  * without an ordering key keeps its owner, who can still settle or renew it until it is leased again.
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
@@ -76,6 +72,7 @@ begin
     end loop;
   end loop;
   update ${queue} q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
+    keeps_turn = true, queued_at = case when q.is_asleep then clock_timestamp() else ${place} end,
     owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
     first_failure_at = coalesce(q.first_failure_at, v_now), failures = ${withFailure('q.failures', failure)}
   where q.seq = any (v_ended);

@@ -1,7 +1,7 @@
 import type { AxisNames } from '../names.ts'
 import { blockingLetters, rowsOfLane } from './function-parts.ts'
 import { lanePrefix } from './group-parts.ts'
-import { filterParameters, lineSettings, place, rowsWithMessages } from './line.ts'
+import { filterParameters, isInLine, lineOrder, lineSettings, place, rowsWithMessages } from './line.ts'
 
 /** Keys that one call checks. */
 const portion = '500'
@@ -14,6 +14,8 @@ const portion = '500'
 export function repairFunction(names: AxisNames): string {
   const { queue, lane } = names
   const isBlocked = `exists (${blockingLetters(names, 'h.lane')} offset 0)`
+  const ahead = `from ${queue} q where ${isInLine} and ${place} > v_now`
+  const isQueuedAhead = 'q.queued_at > clock_timestamp()'
   return `create or replace function ${names.fn('repair')}(
   ${filterParameters}, p_policy text, p_low timestamptz, p_cursor text
 ) returns json
@@ -44,6 +46,12 @@ begin
     where q.seq = any (array(select s.seq from stuck s))
   ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
       'cursor', coalesce((select h.lane from h where h.n = ${portion}), '')) into v_result from stuck s;
+  -- If the clock was set back, rows that are ready have places in the future.
+  perform from (select q.queued_at ${ahead} order by ${lineOrder} limit ${portion}) q where ${isQueuedAhead} limit 1;
+  if found then
+    update ${queue} q set queued_at = clock_timestamp() where q.seq = any (array(
+      select q.seq ${ahead} and ${isQueuedAhead} order by ${lineOrder} limit 20000 for update skip locked));
+  end if;
   -- Deleting the position of an idle key is always safe: the key is then read from its start.
   delete from ${lane} t where t.lane = any (array(
     select t.lane from ${lane} t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'

@@ -1,5 +1,6 @@
 import type { AxisNames } from '../names.ts'
 import { failureRecord, isolationGuard, leasingSettings, onePlan, withFailure } from './function-parts.ts'
+import { isInLine, lineOrder, lineSettings, place } from './line.ts'
 
 /**
  * True for rows `q` of the given leases that still stand. No join: planned while the queue was empty it reads all rows for
@@ -98,7 +99,7 @@ begin
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
     update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
-      due_at = v_now + l.delay * interval '1 millisecond',
+      keeps_turn = false, due_at = v_now + l.delay * interval '1 millisecond',
       first_failure_at = coalesce(q.first_failure_at, v_now), failures = ${withFailure('q.failures', failure)}
     from l where q.ctid = l.tid and l.delay is not null
     returning q.seq, l.generation
@@ -115,20 +116,36 @@ begin
 end $litebus$`
 }
 
-/** Gives leases back with their attempts. A suspect stays one, because it has not run to an end. */
+/**
+ * Releases leases and refunds their attempts. A suspect stays one, because it has not run to an end. If `p_delay` is null,
+ * the rows keep their turn. Scans have passed their places, so they get that of the next waiting row.
+ */
 export function releaseFunction(names: AxisNames): string {
+  const { queue } = names
   return `create or replace function ${names.fn('release')}(
   p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision
 ) returns void
-${leasingSettings} set enable_hashjoin = off
+${lineSettings}
 as $litebus$
+declare
+  v_seqs bigint[];
+  v_now timestamptz;
 begin
   ${isolationGuard}
-  with l as materialized (
-    ${fencedRows(names)}
-  ) update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
-      attempts = greatest(q.attempts - 1, 0), due_at = clock_timestamp() + p_delay * interval '1 millisecond'
-    where q.seq = any (array(select l.seq from l));
+  v_seqs := array(${fencedRows(names)});
+  v_now := clock_timestamp();
+  with f as materialized (
+    select p_group, (select ${place} from ${queue} q
+      where ${isInLine} and ${place} between g.place and v_now and q.lease_expires_at is null
+      order by ${lineOrder} limit 1) as front
+    from (select q.group_name as p_group, max(${place}) as place
+      from (select q.* from ${queue} q where q.seq = any (v_seqs) offset 0) q
+      where p_delay is null and not q.is_asleep group by 1) g
+  ) update ${queue} q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
+      attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
+      keeps_turn = p_delay is null,
+      queued_at = coalesce((select f.front from f where f.p_group = q.group_name and not q.is_asleep), v_now)
+    where q.seq = any (v_seqs);
 end $litebus$`
 }
 

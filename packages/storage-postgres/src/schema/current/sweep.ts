@@ -5,18 +5,19 @@ import {
   filterParameters,
   isBehindRun,
   isCandidate,
+  isOver,
   lineFrom,
   lineSettings,
   place,
 } from './line.ts'
-import { goneOwners, isOver } from './lost-leases.ts'
+import { goneOwners } from './lost-leases.ts'
 
 /** Rows that one sweep moves, of each kind. */
 const portion = '1000'
 
 /**
- * Detects dead owners, and moves to the back of the line the rows that scans have passed: their lease is lost, or their
- * transaction committed late. A row at the front that waits for a long run is moved too, since it holds the scans back.
+ * Detects dead owners, and moves to the front of the line the rows that scans have passed: their lease is lost, or their
+ * transaction committed late. A row at the front that waits for a long run goes to the back, since it holds the scans up.
  *
  * - `p_low`, `p_start`: the low-water mark, and the place at which the next scan starts, in microseconds.
  * - `p_repair_cursor`: where `repair` continues; null if it is not due.
@@ -59,7 +60,9 @@ begin
     select ${place} into v_front ${lineFrom(names, 'greatest(v_low, v_start)', `q.lease_expires_at is null and ${isCandidate(names)}`)} limit 1;
     v_ended := ${names.fn('end_leases')}(array(
       select q.seq ${lineFrom(names, 'v_low', `${place} < coalesce(v_front, v_now) and ${isOver()}`)} limit ${portion}));
-    update ${names.queue} q set queued_at = clock_timestamp() where q.seq = any (array(
+    update ${names.queue} q
+    set queued_at = coalesce(case when not ${isBehindRun(names)} then v_front end, clock_timestamp())
+    where q.seq = any (array(
       select q.seq ${lineFrom(names, 'v_low', isMoved)} limit ${portion} for update of q skip locked));
     get diagnostics v_moved = row_count;
   end if;
