@@ -102,6 +102,10 @@ CREATE TABLE litebus.inbox_message (
   trace text,
   body bytea,
   body_digest bytea,
+  group_name text,
+  correlation_id text,
+  causation_id text,
+  source_id text,
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -127,6 +131,7 @@ CREATE TABLE litebus.inbox_queue (
   behind_seq bigint,
   is_asleep boolean NOT NULL DEFAULT false,
   is_anchor boolean NOT NULL DEFAULT false,
+  keeps_turn boolean NOT NULL DEFAULT false,
   line_tenant text COLLATE "C",
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
@@ -139,13 +144,21 @@ CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHE
 
 CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
 
-CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, COALESCE(GREATEST(queued_at, due_at), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE (NOT is_asleep);
+CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, COALESCE(GREATEST(queued_at,
+CASE
+    WHEN (NOT keeps_turn) THEN due_at
+    ELSE NULL::timestamp with time zone
+END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE (NOT is_asleep);
 
 CREATE INDEX inbox_queue_ready ON litebus.inbox_queue USING btree (group_name, ((seq + 0))) WHERE ((due_at IS NULL) AND (lane IS NULL));
 
 CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));
 
-CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at, due_at), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
+CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at,
+CASE
+    WHEN (NOT keeps_turn) THEN due_at
+    ELSE NULL::timestamp with time zone
+END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
 
 CREATE TABLE litebus.instance (
   id uuid NOT NULL,
@@ -311,6 +324,72 @@ begin
   o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
 end $function$;
 
+CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_taken text;
+  v_slots text;
+  v_written bigint;
+  v_due boolean;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  if p_locks then
+    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
+    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
+      order by 1 offset 0) t
+    where not pg_try_advisory_xact_lock(t.k);
+    if v_taken is not null then return '!' || v_taken; end if;
+    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  with s as materialized (
+    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
+      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
+        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
+    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
+        group_name, correlation_id, causation_id, source_id, n)
+  ), m as (
+    insert into "litebus"."inbox_message"
+      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
+        group_name, correlation_id, causation_id, source_id)
+    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
+    from s
+    on conflict do nothing
+    returning seq
+  ), q as (
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+    select s.seq, s.due_at, s.lane, s.group_name,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is not null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s where s.seq in (select m.seq from m) order by s.seq
+    returning seq, due_at
+  ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
+    into v_written, v_slots, v_due from q join s on s.seq = q.seq;
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or t.contracts && p_contracts)
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name = any (p_groups);
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text
+    || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
+end $function$;
+
 CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
@@ -355,12 +434,11 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
     select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
       case when s.lane is null then nullif(s.tenant, '') end,
-      case when s.lane is not null then nullif(s.tenant, '') end,
       case when s.lane is null then '' else left(s.contract, 100) end
-    from s where s.seq in (select m.seq from m) order by s.seq
+    from s where s.seq in (select m.seq from m)
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;
@@ -373,6 +451,72 @@ begin
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text
     || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_taken text;
+  v_written bigint;
+  v_due boolean;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  if p_locks then
+    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
+    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
+      order by 1 offset 0) t
+    where not pg_try_advisory_xact_lock(t.k);
+    if v_taken is not null then return '!' || v_taken; end if;
+    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  begin
+    with s as materialized (
+    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
+      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
+        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
+    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
+        group_name, correlation_id, causation_id, source_id, n)
+  ), m as (
+    insert into "litebus"."inbox_message"
+      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
+        group_name, correlation_id, causation_id, source_id)
+    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
+    from s
+    on conflict do nothing
+    returning seq
+  ), q as (
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract) select s.seq, s.due_at, s.lane, s.group_name,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is not null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s
+    ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
+    if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
+  exception when sqlstate 'LB002' then
+    return '?';
+  end;
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or t.contracts && p_contracts)
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name = any (p_groups);
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
@@ -419,9 +563,8 @@ begin
     on conflict do nothing
     returning seq
   ), q as (
-      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
       case when s.lane is null then nullif(s.tenant, '') end,
-      case when s.lane is not null then nullif(s.tenant, '') end,
       case when s.lane is null then '' else left(s.contract, 100) end
     from s
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
@@ -457,8 +600,41 @@ begin
   on conflict do nothing;
   if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
   values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
+      group_name, correlation_id)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
+    p_group_name, p_correlation_id)
+  on conflict do nothing;
+  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
+  
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  values (v_seq, v_due, null, p_group_name,
       case when null is null then nullif(p_tenant, '') end,
       case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end);
@@ -466,7 +642,48 @@ begin
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
+        and t.group_name = p_group_name;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  if p_turn then perform pg_advisory_xact_lock(hashtextextended('t' || p_lane, '1833036238137245910'::bigint)); end if;
+  if p_given and not pg_try_advisory_xact_lock(uuid_hash_extended(p_id, '1833036238137245910'::bigint)) then return '!1'; end if;
+  if p_key is not null and not pg_try_advisory_xact_lock(hashtextextended(p_key, hashtextextended(p_tenant, '1833036238137245910'::bigint))) then return '!1'; end if;
+  if (p_given or p_key is not null) and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
+      group_name, correlation_id, ordering_key, idempotency_key, causation_id, source_id)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
+    p_group_name, p_correlation_id, p_ordering_key, p_key, p_causation_id, p_source_id)
+  on conflict do nothing;
+  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
+  if p_at is not null then
+    if (timestamptz 'epoch' + p_at * interval '1 microsecond') > v_now then v_due := (timestamptz 'epoch' + p_at * interval '1 microsecond'); end if;
+  elsif p_after > 0 then
+    v_due := clock_timestamp() + p_after * interval '1 millisecond';
+  end if;
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  values (v_seq, v_due, p_lane, p_group_name,
+      case when p_lane is null then nullif(p_tenant, '') end,
+      case when p_lane is not null then nullif(p_tenant, '') end,
+      case when p_lane is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = p_group_name;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -496,10 +713,9 @@ begin
   elsif p_after > 0 then
     v_due := clock_timestamp() + p_after * interval '1 millisecond';
   end if;
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
   values (v_seq, v_due, p_lane, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
       case when p_lane is null then nullif(p_tenant, '') end,
-      case when p_lane is not null then nullif(p_tenant, '') end,
       case when p_lane is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -526,10 +742,9 @@ begin
     (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body);
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
   values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
       case when null is null then nullif(p_tenant, '') end,
-      case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end);
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -538,6 +753,72 @@ begin
         and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_new(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
+      group_name, correlation_id)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
+    p_group_name, p_correlation_id);
+  
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  values (v_seq, v_due, null, p_group_name,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is not null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = p_group_name;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_patience text := current_setting('lock_timeout');
+  v_taken text;
+  v_answer text;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  begin
+    perform set_config('lock_timeout', '100ms', true);
+    if not p_locks then
+      -- Seen by all who come from now on; whoever came before holds the locks that are looked for.
+      perform pg_advisory_xact_lock_shared('1833036238137245910'::bigint);
+      select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
+      if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
+    end if;
+    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+    perform set_config('lock_timeout', v_patience, true);
+    return v_answer;
+  exception
+    when sqlstate 'LB003' then return '!' || sqlerrm;
+    when lock_not_available or deadlock_detected then return '!';
+  end;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
@@ -677,6 +958,7 @@ begin
     end loop;
   end loop;
   update "litebus"."inbox_queue" q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
+    keeps_turn = true, queued_at = case when q.is_asleep then clock_timestamp() else coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end,
     owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
     first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
@@ -707,8 +989,8 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit + 1);
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit + 1);
   -- A short line shows all its tenants, which spares the search among those whose rows are not due.
   if cardinality(o_seqs) > p_limit then
     if p_tenants is null then
@@ -723,9 +1005,9 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
         where t.n < p_limit
       ) select t.tenant from t offset 1);
       v_tenants := v_tenants || array(
@@ -739,9 +1021,9 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
         where t.n < p_limit
       ) select t.tenant from t offset 1);
     else
@@ -752,20 +1034,20 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r);
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r);
     end if;
     -- Twice the equal share, since a concurrent lease may take the first rows.
     v_share := 2 * p_limit / greatest(cardinality(v_tenants), 2) + 1;
-    select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
     o_unscoped := coalesce(o_unscoped, v_now);
     o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
@@ -773,8 +1055,8 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share)
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share)
       || array(select r.seq from unnest(v_tenants) u(tenant)
         cross join lateral (select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
@@ -782,13 +1064,13 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share) r);
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share) r);
   end if;
   o_seqs := array(
     select q.seq from (select q.*, coalesce(coalesce(q.tenant, q.line_tenant), '') as turn from "litebus"."inbox_queue" q where q.seq = any (o_seqs)) q
-    order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
+    order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint)
@@ -861,15 +1143,15 @@ begin
   end if;
   -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
   select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
-  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
   if p_last_tenant is not null and p_suspects is null and v_front is not null then
     select * into v_listed, v_unscoped from "litebus"."inbox_fair_front"(
       p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone);
@@ -878,7 +1160,7 @@ begin
   foreach v_source in array array['listed', 'line', 'deferred'] loop
     if v_source = 'line' then
       continue when v_front is null or p_suspects is not null;
-      open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+      open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
@@ -897,15 +1179,15 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
       and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
     else
       -- Keys whose turn the scan did not reach fill the batch, so that work goes on while a backlog is put to sleep.
       if v_source = 'deferred' then v_listed := nullif(array_remove(v_deferred, null), '{}'); end if;
       continue when v_listed is null;
       open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
-        select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+        select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
@@ -960,7 +1242,7 @@ begin
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
-                case when not q.is_asleep then coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) end as place
+                case when not q.is_asleep then coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end as place
               from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
@@ -1826,8 +2108,8 @@ declare
   v_now timestamptz := clock_timestamp();
 begin
   -- Backwards, since the dead index entries are at the front.
-  perform from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
-  order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
+  perform from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
+  order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
   return found;
 end $function$;
 
@@ -1840,18 +2122,32 @@ CREATE OR REPLACE FUNCTION litebus.inbox_release(p_seqs bigint[], p_generations 
  SET jit TO 'off'
  SET work_mem TO '32MB'
  SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
+declare
+  v_seqs bigint[];
+  v_now timestamptz;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
-  with l as materialized (
-    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update
+  v_seqs := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update);
+  v_now := clock_timestamp();
+  with f as materialized (
+    select p_group, (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) from "litebus"."inbox_queue" q
+      where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between g.place and v_now and q.lease_expires_at is null
+      order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) as front
+    from (select q.group_name as p_group, max(coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))) as place
+      from (select q.* from "litebus"."inbox_queue" q where q.seq = any (v_seqs) offset 0) q
+      where p_delay is null and not q.is_asleep group by 1) g
   ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
-      attempts = greatest(q.attempts - 1, 0), due_at = clock_timestamp() + p_delay * interval '1 millisecond'
-    where q.seq = any (array(select l.seq from l));
+      attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
+      keeps_turn = p_delay is null,
+      queued_at = coalesce((select f.front from f where f.p_group = q.group_name and not q.is_asleep), v_now)
+    where q.seq = any (v_seqs);
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_renew(p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision)
@@ -1924,7 +2220,7 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < p_low) and (q.lease_expires_at > v_now) is not true
+      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low) and (q.lease_expires_at > v_now) is not true
         and m.is_wanted and not (p_policy = 'block' and exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0))
       for update of q skip locked) r
   ), woken as (
@@ -1932,6 +2228,12 @@ begin
     where q.seq = any (array(select s.seq from stuck s))
   ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
       'cursor', coalesce((select h.lane from h where h.n = 500), '')) into v_result from stuck s;
+  -- If the clock was set back, rows that are ready have places in the future.
+  perform from (select q.queued_at from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 500) q where q.queued_at > clock_timestamp() limit 1;
+  if found then
+    update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
+      select q.seq from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now and q.queued_at > clock_timestamp() order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 20000 for update skip locked));
+  end if;
   -- Deleting the position of an idle key is always safe: the key is then read from its start.
   delete from "litebus"."inbox_lane" t where t.lane = any (array(
     select t.lane from "litebus"."inbox_lane" t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
@@ -1949,11 +2251,13 @@ CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
  SET work_mem TO '32MB'
 AS $function$
 begin
-  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract) = (case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end,
+  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract) = (m.group_name,
       case when q.lane is null then nullif(m.tenant, '') end,
       case when q.lane is not null then nullif(m.tenant, '') end,
       case when q.lane is null then '' else left(m.contract, 100) end)
-  from (select m.metadata, m.tenant, m.contract_name as contract from "litebus"."inbox_message" m where m.seq = old.seq) m
+  from (select coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as group_name, m.tenant, m.contract_name as contract
+    from "litebus"."inbox_message" m where m.seq = old.seq) m
   where q.seq = old.seq;
   return null;
 end $function$;
@@ -1989,7 +2293,7 @@ begin
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
     update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
-      due_at = v_now + l.delay * interval '1 millisecond',
+      keeps_turn = false, due_at = v_now + l.delay * interval '1 millisecond',
       first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
       't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text))
@@ -2211,25 +2515,25 @@ begin
   )
   update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
-  select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
+  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and m.is_wanted and true
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and m.is_wanted and true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
   if found then
     v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
     having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-    select coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
     v_ended := "litebus"."inbox_end_leases"(array(
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
@@ -2237,18 +2541,20 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
-    update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
+    update "litebus"."inbox_queue" q
+    set queued_at = coalesce(case when not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
+    where q.seq = any (array(
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
-      and (coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
-    order by coalesce(greatest(q.queued_at, q.due_at), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
+    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
+      and (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
     get diagnostics v_moved = row_count;
   end if;
   if p_repair_cursor is not null then

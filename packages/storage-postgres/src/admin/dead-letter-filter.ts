@@ -1,16 +1,12 @@
 import { failureCategories, isStorableText, isUuid, type DeadLetterSearch } from '@litebus/core/adapter'
 import { storedGroup } from '../database/group-name.ts'
-import { groupIn } from '../schema/current/group-parts.ts'
-import { indexedId, mentions } from '../schema/current/search-indexes.ts'
+import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { literal } from '../schema/names.ts'
 import { lastError } from './error-text-sql.ts'
 import { where } from './filter-sql.ts'
 
 /** Adds a parameter, and returns its placeholder. */
 type Bind = (value: unknown, type: string) => string
-
-/** The sender's id as a JSON string. The pattern is anchored at the end of the metadata, so that no header matches. */
-const sourceId = String.raw`substring(m.metadata from $re$"sourceId":("(?:[^"\\]|\\.)*")(?:,"contentType":"(?:[^"\\]|\\.)*")?}$$re$)`
 
 /** SQL for `categoryOf`. */
 export const knownCategory: string = `case when x.category in (${failureCategories.map(literal).join(', ')}) then x.category else 'UNKNOWN' end`
@@ -40,13 +36,17 @@ export function searchSql(search: DeadLetterSearch): SearchSql {
   const bind: Bind = (value, type) => `$${String(values.push(value))}::${type}`
   const among = (column: string, texts: readonly string[]): string =>
     `${column} = any (${bind(texts.filter(isStorableText), 'text[]')})`
-  const hasId = (texts: readonly string[]): string => `m.id = any (${bind(texts.filter(isUuid), 'uuid[]')})`
+  const hasOwnId = (texts: readonly string[]): string =>
+    `m.id = any (${bind(texts.filter(isUuid), 'uuid[]')})`
   const hasGroup = (names: readonly string[]): string =>
-    among(groupIn('m.metadata'), names.filter((name) => name !== '').map(storedGroup))
+    among(groupOf('m'), names.filter((name) => name !== '').map(storedGroup))
   const conditions = [
-    ids && hasId(ids),
+    ids && hasOwnId(ids),
     sourceIds &&
-      anyOf([...sourceIds.map((id) => hasSourceId(id, bind)), `${hasId(sourceIds)} and ${sourceId} is null`]),
+      anyOf([
+        ...sourceIds.map((id) => hasId('m', 'sourceId', id, (text) => bind(text, 'text'))),
+        `${hasOwnId(sourceIds)} and not ${hasAnyId('m', 'sourceId')}`,
+      ]),
     contracts && among('m.contract_name', contracts),
     tenants && among('m.tenant', tenants),
     groups && hasGroup(groups),
@@ -75,12 +75,6 @@ export function searchSql(search: DeadLetterSearch): SearchSql {
 
 function anyOf(conditions: readonly string[]): string {
   return `(${['false', ...conditions].join(' or ')})`
-}
-
-function hasSourceId(id: string, bind: Bind): string {
-  const quoted = bind(JSON.stringify(id), 'text')
-  const indexed = indexedId(`('"sourceId":' || ${quoted})`, 'sourceId')
-  return `${mentions('m.metadata', 'sourceId')} and ${indexedId('m.metadata', 'sourceId')} = ${indexed} and ${sourceId} = ${quoted}`
 }
 
 function likePattern(part: string): string {

@@ -2,7 +2,7 @@ import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/cor
 import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
-import { groupIn } from '../schema/current/group-parts.ts'
+import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { knownCategory, searchSql, type SearchSql } from './dead-letter-filter.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
@@ -59,7 +59,7 @@ function countSql(
   const cause = 'contract_name, group_name, category, code'
   // `materialized` keeps the planner from applying the filter of the second step to every dead letter.
   return `with rough as materialized (
-      select m.contract_name, ${groupIn('m.metadata')} as group_name, ${knownCategory} as category, x.code,
+      select m.contract_name, ${groupOf('m')} as group_name, ${knownCategory} as category, x.code,
         case when ${maxErrors} > 0 or not ${isCertain} then ${roughlyMasked(lastError)} end as error,
         ${isCertain} as is_certain, count(*) as n,
         max(x.attempts) as attempts, min(x.ended_at) as oldest, max(x.ended_at) as newest, min(x.seq) as first

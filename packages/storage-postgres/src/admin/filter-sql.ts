@@ -1,7 +1,7 @@
 import type { MessageFilter } from '@litebus/core'
 import type { MessageState } from '@litebus/core/adapter'
 import { storedGroup } from '../database/group-name.ts'
-import { groupIn } from '../schema/current/group-parts.ts'
+import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 /** Conditions on a message `m` with its queue row `q`, done row `d` and dead letter `x`, and their values. */
@@ -39,7 +39,7 @@ export function filterSql(axis: AxisNames, filter: MessageFilter): FilterSql {
   )
   add((place) => `m.tenant = any (${place}::text[])`, tenants === undefined ? undefined : [...tenants])
   add(
-    (place) => `${groupIn('m.metadata')} = any (${place}::text[])`,
+    (place) => `${groupOf('m')} = any (${place}::text[])`,
     filter.groups?.filter((group) => group !== '').map(storedGroup),
   )
   add((place) => `m.ordering_key = ${place}::text`, orderingKey)

@@ -4,7 +4,7 @@ import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
-import { groupIn } from '../schema/current/group-parts.ts'
+import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 
 interface Target {
@@ -44,8 +44,8 @@ export async function runGroupRetention(
 ): Promise<RetentionProgress> {
   const positions = JSON.parse(after ?? '{}') as Partial<Record<'payloads' | 'identities', Position>>
   const chosen = `select w.seq from w join ${axis.message} m using (seq)
-    where (${groupIn('m.metadata')} = any ($5::text[])) <> $6::boolean`
-  const metadata = isExcluded ? 'null' : `'{"group":"' || ${groupIn('m.metadata')} || '"}'`
+    where (${groupOf('m')} = any ($5::text[])) <> $6::boolean`
+  const keptGroup = isExcluded ? 'null' : groupOf('m')
   const from = fromMicros('$3::bigint')
   return database.transaction('run retention', async (run) => {
     const examine = async (stage: keyof typeof positions, change: string, ageMs: number): Promise<number> => {
@@ -65,7 +65,7 @@ export async function runGroupRetention(
       return Number(last?.[2] ?? 0)
     }
     if (!(await takeTurn(run, axis))) return { examined: 0, next: after }
-    let examined = await examine('payloads', deletePayloads(axis, chosen, metadata), retentionMs)
+    let examined = await examine('payloads', deletePayloads(axis, chosen, keptGroup), retentionMs)
     // The second position must not pass a row whose payload is still to be deleted.
     if (examined < limit)
       examined = await examine('identities', deleteIdentities(axis, chosen), dedupRetentionMs)
@@ -81,11 +81,13 @@ async function takeTurn(run: Run, axis: AxisNames): Promise<boolean> {
   return lock?.[0] === 'true'
 }
 
-function deletePayloads(axis: AxisNames, sequences: string, metadata: string): string {
+function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): string {
   return `d as (
     update ${axis.done} d set payload_deleted = true where d.seq = any (array(${sequences})) returning d.seq
   ), m as (
-    update ${axis.message} m set body = null, body_digest = sha256(m.body), ordering_key = null, metadata = ${metadata}
+    update ${axis.message} m set body = null, body_digest = sha256(m.body), ordering_key = null,
+      correlation_id = null, causation_id = null, source_id = null, group_name = ${keptGroup},
+      metadata = '{"group":"' || ${keptGroup} || '"}'
     where m.seq in (select d.seq from d) returning m.seq
   )`
 }

@@ -1,8 +1,10 @@
 import { InboxStorageError } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { plainArray, textArray } from '../database/array-literal.ts'
+import { storedGroup } from '../database/group-name.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
+import { storedId } from '../schema/current/message-columns.ts'
 
 /** Maximum identities locked individually; more would crowd the server's lock table. */
 const lockLimit = 1000
@@ -55,6 +57,10 @@ export function appendCall(
       sparse(messages, (message) => message.idempotency?.key ?? null),
       sparse(messages, encodeMetadata),
       sparse(messages, encodeTrace),
+      textArray(messages.map(({ group }) => storedGroup(group))),
+      sparse(messages, ({ correlationId }) => storedId(correlationId)),
+      sparse(messages, ({ causationId }) => storedId(causationId)),
+      sparse(messages, ({ sourceId }) => storedId(sourceId)),
       sparse(messages, laneOf),
       sparse(messages, (message) => atMicros(message)?.toString() ?? null),
       sparse(messages, (message) => afterMs(message)?.toString() ?? null),
@@ -77,7 +83,7 @@ export interface AppendOneHow {
   readonly trustsNewIds: boolean
 }
 
-/** A call for one message: a shorter function when it has no key, is due at once and needs no lock. */
+/** A call for one message: a shorter function when it has no key or cause, is due at once and needs no lock. */
 export function appendOneCall(
   message: NewMessage,
   { inCommitOrder, trustsNewIds }: AppendOneHow,
@@ -91,15 +97,18 @@ export function appendOneCall(
     tenantId,
     encodeMetadata(message),
     encodeTrace(message),
+    storedGroup(message.group),
+    storedId(message.correlationId),
   ]
-  if (locksOf(message) === 0 && orderingKey === null && message.visibility === undefined) {
+  const { visibility, causationId, sourceId } = message
+  if (locksOf(message) === 0 && (orderingKey ?? visibility ?? causationId ?? sourceId) === undefined) {
     return { name: trustsNewIds ? 'append_one_new' : 'append_one', values: common }
   }
   const lane = laneOf(message)
   const key = idempotency?.key ?? null
   const turn = inCommitOrder && lane !== null
   const rest = [orderingKey, lane, key, atMicros(message), afterMs(message), isGiven(message), turn]
-  return { name: 'append_one_full', values: [...common, ...rest] }
+  return { name: 'append_one_full', values: [...common, ...rest, storedId(causationId), storedId(sourceId)] }
 }
 
 /** Whether a batch has more identities than are locked one by one. */

@@ -25,7 +25,7 @@ export function encodeMetadata(message: Metadata): string | null {
   const { lineage, originalId, timerId, topic, correlationId, causationId, headers, sourceId, contentType } =
     message
   const group = message.group === defaultGroup ? undefined : message.group
-  // SQL reads the group from the start of the text, and the source id from its end.
+  // The order of the fields is a released format: earlier packages and the search indexes rely on it.
   const text = JSON.stringify({
     group,
     lineage,

@@ -10,11 +10,8 @@ import { summaryOf } from '@litebus/core/internal'
 import { filterSql } from '../admin/filter-sql.ts'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
-import { indexedId, mentions } from '../schema/current/search-indexes.ts'
-import { literal, type AxisNames } from '../schema/names.ts'
-
-/** Matches the headers in the metadata of a message. */
-const headers = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
+import { hasId } from '../schema/current/message-columns.ts'
+import type { AxisNames } from '../schema/names.ts'
 
 const summaryColumns = `octet_length(m.body)::text, ${recordColumns}`
 const joinsOf = (axis: AxisNames): string => filterSql(axis, {}).joins
@@ -30,16 +27,12 @@ export async function findMessages(
   { text, by, limit, after }: ListRange & { readonly text: string; readonly by: readonly SearchField[] },
 ): Promise<readonly Listed<MessageSummary>[]> {
   const values: unknown[] = [after?.[0] ?? null, limit]
-  const parameter = (value: string): string => `$${String(values.push(value))}`
+  const parameter = (value: string | null): string => `$${String(values.push(value))}`
   const conditionOf = (field: SearchField): string => {
     if (field === 'id') return isUuid(text) ? `s.id = ${parameter(text)}::uuid` : 'false'
     if (field === 'orderingKey') return `s.ordering_key = ${parameter(text)}::text`
     if (field === 'sourceId' && axis.axis === 'outbox') return 'false'
-    const member = `${parameter(`"${field}":${JSON.stringify(text)}`)}::text`
-    // The `case` keeps the regular expression from running on every row of a table that lacks the index.
-    return `${mentions('s.metadata', field)} and ${indexedId('s.metadata', field)} = ${indexedId(member, field)}
-      and case when strpos(s.metadata, ${member}) > 0
-        then strpos(regexp_replace(s.metadata, ${headers}, ''), ${member}) > 0 end`
+    return hasId('s', field, text, (value) => `${parameter(value)}::text`)
   }
   const searches = by.map(
     (field) => `(select s.seq from ${axis.message} s

@@ -1,9 +1,10 @@
-import { currentFunctions, lineFunctions } from './current/functions.ts'
+import { appendFunctions, currentFunctions, lineFunctions } from './current/functions.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
+import { messageColumns } from './current/message-columns.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
-import { grantFunctionLike, grantLike } from './grants.ts'
+import { grantFunctionLike, grantLike, grantOverloadsAlike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
 import { axisTables, sharedTables } from './released/v1-tables.ts'
@@ -112,14 +113,16 @@ export const migrations: readonly Migration[] = [
   {
     version: 4,
     marker: 'timer.firing_id',
-    name: 'timers, schedules and message identity',
+    name: 'the line of ready work, timers and message identity',
     isAdditive: true,
     relations: 'timer_(firing|call)|lineage',
     functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
+        messageColumns(axis),
         ...currentFunctions(names, axis),
+        grantOverloadsAlike(appendFunctions.map((name) => axis.fn(name))),
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
           lineFunctions.map((name) => axis.fn(name)).join(', '),

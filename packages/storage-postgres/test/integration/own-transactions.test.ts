@@ -259,7 +259,8 @@ it('finds a message that is due at a time although its writer was held up beyond
   await operator.connect()
   const { rows } = await operator.query<{ definition: string }>(
     `select pg_get_functiondef(p.oid) as definition from pg_proc p
-    join pg_namespace n on n.oid = p.pronamespace where n.nspname = $1 and p.proname = 'inbox_append_one_full'`,
+    join pg_namespace n on n.oid = p.pronamespace where n.nspname = $1 and p.proname = 'inbox_append_one_full'
+    order by p.pronargs desc`,
     [schema],
   )
   const hold = `if p_contract = 'held' then perform pg_advisory_xact_lock(4242); end if; insert into`

@@ -2,7 +2,7 @@ import { literal, type AxisNames, type Names } from '../names.ts'
 import { idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWake, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
-import { copiedColumns, copiedValues, groupIn } from './group-parts.ts'
+import { copiedColumns, copiedValues } from './group-parts.ts'
 
 /** What a function for one message does beyond writing it. */
 interface Variant {
@@ -53,14 +53,14 @@ function full(names: AxisNames): Variant {
   return {
     name: 'append_one_full',
     parameters: `, p_ordering_key text, p_lane text, p_key text, p_at bigint,
-  p_after double precision, p_given boolean, p_turn boolean`,
+  p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text`,
     before: `if p_turn then perform pg_advisory_xact_lock(${turnOf(names, 'p_lane')}); end if;
   if p_given and not pg_try_advisory_xact_lock(${idLock(names, 'p_id')}) then return '!1'; end if;
   if p_key is not null and not pg_try_advisory_xact_lock(${keyLock(names, 'p_tenant', 'p_key')}) then return '!1'; end if;
   if (p_given or p_key is not null) and ${isHeld(largeBatchLock(names))} then return '~'; end if;`,
     onTaken: skipTaken,
-    columns: ', ordering_key, idempotency_key',
-    values: ', p_ordering_key, p_key',
+    columns: ', ordering_key, idempotency_key, causation_id, source_id',
+    values: ', p_ordering_key, p_key, p_causation_id, p_source_id',
     due: `if p_at is not null then
     if ${fromMicros('p_at')} > v_now then v_due := ${fromMicros('p_at')}; end if;
   elsif p_after > 0 then
@@ -72,7 +72,8 @@ function full(names: AxisNames): Variant {
 
 function appendOne(shared: Names, names: AxisNames, variant: Variant): string {
   return `create or replace function ${names.fn(variant.name)}(
-  p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text${variant.parameters}
+  p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text,
+  p_group_name text, p_correlation_id text${variant.parameters}
 ) returns text
 language plpgsql volatile
 as $litebus$
@@ -85,8 +86,10 @@ begin
   v_now := ${writeTime};
   v_seq := nextval(${literal(names.sequence)}::regclass);
   insert into ${names.message}
-    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body${variant.columns})
-  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body${variant.values})${variant.onTaken};
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
+      group_name, correlation_id${variant.columns})
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
+    p_group_name, p_correlation_id${variant.values})${variant.onTaken};
   ${variant.due}
   insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
   values (v_seq, v_due, ${variant.lane}, ${copiedValues('p_', variant.lane)});
@@ -94,7 +97,7 @@ begin
     perform ${notifyGroup(shared, names)}
     from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
         and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = ${groupIn('p_metadata')};
+        and t.group_name = p_group_name;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $litebus$`

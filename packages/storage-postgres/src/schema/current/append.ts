@@ -2,10 +2,11 @@ import { literal, type AxisNames, type Names } from '../names.ts'
 import { idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWakeAny, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
-import { copiedColumns, copiedValues, groupIn } from './group-parts.ts'
+import { copiedColumns, copiedValues } from './group-parts.ts'
 
 const parameters = `p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[],
-  p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
+  p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[],
+  p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
   p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean`
 const argumentList = (parameters.match(/p_\w+/g) ?? []).join(', ')
 
@@ -49,13 +50,15 @@ function writtenMessages(names: AxisNames): string {
       case when u.at is not null then case when ${fromMicros('u.at')} > v_now then ${fromMicros('u.at')} end
         when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
     from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths) with ordinality
-      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length, n)
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
+        group_name, correlation_id, causation_id, source_id, n)
   ), m as (
     insert into ${names.message}
-      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body)
+      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
+        group_name, correlation_id, causation_id, source_id)
     select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length)
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
     from s
     on conflict do nothing
     returning seq
@@ -69,7 +72,7 @@ function wake(shared: Names, names: AxisNames): string {
     from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
         and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
-        and t.group_name in (select ${groupIn('u.metadata')} from unnest(coalesce(p_metadata, '{null}')) u(metadata));
+        and t.group_name = any (p_groups);
   end if;`
 }
 

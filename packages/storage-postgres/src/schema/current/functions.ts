@@ -21,9 +21,19 @@ import { sweepFunction } from './sweep.ts'
 /** The functions that version 4 adds for processors. */
 export const lineFunctions: readonly string[] = ['lease', 'fair_front', 'end_leases', 'sweep_line', 'repair']
 
+/** The functions to which version 4 adds an overload. */
+export const appendFunctions: readonly string[] = [
+  'append',
+  'append_waiting',
+  'append_new',
+  'append_one',
+  'append_one_new',
+  'append_one_full',
+]
+
 /**
- * Creates or replaces the functions of one axis. A replaced function keeps its privileges. The leasing functions of
- * version 3 stay installed for released packages.
+ * Creates or replaces the functions of one axis. A replaced function keeps its privileges. The leasing and appending
+ * functions of version 3 stay installed for released packages.
  */
 export function currentFunctions(names: Names, axis: AxisNames): readonly string[] {
   return [

@@ -1,7 +1,7 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
-import { isInLine, place } from './line.ts'
-import { goneOwners, isOver } from './lost-leases.ts'
+import { isInLine, isOver, place } from './line.ts'
+import { goneOwners } from './lost-leases.ts'
 
 /** A limit that is not set is null. `p_rate` is in tokens per second. */
 const parameters = 'p_group text, p_concurrency integer, p_rate double precision, p_burst integer'

@@ -1,13 +1,6 @@
 import type { AxisNames } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
-
-/**
- * The group of a message, from its metadata, where it is the first member. The default group is the empty string in
- * SQL. The text is not parsed: JSON types reject some header values, and the metadata of a foreign row may be invalid.
- */
-export function groupIn(metadata: string): string {
-  return `case when starts_with(${metadata}, '{"group":"') then split_part(${metadata}, '"', 4) else '' end`
-}
+import { groupOf } from './message-columns.ts'
 
 /** The indexed part of a contract name. A whole name and a lane could exceed the size of an index entry. */
 function contractPrefix(contract: string): string {
@@ -19,7 +12,7 @@ export const copiedColumns = 'group_name, tenant, line_tenant, contract'
 
 /** The values of {@link copiedColumns}. Only the functions of version 3 read `contract`. */
 export function copiedValues(prefix: string, lane: string): string {
-  return `${groupIn(`${prefix}metadata`)},
+  return `${prefix}group_name,
       case when ${lane} is null then nullif(${prefix}tenant, '') end,
       case when ${lane} is not null then nullif(${prefix}tenant, '') end,
       case when ${lane} is null then '' else ${contractPrefix(`${prefix}contract`)} end`
@@ -35,7 +28,8 @@ ${leasingSettings}
 as $litebus$
 begin
   update ${names.queue} q set (${copiedColumns}) = (${copiedValues('m.', 'q.lane')})
-  from (select m.metadata, m.tenant, m.contract_name as contract from ${names.message} m where m.seq = old.seq) m
+  from (select ${groupOf('m')} as group_name, m.tenant, m.contract_name as contract
+    from ${names.message} m where m.seq = old.seq) m
   where q.seq = old.seq;
   return null;
 end $litebus$`

@@ -6,7 +6,7 @@ export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
 /** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
 export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
 
-/** Whether metadata may have an id. The text is not parsed, for the reasons given at `groupIn`. */
+/** Whether metadata may have an id. The indexes are on the metadata, so that one serves the rows and searches of all releases. */
 export function mentions(metadata: string, field: MetadataId): string {
   return `strpos(${metadata}, '"${field}":"') > 0`
 }
