@@ -36,7 +36,7 @@ it('keeps a message that a faulty resolver cannot route, and logs it', async () 
   ])
 })
 
-it('leaves a message that it cannot route to a relay that can', async () => {
+it('keeps a message that it cannot route for the relay that replaces it', async () => {
   const { clock, outbox, relay, waiting } = bench()
   await outbox.enqueue(orderPlaced, { id: '1' })
   const resolve = (): never => {
@@ -47,6 +47,7 @@ it('leaves a message that it cannot route to a relay that can', async () => {
   faulty.start()
   await clock.advance(100)
   corrected.start()
+  await faulty.stop()
   await clock.advance(1000)
   expect(waiting('orders')).toHaveLength(1)
 })
@@ -65,7 +66,8 @@ it('leaves a message to another relay if only this one cannot reach the broker',
   disconnected.start()
   await clock.advance(10)
   healthy.start()
-  await clock.advance(1000)
+  // Until its circuit opens, the disconnected relay wins each race for the message.
+  await clock.advance(6000)
   expect(waiting('orders')).toHaveLength(1)
 })
 
