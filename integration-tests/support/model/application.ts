@@ -1,6 +1,6 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import { createBus, type BusOptions, type GroupOptions, type LiteBus } from '@litebus/bus'
+import { createBus, type BusOptions, type BusStorage, type GroupOptions, type LiteBus } from '@litebus/bus'
 import {
   defineBatchHandler,
   defineContract,
@@ -93,7 +93,7 @@ export class Instance {
     }
     this.bus = createBus({
       service,
-      storage: this.process.connect(world.open(service)),
+      storage: this.process.connect(recordLeases(world.open(service), environment.journal)),
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service)],
       sends: [contractOf('command', this.#next)],
@@ -140,7 +140,7 @@ export class Instance {
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
-    const { send: name, key, once } = operation
+    const { send: name, key, once, tenantId } = operation
     const { label, context } = place
     const { service, handlers } = this.release
     const { scripts } = this.#environment
@@ -157,6 +157,7 @@ export class Instance {
     const options = {
       headers: { label },
       ...(key && { orderingKey: key }),
+      ...(tenantId && { tenantId }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
     const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
@@ -300,6 +301,23 @@ export class Instance {
     const isDeadlock =
       isLiteBusError(error) && /deadlock|40P01/u.test(`${error.message} ${String(error.cause)}`)
     if (this.process.isAlive && !isDeadlock) this.#environment.journal.errors.push(String(error))
+  }
+}
+
+function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorage<unknown> {
+  const { inbox } = storage
+  const forService = storage.forService?.bind(storage)
+  const lease: typeof inbox.lease = async (request) => {
+    const span = journal.begin()
+    const batch = await inbox.lease(request)
+    const labels = batch.envelopes.flatMap(({ message }) => message.headers?.['label'] ?? [])
+    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), labels })
+    return batch
+  }
+  return {
+    ...storage,
+    inbox: { ...inbox, lease },
+    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal) }),
   }
 }
 

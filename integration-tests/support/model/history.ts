@@ -16,6 +16,7 @@ export interface Script {
 export interface Send extends Script {
   readonly send: ContractName
   readonly key?: string
+  readonly tenantId?: string
   /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
   readonly once?: 'idempotency' | 'messageId'
 }
@@ -48,6 +49,8 @@ export type Change =
 /** `on` selects an instance, and thereby its service. */
 export type Command = { readonly on: number } & (
   | { readonly request: readonly Operation[] }
+  /** More jobs than a few leases take, each with a key of its own or none. */
+  | { readonly backlog: 'rising' | 'falling' | 'scattered'; readonly tenants?: true }
   | { readonly repeatRequests: true }
   /** Send middleware gives a job and a timer the same idempotency key. */
   | { readonly conflictingTimer: true }
@@ -112,7 +115,7 @@ const mixes: readonly Mix[] = [
 function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
   const inner: fc.Arbitrary<readonly Operation[]> =
     depth === 0 ? fc.constant([]) : list(operation(mix, depth - 1), 3, 1)
-  const send = record<Send>({
+  const send = record<Omit<Send, 'tenantId'>>({
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
@@ -153,6 +156,10 @@ const command = (mix: Mix) =>
   weighted<Command>(
     [5, record({ on: index, waitMs: fc.constantFrom(10, 1000, 5000) })],
     [16, record({ on: index, request: list(operation(mix, 2), 3, 1) })],
+    [
+      1,
+      record({ on: index, backlog: fc.constantFrom('rising', 'falling', 'scattered'), tenants: maybe(yes) }),
+    ],
     [2, record({ on: index, repeatRequests: yes })],
     [Math.min(1, mix.timers), record({ on: index, conflictingTimer: yes })],
     [mix.faults, record({ on: index, jumpMs: fc.constantFrom(5000, 90_000, 3_600_000) })],

@@ -56,6 +56,8 @@ export interface Run extends Span {
 export class Journal {
   readonly calls: Call[] = []
   readonly runs: Run[] = []
+  /** What the workers leased. */
+  readonly batches: (Span & { labels: readonly string[] })[] = []
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []

@@ -4,8 +4,8 @@ import type { Call, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
 /** Returns one line per broken rule. */
 export function judge(journal: Journal): string[] {
   const facts = factsOf(journal)
-  return [transactions, effects, identity, receipts, order, timers, ticks, limits, progress].flatMap((rule) =>
-    [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`),
+  return [transactions, effects, identity, receipts, order, turns, timers, ticks, limits, progress].flatMap(
+    (rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`),
   )
 }
 
@@ -114,6 +114,26 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf }: Facts) 
         if (isBefore(a.call, b.call) && start < a.effect.end)
           yield `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
       }
+}
+
+/**
+ * Only a concurrent lease can pass a ready message, so no batch that was leased alone does. Each job of a backlog is ready
+ * from its commit on.
+ */
+function* turns({ batches }: Journal, { firsts, subscribersOf }: Facts) {
+  const alone = batches.filter((one) => !batches.some((other) => other !== one && overlap(one, other)))
+  const jobs = firsts.filter(
+    (call) =>
+      call.label.includes('backlog') && subscribersOf(call).every(({ movedAt }) => movedAt === Infinity),
+  )
+  for (const job of jobs) {
+    const own = batches.find(({ labels }) => labels.includes(job.label))
+    const later = jobs.filter((other) => other.service === job.service && isBefore(job, other))
+    const passing = alone.filter(
+      ({ end, labels }) => end < (own?.start ?? 0) && later.some(({ label }) => labels.includes(label)),
+    )
+    if (passing.length > 0) yield `${String(passing.length)} lease batches overtook ${job.label}`
+  }
 }
 
 /** `scheduled` adds a run, `rescheduled` replaces one and `cancelled` takes one away. Repeated calls change nothing. */

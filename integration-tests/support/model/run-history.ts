@@ -124,6 +124,8 @@ export async function runHistory(history: History, world: World): Promise<string
     if ('request' in command) {
       service.requests.set(label, command.request)
       await request(instance.perform(command.request, { label }))
+    } else if ('backlog' in command) {
+      await request(instance.operate(backlogOf(command, label), { label: `${label} backlog` }))
     } else if ('repeatRequests' in command) {
       for (const [first, operations] of service.requests)
         await request(instance.perform(operations, { label: first, isRepeat: true }))
@@ -142,7 +144,11 @@ export async function runHistory(history: History, world: World): Promise<string
       else for (const redeliver of redeliveries) redeliver()
     } else if ('deploy' in command) {
       await finishDeployment(service)
-      if (service.previous) await world.pass(releaseMs)
+      while (service.previous) {
+        await world.pass(releaseMs)
+        if ([...instances].every(({ process }) => process.isAlive)) break
+        await replaceCrashed()
+      }
       service.previous = service.current
       service.current = service.releases.next(service.current, command.deploy)
       await start(service.current)
@@ -201,6 +207,18 @@ export async function runHistory(history: History, world: World): Promise<string
   }
   journal.committed = new Set(await world.readRows())
   return judge(journal)
+}
+
+function backlogOf({ backlog, tenants }: Extract<Command, { backlog: unknown }>, label: string): Operation {
+  const stride = { rising: 1, falling: 96, scattered: 37 }[backlog]
+  return {
+    transaction: Array.from({ length: 40 }, (_, index) => ({
+      send: 'job',
+      busyMs: 100,
+      ...(index % 5 > 0 && { key: `${label} ${String(100 + ((index * stride) % 97))}` }),
+      ...(tenants && { tenantId: String(index % 3) }),
+    })),
+  }
 }
 
 /** The work that a service has not finished. Messages of a removed handler may stay, and ticks continue after `endMs`. */

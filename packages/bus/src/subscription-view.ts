@@ -120,10 +120,13 @@ function assignLineages(
     row.movedFrom === other.group || other.movedFrom === row.group
   const partnerOf = (row: Subscription) => foreign.find((other) => isPartner(row, other))
   const priorityOf = (row: Subscription): number => recordOf(row)?.ageMs ?? (partnerOf(row) ? -1 : -2)
+  /** The handler moves again before the subscription that it left last time has ended. */
+  const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
+    other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /** If two processes split a handler at the same moment, both record its lineage. The first group by name keeps it. */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined
-      ? !isPartner(row, other)
+      ? !isPartner(row, other) && !isEarlierHome(row, other)
       : row.movedFrom !== undefined && row.movedFrom === other.movedFrom && other.group < row.group
   const used = new Set([...known.values(), ...recorded.map(({ lineage }) => lineage)])
   const assigned = new Map<Subscription, string>()

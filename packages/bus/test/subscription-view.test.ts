@@ -1,0 +1,13 @@
+import { expect, it } from '@jest/globals'
+import { viewsOf } from '../src/subscription-view.ts'
+
+it('keeps the identity of a handler that moves again before its first subscription has ended', () => {
+  const rows = [
+    { contract: 'job', group: 'first', lineage: 'first', ageMs: 9000 },
+    { contract: 'job', group: 'second', lineage: 'first', movedFrom: 'first', ageMs: 5000 },
+  ]
+  const handler = { contract: 'job', group: 'third', movedFrom: 'second' }
+  const view = viewsOf([handler], { subscriptions: rows, lineages: rows }, () => false).get('job')
+  expect(view?.current).toMatchObject([{ group: 'third', lineage: 'first' }])
+  expect(view?.obsolete).toEqual(rows)
+})
