@@ -33,7 +33,7 @@ import { GroupLeasings } from './lease/group-leasings.ts'
 import { leaseLimited } from './lease/lease-limited.ts'
 import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
-import { UnheardLeases } from './lease/unheard-leases.ts'
+import { LostResponses } from './lease/lost-responses.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
@@ -90,7 +90,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     database: housekeeping.database,
     axis,
     monotonic,
-    unheard: new UnheardLeases(),
+    lostResponses: new LostResponses(),
     parked: new ParkedMessages(),
     distrust: parts.distrust,
     onRepaired(keys: number) {

@@ -8,7 +8,7 @@ import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
 import { NotAdmitted, withinLimits } from './limit-statement.ts'
 import type { ParkedMessages } from './parked-messages.ts'
-import type { UnheardLeases } from './unheard-leases.ts'
+import type { LostResponses } from './lost-responses.ts'
 
 /** Dependencies of the leasing operations. */
 export interface LeaseContext {
@@ -17,7 +17,7 @@ export interface LeaseContext {
   /** Monotonic milliseconds. */
   readonly monotonic: () => number
   /** Tracks lease calls whose response was lost. */
-  readonly unheard: UnheardLeases
+  readonly lostResponses: LostResponses
   /** Identifies the messages that lease calls park. */
   readonly parked: ParkedMessages
   /** Forces a check of the schema and sequences before the next call. */
@@ -62,7 +62,7 @@ export async function callLease(
   context: LeaseContext,
   { values, request, suspect }: LeaseCall,
 ): Promise<DecodedLease> {
-  const { database, axis, unheard } = context
+  const { database, axis, lostResponses } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
   const { owner } = request
   const call = { text: `${axis.fn('lease')}(${places})`, values }
@@ -70,7 +70,7 @@ export async function callLease(
   const source = isLimited ? withinLimits(axis, request, call) : call
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
   const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
-  const rows = await unheard.watch(
+  const rows = await lostResponses.watch(
     owner,
     () => database.run('lease messages', text, source.values),
     generationOf,
@@ -86,7 +86,7 @@ export async function callLease(
     if (header.parked > 0) await context.parked.find(context, owner, header.now)
     return leased
   } catch (error) {
-    await giveBack(context, rows, owner)
+    await releaseRows(context, rows, owner)
     throw error
   }
 }
@@ -97,7 +97,7 @@ function generationOf(rows: readonly Row[]): number {
   return generation
 }
 
-async function giveBack(context: LeaseContext, rows: readonly Row[], owner: string): Promise<void> {
+async function releaseRows(context: LeaseContext, rows: readonly Row[], owner: string): Promise<void> {
   const generation = generationOf(rows)
   const leases = rows.slice(0, -1).map(([sequence, , , id]) => ({
     id: String(id),

@@ -14,7 +14,7 @@ export async function leaseLimited(
   request.signal?.throwIfAborted()
   const { database, axis } = context
   // Both free slots, so they must run while none is free: the sweep detects dead owners.
-  await context.unheard.giveBack(context, request.owner)
+  await context.lostResponses.release(context, request.owner)
   await sweepWhenDue(context, states.of(request), request)
   const [row] = await database.run(
     'read the limits of a group',

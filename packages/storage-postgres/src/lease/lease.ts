@@ -19,7 +19,7 @@ export interface Leasing {
 export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   const { context } = leasing
   const state = leasing.states.of(request)
-  await context.unheard.giveBack(context, request.owner)
+  await context.lostResponses.release(context, request.owner)
   await sweepWhenDue(context, state, request)
   for (let statements = 1; ; statements += 1) {
     const leased = await scan(context, state, request)
@@ -34,7 +34,7 @@ export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Pr
 export async function leaseSuspect(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   const { context } = leasing
   const state = leasing.states.of(request)
-  await context.unheard.giveBack(context, request.owner)
+  await context.lostResponses.release(context, request.owner)
   const { suspects } = state
   const leased = await scan(context, state, { ...request, limit: 1 }, suspects)
   const taken = leased.envelopes[0]?.lease.sequence

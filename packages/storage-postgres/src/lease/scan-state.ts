@@ -15,7 +15,7 @@ export interface ScanTickets {
   readonly line: ScanTicket
   readonly unscoped: ScanTicket
   /** The server state known when the lease began. */
-  readonly heard: DatabaseProgress
+  readonly progress: DatabaseProgress
   readonly needsXid: boolean
 }
 
@@ -37,7 +37,7 @@ export class PassedRows {
   /** No row of the filter, waiting or leased, has a place below this mark. */
   readonly low: SafeMark = new SafeMark(0)
   /** The latest server state that a lease has reported. */
-  heard: DatabaseProgress = { server: '', now: 0, sequence: 0 }
+  progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 }
 
 /** The scan positions of one filter. Processors with other filters skip different rows. */
@@ -60,7 +60,7 @@ export class ScanState {
     const { passed } = this
     const line = passed.line.begin()
     const needsXid = (line.candidate ?? 0) - line.start > idleLeadMicros
-    return { passed, line, unscoped: passed.unscoped.begin(), heard: passed.heard, needsXid }
+    return { passed, line, unscoped: passed.unscoped.begin(), progress: passed.progress, needsXid }
   }
 
   /**
@@ -68,23 +68,23 @@ export class ScanState {
    */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
     const { header, envelopes, server } = leased
-    const { passed, heard } = tickets
+    const { passed, progress } = tickets
     const { now, sequence } = header
-    const isOther = heard.server !== '' && server !== heard.server
-    if (isOther || now < heard.now || sequence < heard.sequence) {
+    const isOther = progress.server !== '' && server !== progress.server
+    if (isOther || now < progress.now || sequence < progress.sequence) {
       // Failover to a standby that may have lagged, or the clock was set back: finished rows may be queued again, and
       // new rows may appear below all scan positions.
       if (this.passed === passed) this.passed = new PassedRows()
       return false
     }
-    passed.heard = {
+    passed.progress = {
       server,
-      now: Math.max(now, passed.heard.now),
-      sequence: Math.max(sequence, passed.heard.sequence),
+      now: Math.max(now, passed.progress.now),
+      sequence: Math.max(sequence, passed.progress.sequence),
     }
     this.lastTenant = header.tenant ?? this.lastTenant
     // A scan also passes the rows that others lease and that its filter excludes. The sequence estimates their number.
-    const rows = Math.max(envelopes.length, sequence - heard.sequence)
+    const rows = Math.max(envelopes.length, sequence - progress.sequence)
     const report = { xid: header.xid ?? undefined, xmin: header.xmin, leased: rows }
     passed.line.end(tickets.line, { ...report, value: header.front })
     if (header.unscopedFront !== null)

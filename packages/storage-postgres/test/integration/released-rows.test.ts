@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import type { NewMessage } from '@litebus/core/adapter'
@@ -52,4 +53,28 @@ it.each(Object.entries(ids))('deduplicates a redelivery of a message that was %s
       code: 'IDEMPOTENCY_CONFLICT',
     },
   )
+})
+
+it('finds the rows of version 3 beside new ones, by group and by id', async () => {
+  const [old, recent] = [randomUUID(), randomUUID()]
+  const fields = { group: 'mail', correlationId: 'a "b"', causationId: 'c\0', sourceId: 'd' }
+  await using scope = new AsyncDisposableStack()
+  const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end())
+  await pool.query(`select "${schema}".inbox_append_one($1, 1, 'job', '', '', $2, null)`, [
+    old,
+    JSON.stringify(fields),
+  ])
+  await storage.inbox.append([
+    { ...fields, id: recent, contractName: 'job', contractVersion: 1, body: Buffer.of() },
+  ])
+  const { rows } = await pool.query(
+    `select group_name, correlation_id, source_id from "${schema}".inbox_message where group_name is not null`,
+  )
+  expect(rows).toEqual([{ group_name: 'mail', correlation_id: 'a "b"', source_id: 'd' }])
+  const { records } = await storage.inbox.query({ groups: ['mail'] })
+  expect(records.map(({ message }) => message.id)).toEqual([old, recent])
+  for (const field of ['correlationId', 'causationId', 'sourceId'] as const) {
+    const found = await storage.operations.find('inbox', { text: fields[field], by: [field] }, { limit: 10 })
+    expect(found.map(({ item }) => item.id)).toEqual([recent, old])
+  }
 })

@@ -9,31 +9,31 @@ const rememberedOwners = 100
 interface Calls {
   running: number
   /** The highest generation received; generations only increase. */
-  heard: number
+  received: number
   /** The highest generation received before a response was lost. */
   lostAfter: number | undefined
   /** New lease calls wait for this release, so that it cannot release their rows. */
-  givingBack: Promise<unknown> | undefined
+  releasing: Promise<unknown> | undefined
 }
 
 /**
  * Tracks lease calls whose response was lost. The database may still have leased rows that no processor holds; they
  * would wait for lease expiry and then count as lost leases.
  */
-export class UnheardLeases {
+export class LostResponses {
   readonly #owners = new Map<string, Calls>()
 
   /** Runs a lease call, and records its generation or that its response was lost. */
   async watch<T>(owner: string, call: () => Promise<T>, generationOf: (answer: T) => number): Promise<T> {
     const calls = this.#callsOf(owner)
-    if (calls.givingBack !== undefined) await calls.givingBack
+    if (calls.releasing !== undefined) await calls.releasing
     calls.running += 1
     try {
       const answer = await call()
-      calls.heard = Math.max(calls.heard, generationOf(answer))
+      calls.received = Math.max(calls.received, generationOf(answer))
       return answer
     } catch (error) {
-      if (isLiteBusError(error, 'STORE_UNAVAILABLE')) calls.lostAfter ??= calls.heard
+      if (isLiteBusError(error, 'STORE_UNAVAILABLE')) calls.lostAfter ??= calls.received
       throw error
     } finally {
       calls.running -= 1
@@ -44,26 +44,26 @@ export class UnheardLeases {
    * Releases rows leased to an owner by calls whose response was lost, and refunds their attempts. Tries once per
    * failure; if that fails too, the leases expire.
    */
-  async giveBack(
+  async release(
     { database, axis }: { readonly database: Database; readonly axis: AxisNames },
     owner: string,
   ): Promise<void> {
     const calls = this.#owners.get(owner)
     if (calls?.lostAfter === undefined || calls.running > 0) return
-    const { lostAfter, heard } = calls
+    const { lostAfter, received } = calls
     calls.lostAfter = undefined
     // Rows from a later successful call are in use, and cannot be told apart from those of the lost call.
-    if (heard > lostAfter) return
+    if (received > lostAfter) return
     const find = `select ${axis.fn('release')}(
         array_agg(q.seq order by q.seq), array_agg(q.generation order by q.seq), $1::text, null)::text
       from ${axis.queue} q
       where q.owner = $1::text and q.generation > $2::bigint and q.lease_expires_at > clock_timestamp()
       having count(*) > 0`
-    calls.givingBack = database
-      .run('give back leases without an answer', find, [owner, heard])
+    calls.releasing = database
+      .run('give back leases without an answer', find, [owner, received])
       .catch(() => undefined)
-    await calls.givingBack
-    calls.givingBack = undefined
+    await calls.releasing
+    calls.releasing = undefined
   }
 
   #callsOf(owner: string): Calls {
@@ -71,7 +71,7 @@ export class UnheardLeases {
     if (known !== undefined) return known
     const [oldest] = this.#owners.keys()
     if (this.#owners.size >= rememberedOwners && oldest !== undefined) this.#owners.delete(oldest)
-    const calls: Calls = { running: 0, heard: 0, lostAfter: undefined, givingBack: undefined }
+    const calls: Calls = { running: 0, received: 0, lostAfter: undefined, releasing: undefined }
     this.#owners.set(owner, calls)
     return calls
   }
