@@ -338,3 +338,20 @@ export {
   type RedriveSummary,
   type SearchField,
 } from './ports/operations-store.ts'
+export type { ProcessorLimits, ProcessorReport } from './ports/processor-report.ts'
+export type {
+  ActionNote,
+  ActionRecord,
+  GroupLoad,
+  HistoryPoint,
+  MessageChange,
+  PastFailure,
+  ServiceChange,
+  WorkCount,
+  WorkFilter,
+  WorkItem,
+  WorkStore,
+} from './ports/work-store.ts'
+export type { Stall } from './stalls/find-stalls.ts'
+export type { ScheduleState } from './stalls/schedule-state.ts'
+export type { WaitReason } from './stalls/wait-reason.ts'

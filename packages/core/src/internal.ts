@@ -46,10 +46,26 @@ export { appendTimers } from './stores/append-timers.ts'
 export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
 export { timerLimits } from './stores/timer-limits.ts'
 export { refuseMisspelt } from './writers/option-names.ts'
-export { groupWaitingInstruments } from './telemetry/instruments.ts'
+export { groupWaitingInstruments, stalledInstrument } from './telemetry/instruments.ts'
 export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
 export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
 export { summaryOf } from './stores/message-summary.ts'
+export { cancelledByOperator, filterOfChange, historyRetentionMs } from './stores/work-rules.ts'
+export { messageStates } from './messages/message-state.ts'
+export { stackFrames } from './errors/stack-frames.ts'
+export { findStalls, stallCauses } from './stalls/find-stalls.ts'
+export { scheduleDigest, scheduleStateOf } from './stalls/schedule-state.ts'
+export {
+  canHandle,
+  describePause,
+  isServedBy,
+  processorsOf,
+  readSituation,
+  skipsDeadLetters,
+  type Situation,
+  type SituationSource,
+} from './stalls/situation.ts'
+export { reasonOf } from './stalls/wait-reason.ts'
 export { createCallScope, type CallScope } from './handlers/call-scope.ts'
 export {
   announceCommit,

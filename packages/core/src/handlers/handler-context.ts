@@ -4,13 +4,15 @@ import type { TraceContext } from '../messages/trace-context.ts'
 export interface HandlerIdentity {
   /** Id of the message that is handled. */
   readonly messageId: string
+  /** The sender's id of that message, if it is stored under another one. */
+  readonly sourceId?: string | undefined
   /** Name of the handler, unique within its service. */
   readonly handler: string
   /** Counts what the handler sent, by digest; owned by the library, fresh for each attempt. */
   readonly sent: Map<string, number>
   /** Tenant of the message that is handled; what is sent inherits it. */
   readonly tenantId?: string
-  /** Correlation id of the message that is handled; what is sent inherits it. */
+  /** Correlation id of the message that is handled; what is sent inherits it, or else gets the id of that message. */
   readonly correlationId?: string
   /** Trace context of the message that is handled; what is sent inherits it. */
   readonly trace?: TraceContext

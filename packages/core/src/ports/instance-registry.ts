@@ -1,5 +1,6 @@
 import type { ContractSelector } from './lease.ts'
 import type { GroupSubscription } from './service-store.ts'
+import type { ProcessorReport } from './processor-report.ts'
 
 /** A problem with an installation. */
 export interface Finding {
@@ -31,6 +32,14 @@ export interface ServiceInstance {
   readonly pausedGroups?: readonly string[]
   /** The problems that it has found in its own configuration and connections. */
   readonly findings?: readonly Finding[]
+  /** The parts that failed its last health check, with the type of each error. */
+  readonly downParts?: readonly { readonly name: string; readonly error?: string }[]
+  /** Its workers and relays. */
+  readonly processors?: readonly ProcessorReport[]
+  /** A digest of each schedule that it follows. */
+  readonly schedules?: readonly string[]
+  /** Whether it holds due timers back until it has caught up with the broker. */
+  readonly holdsTimers?: boolean
   /** The longest `retentionMs` that its options set. */
   readonly retentionMs?: number
   /** The handler groups that it runs. */

@@ -3,6 +3,7 @@ import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
+import type { WorkStore } from './work-store.ts'
 
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {
@@ -115,8 +116,12 @@ export interface GroupBacklog {
   readonly hasProcessor: boolean
 }
 
-/** The queries of operators. They need read permission only, and load no payloads. */
+/** The queries of operators. Apart from `work`, they need read permission only, and load no payloads. */
 export interface OperationsStore {
+  /** Browsing, actions and history. */
+  readonly work?: WorkStore
+  /** The name of the database schema, if the storage has one. */
+  schemaName?(): string
   /** Messages of which one of the fields equals the text, newest first. */
   find(
     axis: Axis,

@@ -25,6 +25,23 @@ export interface ScheduleRow {
   readonly lastAt?: number | undefined
   /** An instance has followed this expression at least until this time. */
   readonly checkedAt?: number | undefined
+  /** When an operator last asked for an extra message. `advance` does not change it. */
+  readonly requestedAt?: number | undefined
+  /** What its last ticks did. */
+  readonly outcome?:
+    | {
+        /** Id of its last message. */
+        readonly messageId?: string | undefined
+        /** The last `requestedAt` for which a message was written. */
+        readonly servedAt?: number | undefined
+        /** The first of the ticks that are being skipped because the last message is unfinished. */
+        readonly skippingSince?: number | undefined
+        /** Its last error. */
+        readonly error?: { readonly at: number; readonly text: string } | undefined
+        /** Whether no tick has succeeded since that error. */
+        readonly isFailing?: boolean | undefined
+      }
+    | undefined
 }
 
 /** Timers and schedules at one moment. Times are milliseconds since the epoch, by the store's clock. */

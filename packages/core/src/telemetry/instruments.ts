@@ -130,6 +130,12 @@ export const groupWaitingInstruments: Readonly<Record<Axis, Instrument>> = Objec
   outbox: groupWaiting('outbox'),
 })
 
+/** The gauge of a bus for stalled work. */
+export const stalledInstrument: Instrument = define('LiteBus.Inbox', 'gauge', 'litebus.stalled', {
+  description: '1 while messages, timers or schedules of the service are stalled, by cause.',
+  attributes: ['litebus.stall.cause'],
+})
+
 const transport = 'LiteBus.Transport'
 const system = 'messaging.system'
 const destination = 'messaging.destination.name'
@@ -235,6 +241,7 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     ...Object.values<Instrument>({ ...axisInstruments.inbox }),
     ...Object.values<Instrument>({ ...axisInstruments.outbox }),
     ...Object.values(groupWaitingInstruments),
+    stalledInstrument,
     ...Object.values<Instrument>({ ...transportInstruments }),
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
 )

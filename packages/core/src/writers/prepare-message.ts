@@ -6,13 +6,14 @@ import type { MessageContract } from '../contracts/message-contract.ts'
 import { shortLived } from '../deliveries/short-lived.ts'
 import { ArgumentError, MessageContractNotRegisteredError } from '../errors/errors.ts'
 import { idOfSend } from '../ids/deterministic-ids.ts'
-import { normalizeUuid, uuidV7 } from '../ids/uuid.ts'
+import { isUuid, normalizeUuid, uuidV7 } from '../ids/uuid.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import type { Mutable } from '../options/mutable.ts'
 import type { WriteItem, WriteOptions } from '../ports/writers.ts'
 import type { RoundTripCheck } from './round-trip.ts'
 import { writeFaults } from './write-faults.ts'
+import { type HandlerIdentity } from '../handlers/handler-context.ts'
 
 /** A writer's settings for preparing messages. */
 export interface WriterSettings {
@@ -108,7 +109,7 @@ function newMessage(
 ): NewMessage {
   const { orderingKey, topic, headers, sourceId, idempotency, visibility, from } = options
   const tenantId = options.tenantId ?? from?.tenantId
-  const correlationId = options.correlationId ?? from?.correlationId
+  const correlationId = options.correlationId ?? from?.correlationId ?? (from && firstIdOf(from))
   const causationId = options.causationId ?? from?.messageId
   const trace = options.trace ?? settings.currentTrace?.() ?? from?.trace
   const contentType =
@@ -136,6 +137,11 @@ function newMessage(
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility
   return message
+}
+
+/** The id that the sender of a handled message knows. Ids of third parties are left out, since a broker may refuse them. */
+function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | undefined {
+  return [sourceId, messageId].find(isUuid)
 }
 
 function serialize(

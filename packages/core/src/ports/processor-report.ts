@@ -1,0 +1,38 @@
+import type { Axis } from '../messages/message-state.ts'
+import type { RateLimit } from './lease.ts'
+
+/** The options that limit a group. */
+export interface ProcessorLimits {
+  /** Concurrent handlers in one instance. */
+  readonly concurrency: number
+  /** Concurrent handlers in all instances. */
+  readonly globalConcurrency?: number | undefined
+  /** Starts per period in all instances. */
+  readonly rateLimit?: RateLimit | undefined
+}
+
+/** What a processor is doing. It has durations instead of times, since the clocks of hosts differ. */
+export interface ProcessorReport {
+  /** Its store. */
+  readonly axis: Axis
+  /** Its group, or `default`. */
+  readonly group: string
+  /** The owner of its leases. */
+  readonly owner: string
+  /** Its limits. */
+  readonly limits: ProcessorLimits
+  /** Whether a key continues after a dead letter. */
+  readonly skipsDeadLetters: boolean
+  /** What keeps it from leasing more. */
+  readonly waitsFor?: keyof ProcessorLimits | 'broker' | undefined
+  /** Milliseconds since it last leased or started a message, or since it was created. */
+  readonly progressAgoMs: number
+  /** Milliseconds since a lease last left no ready message behind. */
+  readonly caughtUpAgoMs?: number | undefined
+  /** Its 20 longest dispatches, of those that have run for a second. */
+  readonly running: readonly {
+    readonly id: string
+    readonly elapsedMs: number
+    readonly timeoutMs?: number | undefined
+  }[]
+}

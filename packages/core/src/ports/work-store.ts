@@ -1,0 +1,172 @@
+import type { Axis, MessageState } from '../messages/message-state.ts'
+import type { FailureRecord } from './lease.ts'
+import type { Listed, ListPosition, ListRange } from './list-range.ts'
+import type { MessageSummary } from './operations-store.ts'
+import type { TimerKey } from './timer-store.ts'
+
+/** Selects messages. All given fields must match. */
+export interface WorkFilter {
+  /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
+  readonly state?: MessageState | undefined
+  /** Their ids, at most 1000. */
+  readonly ids?: readonly string[] | undefined
+  /** Their handler group, or `default`. */
+  readonly group?: string | undefined
+  /** The name of their contract. */
+  readonly contract?: string | undefined
+  /** Their tenant; the empty string selects those without one. */
+  readonly tenant?: string | undefined
+  /** Their ordering key. */
+  readonly orderingKey?: string | undefined
+}
+
+/** A message with the facts that decide whether it can run. */
+export interface WorkItem {
+  /** The message. */
+  readonly message: MessageSummary
+  /** The earliest dead letter that blocks its ordering key. */
+  readonly letter?: MessageSummary | undefined
+  /** The first waiting or leased message of its ordering key, if that is another one. */
+  readonly predecessor?: MessageSummary | undefined
+  /** The owner of its lease. */
+  readonly owner?: string | undefined
+  /** Milliseconds since it took its place in the line, or its lease expired. Negative until then. */
+  readonly readyMs?: number | undefined
+  /** Whether it is a dead letter that an operator has skipped or cancelled. */
+  readonly isSetAside?: boolean | undefined
+}
+
+/** The number of messages that have one state, group, contract or tenant. */
+export interface WorkCount {
+  /** The value that they share. */
+  readonly name: string
+  /** Their number. */
+  readonly count: number
+}
+
+/** The waiting and leased messages of a group. */
+export interface GroupLoad {
+  /** Its name, or `default`. */
+  readonly group: string
+  /** Messages that wait for their first attempt. */
+  readonly awaiting: number
+  /** Messages under a lease. */
+  readonly leased: number
+  /** Messages that wait for another attempt. */
+  readonly retryScheduled: number
+  /** Age of the oldest one that is due or has been attempted, in milliseconds; 0 if there is none. */
+  readonly oldestAgeMs: number
+  /** Its five largest tenants. */
+  readonly tenants: readonly WorkCount[]
+}
+
+/** What happened in one interval. */
+export interface HistoryPoint {
+  /** Start of the interval. */
+  readonly at: Date
+  /** Messages that succeeded. */
+  readonly succeeded: number
+  /** Messages that became dead letters, even if they were redriven or purged later. */
+  readonly deadLettered: number
+  /** The largest sampled number of unfinished messages, except delayed ones. */
+  readonly backlog: number
+  /** The greatest sampled age of one of them, in milliseconds. */
+  readonly oldestAgeMs: number
+}
+
+/** A dead letter that has been redriven or purged. */
+export interface PastFailure {
+  /** Id of its message. */
+  readonly id: string
+  /** Name of its contract. */
+  readonly contractName: string
+  /** Its handler group, or `default`. */
+  readonly group: string
+  /** When it became a dead letter. */
+  readonly at: Date
+  /** Its failed attempts. Their texts are deleted with the payload. */
+  readonly failures: readonly FailureRecord[]
+}
+
+/** A change to messages. */
+export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter } & (
+  | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
+  | { readonly action: 'correct'; readonly body: Uint8Array }
+)
+
+/** A change to a pending timer, a schedule or a subscription. */
+export type ServiceChange =
+  | { readonly action: 'moveTimer'; readonly timer: TimerKey; readonly to: Date }
+  | { readonly action: 'cancelTimer'; readonly timer: TimerKey }
+  | { readonly action: 'runSchedule'; readonly name: string; readonly expression: string }
+  | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
+
+/** Who makes a change, and why. */
+export interface ActionNote {
+  /** Who makes it. */
+  readonly actor: string
+  /** Why. */
+  readonly reason: string
+  /** What was selected, in words. */
+  readonly subject: string
+}
+
+/** An audited change. */
+export interface ActionRecord extends ActionNote {
+  /** What was done. */
+  readonly action: (MessageChange | ServiceChange)['action']
+  /** When it was done. */
+  readonly at: Date
+  /** The store of the messages. */
+  readonly axis: Axis
+  /** The messages that it changed. */
+  readonly messageIds: readonly string[]
+}
+
+/** Lets operators browse and change unfinished work, and keeps its history. */
+export interface WorkStore {
+  /** Messages in the order in which they were stored; succeeded ones newest first. */
+  browse(axis: Axis, filter: WorkFilter, range: ListRange): Promise<readonly Listed<WorkItem>[]>
+  /** The 100 largest counts. */
+  count(
+    axis: Axis,
+    filter: WorkFilter,
+    by: 'state' | 'group' | 'contract' | 'tenant',
+  ): Promise<readonly WorkCount[]>
+  /** The groups that have waiting or leased messages. */
+  loads(axis: Axis): Promise<readonly GroupLoad[]>
+  /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
+  heldKeys(axis: Axis, range: ListRange): Promise<readonly Listed<WorkItem & { readonly count: number }>[]>
+  /**
+   * The due messages without a lease and a predecessor. Those of one group and contract version, with or without a
+   * `letter`, are represented by the one that has been ready longest. A store may examine only the front of each group.
+   */
+  front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
+  /** The message ids of up to 100 fired timers of a business key, latest first. */
+  firedTimers(key: string): Promise<readonly string[]>
+  /** The number of messages, timers, schedules or subscriptions to which a change applies. */
+  preview(change: MessageChange | ServiceChange): Promise<number>
+  /** Atomically changes and audits a range of the messages to which a change applies. Without `next`, none are left. */
+  changeMessages(
+    change: MessageChange,
+    note: ActionNote,
+    range: ListRange,
+  ): Promise<{ readonly ids: readonly string[]; readonly next?: ListPosition | undefined }>
+  /** Atomically makes and audits a change. Returns false if its object does not exist. */
+  changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
+  /** The audited changes, newest first; with an id, those of that message. */
+  actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** The body of a message before its first correction. It is deleted with the payload. */
+  originalBody(axis: Axis, id: string): Promise<Uint8Array | undefined>
+  /** Stores counts and a sample of the backlog, and deletes expired history. Returns whether more is left to do. */
+  record(axis: Axis): Promise<boolean>
+  /** The non-empty intervals since a time. They start at multiples of `stepMs`, which is a whole number of minutes. */
+  history(
+    axis: Axis,
+    window: { readonly from: Date; readonly stepMs: number; readonly group?: string | undefined },
+  ): Promise<readonly HistoryPoint[]>
+  /** Successes per minute by group, over the last five minutes that have been counted. */
+  throughput(axis: Axis): Promise<readonly WorkCount[]>
+  /** Former dead letters, the last removed first; with an id, those of that message. */
+  pastFailures(axis: Axis, id: string | undefined, range: ListRange): Promise<readonly Listed<PastFailure>[]>
+}
