@@ -98,7 +98,7 @@ export function createHost(given: HostOptions): Host {
       await done
       beginning = undefined
       if (stopped !== undefined) throw wasStopped()
-      logger.info('part started', { part: part.name })
+      logger.debug('part started', { part: part.name })
     }
     hasStarted = true
   }

@@ -22,6 +22,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly headers: Readonly<Record<string, string>>
   readonly createdAt: Date
   readonly stopping: AbortSignal
+  declare readonly sourceId?: string
   declare readonly tenantId?: string
   declare readonly orderingKey?: string
   declare readonly correlationId?: string
@@ -50,6 +51,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
+    if (message.sourceId !== undefined) this.sourceId = message.sourceId
     if (message.tenantId !== undefined) this.tenantId = message.tenantId
     if (message.orderingKey !== undefined) this.orderingKey = message.orderingKey
     if (message.correlationId !== undefined) this.correlationId = message.correlationId

@@ -1,6 +1,6 @@
 import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
 import { absenceOf, errorFields } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, stackFrames } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
 export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release'
@@ -18,8 +18,8 @@ export interface ErrorLog {
   forget(operation: StoreOperation): void
   /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
   keptAlive(code: string): void
-  /** Logs a retry with the kind of failure. The error text goes only to `onError` and the store. */
-  triedAgain(message: RetriedMessage): void
+  /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
+  triedAgain(message: RetriedMessage, error: unknown): void
   /** Logs that this processor drops a message without a stored outcome. */
   unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
   /** Logs an error that does not affect health. */
@@ -89,10 +89,17 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
       const count = throttle(text)
       if (count > 0) logger.error(text, { processor, code, count })
     },
-    triedAgain({ failure, ...message }) {
+    triedAgain({ failure, ...message }, error) {
       const count = throttle(`${message.contract} ${failure.code}`)
       if (count > 0)
-        logger.warn('a message failed and will be retried', { processor, ...message, ...failure, count })
+        logger.warn('a message failed and will be retried', {
+          processor,
+          ...message,
+          contractName: message.contract,
+          ...failure,
+          ...stackFrames(error),
+          count,
+        })
     },
     unsettled({ id: messageId, contractName: contract }, cause) {
       const code = unsettledCodes[cause]

@@ -59,6 +59,8 @@ export class HeldWork {
   endsAt = 0
   /** True once the dispatch had used up its execution budget. */
   overdue = false
+  /** What its dispatch threw. */
+  error: unknown
   /** Its index among the held rows. */
   place = -1
   /** Size limit of its next batch; lowered after a batch has failed. */

@@ -1,5 +1,5 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
+import { createGivenUpLog, isolateErrorListener, type ProcessorReport } from '@litebus/core/adapter'
 import { hasGroupLimit, withTimeoutOr } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
@@ -23,6 +23,7 @@ import { createPauseSwitch } from './pause-switch.ts'
 import { createPrefetch } from './prefetch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
+import { createProgress } from './progress.ts'
 import { createQueueGauges } from './queue-gauges.ts'
 import { resolveProcessorOptions, type ProcessorOptions } from './processor-options.ts'
 import { retain } from './retention.ts'
@@ -45,6 +46,8 @@ export interface Processor extends AsyncDisposable {
    * @throws StoreUnavailableError when leasing, renewing or settling fails, InvalidOperationError after a stop.
    */
   probe(): Promise<void>
+  /** What it is doing, for operators. */
+  report?(): ProcessorReport
   /** Starts the loop; it runs until stopped. */
   readonly start: () => void
   /**
@@ -94,6 +97,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     if (options.onKeyDeadLetter === 'block' && parked.count !== 0) blockedKeys.deadLettered()
   }
   const held = createHeldLeases()
+  const progress = createProgress(options, owner, held)
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
   const bytes = createByteShare(options, held, () => {
@@ -225,7 +229,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const leased = await leaseCalls.run(() =>
         bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
       )
-      if (limits.except === undefined) backlog.leased(leased.batch)
+      if (limits.except === undefined) for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
       prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
@@ -324,6 +328,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     get state() {
       return visibleState()
     },
+    report: () =>
+      progress.report(isDispatcherAvailable ? (awaitsRoom ? 'concurrency' : undefined) : 'broker'),
     async probe() {
       refuseAfterStop()
       const failing = errorLog.current

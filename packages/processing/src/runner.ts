@@ -1,6 +1,6 @@
 import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
-import { inFreshContext } from '@litebus/core/internal'
+import { inFreshContext, stackFrames } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
@@ -150,7 +150,12 @@ export function createRunner(options: RunnerOptions): Runner {
       if (settled.kind === 'deadLettered') {
         const { category, code } = settled
         const { id: messageId, contractName } = work.envelope.message
-        options.onDeadLetters({ category, code, messageId, fields: { contractName } })
+        options.onDeadLetters({
+          category,
+          code,
+          messageId,
+          fields: { contractName, ...stackFrames(work.error) },
+        })
       }
       done(work, resultOf[settled.kind])
     }
@@ -164,7 +169,7 @@ export function createRunner(options: RunnerOptions): Runner {
     const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
     if (next === 'retry') {
       const { failure } = outcome
-      options.errorLog.triedAgain({ messageId, contract: name, attempt, failure })
+      options.errorLog.triedAgain({ messageId, contract: name, attempt, failure }, outcome.error)
     }
     options.onError(outcome.error, {
       messageId,
@@ -235,6 +240,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settled.kind !== 'succeeded') {
+      if ('error' in outcome) work.error = outcome.error
       tellError(work, outcome, settled.kind === 'retry' ? 'retry' : 'deadLetter')
     }
     work.stage = 'settling'

@@ -1,0 +1,59 @@
+import type { Clock } from '@litebus/core'
+import type { Axis, LeaseBatch, ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
+import type { HeldLeases } from './held-work.ts'
+
+/** Keeps what a processor reports to operators. */
+export interface Progress {
+  /** Records the result of a lease call. */
+  leased(batch: LeaseBatch): void
+  /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
+  report(blockedBy: ProcessorReport['waitsFor']): ProcessorReport
+}
+
+interface ProgressOptions extends ProcessorLimits {
+  readonly store: { readonly axis: Axis }
+  readonly group: string
+  readonly onKeyDeadLetter: string
+  readonly clock: Clock
+}
+
+/** Creates the record. It does no work for each message. */
+export function createProgress(options: ProgressOptions, owner: string, held: HeldLeases): Progress {
+  const { clock, store, group, concurrency, globalConcurrency, rateLimit } = options
+  let leasedAt = clock.monotonic()
+  let caughtUpAt: number | undefined
+  let limit: ProcessorReport['waitsFor']
+  return {
+    leased({ envelopes, more, limitedBy, withheld }) {
+      // A suspect waits until all slots are free.
+      limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
+      if (envelopes.length > 0) leasedAt = clock.monotonic()
+      caughtUpAt = more || limit !== undefined ? undefined : clock.monotonic()
+    },
+    report(blockedBy) {
+      const now = clock.monotonic()
+      const running = held
+        .all()
+        .filter(({ stage }) => stage === 'running')
+        .sort((a, b) => a.startedAt - b.startedAt)
+      return {
+        axis: store.axis,
+        group,
+        owner,
+        limits: { concurrency, globalConcurrency, rateLimit },
+        skipsDeadLetters: options.onKeyDeadLetter === 'skip',
+        waitsFor: blockedBy ?? limit,
+        progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
+        caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
+        running: running
+          .filter(({ startedAt }) => now - startedAt >= 1000)
+          .slice(0, 20)
+          .map(({ envelope, startedAt, policy: { executionBudgetMs } }) => ({
+            id: envelope.message.id,
+            elapsedMs: Math.round(now - startedAt),
+            timeoutMs: Number.isFinite(executionBudgetMs) ? executionBudgetMs : undefined,
+          })),
+      }
+    },
+  }
+}
