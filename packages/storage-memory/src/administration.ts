@@ -109,6 +109,7 @@ export function runRetention(
     if (age >= retentionMs && row.payload === 'stored' && payloads < limit) {
       payloads += 1
       stripPayload(row)
+      state.history.forgetTexts(row.message.id)
       if (!isExcluded) row.message = { ...row.message, group }
     }
     if (age >= dedupRetentionMs && row.payload === 'deleted' && identities < limit) {
@@ -120,7 +121,8 @@ export function runRetention(
 }
 
 function stripPayload(row: Row): void {
-  row.bodyDigest = digestOf(row.message.body)
+  row.bodyDigest ??= digestOf(row.message.body)
+  row.originalBody = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {
     id,

@@ -5,6 +5,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'
+import { History } from './history.ts'
 
 /** Everything one axis holds. The operations work on it synchronously, so each of them is atomic. */
 export class AxisState {
@@ -12,6 +13,7 @@ export class AxisState {
   readonly byId: Map<string, Row> = new Map<string, Row>()
   readonly byKey: Map<string, Row> = new Map<string, Row>()
   readonly groups: Map<string, GroupQueue> = new Map<string, GroupQueue>()
+  readonly history: History = new History()
   queued = 0
   #sequence = 0
   #generation = 0
@@ -92,21 +94,30 @@ export class AxisState {
   bury(row: Row, now: number): void {
     this.dequeue(row, 'dead')
     row.endedAt = now
+    if (row.isSetAside !== true) this.history.countsAt(now, row.message.group).deadLettered += 1
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
   }
 
   /** Deletes a row permanently. */
   forget(row: Row): void {
     if (row.place === 'queue') this.dequeue(row, 'gone')
-    this.unpark(row)
+    if (row.place === 'dead') this.unpark(row)
+    this.history.forgetTexts(row.message.id)
     row.place = 'gone'
     this.byId.delete(row.message.id)
     const key = idempotencyScopeOf(row.message)
     if (key !== undefined) this.byKey.delete(key)
   }
 
-  /** Removes a dead letter from those that block its key. */
+  /** Moves a dead letter to the history, before it is requeued or deleted. */
   unpark(row: Row): void {
+    this.history.keep(row)
+    row.isSetAside = false
+    this.unblock(row)
+  }
+
+  /** Removes a dead letter from those that block its key. */
+  unblock(row: Row): void {
     const id = laneIdOf(row.message)
     const lane = id === undefined ? undefined : this.queueOf(row.message).lanes.get(id)
     if (lane === undefined) return

@@ -24,6 +24,11 @@ export class DueHeap {
     rows[index] = row
   }
 
+  /** Removes rows from anywhere in the heap. */
+  remove(rows: ReadonlySet<Row>): void {
+    for (const row of this.#rows.splice(0)) if (!rows.has(row)) this.push(row)
+  }
+
   /** Takes the row that is due first. */
   pop(): Row | undefined {
     const rows = this.#rows

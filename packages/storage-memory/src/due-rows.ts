@@ -23,6 +23,11 @@ export class DueRows {
     return this.#head(keyOf(head))
   }
 
+  /** Removes those of the rows that it has. */
+  remove(rows: readonly Row[]): void {
+    for (const [key, ofHeap] of Map.groupBy(rows, keyOf)) this.#heaps.get(key)?.remove(new Set(ofHeap))
+  }
+
   /** Drops purged rows, and the heap once it is empty. */
   #head(key: string): Row | undefined {
     const heap = this.#heaps.get(key)

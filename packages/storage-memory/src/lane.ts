@@ -30,7 +30,12 @@ export function insertInOrder(rows: Row[], row: Row): void {
   rows.splice(index, 0, row)
 }
 
-/** Whether a dead letter blocks its key, as opposed to being parked because of another one. */
+/** Whether a dead letter blocks its key, as opposed to being set aside, or parked because of another one. */
 export function blocksKey(row: Row): boolean {
-  return row.failures.at(-1)?.code !== keyParked.code
+  return row.isSetAside !== true && row.failures.at(-1)?.code !== keyParked.code
+}
+
+/** The row that was stored first. */
+export function earliest(rows: Iterable<Row>): Row | undefined {
+  return [...rows].sort((a, b) => a.sequence - b.sequence)[0]
 }

@@ -9,6 +9,7 @@ import {
   type ServiceProfile,
   type SubscriptionStore,
   type TimerStore,
+  type WorkStore,
 } from '@litebus/core/adapter'
 import { AxisState } from './axis-state.ts'
 import { createMemoryControl } from './control-log.ts'
@@ -22,6 +23,7 @@ import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
 import { MemoryWorkSignal } from './work-signal.ts'
+import { createMemoryWork } from './work-store.ts'
 
 /** Inbox and outbox in memory, with the transactions that both take part in. */
 export interface MemoryStorage extends AsyncDisposable {
@@ -78,6 +80,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
   let timers: MemoryTimers | undefined
+  let workStore: WorkStore | undefined
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
@@ -89,6 +92,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
+    workStore ??= createMemoryWork({ axes, timers, subscriptions, clock: resolved.clock })
     return {
       inbox: { ...storeInTurn(store('inbox')), ...timers.inbox },
       outbox: storeInTurn(store('outbox')),
@@ -97,7 +101,10 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       subscriptions,
       timers: timersInTurn(timers),
       control,
-      operations: createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
+      operations: {
+        ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
+        work: workStore,
+      },
       forService({ service }) {
         const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))
         services.set(service, storage)

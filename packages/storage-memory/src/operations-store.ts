@@ -7,6 +7,7 @@ import type { MemoryInstances } from './instances.ts'
 import { inRange } from './list-range.ts'
 import { isDue, isHeld, type Row } from './row.ts'
 import type { MemoryTimers } from './timers.ts'
+import { earliest } from './lane.ts'
 
 interface Parts {
   readonly axes: Readonly<Record<Axis, { readonly state: AxisState }>>
@@ -64,6 +65,10 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
         const state = place === 'done' ? 'succeeded' : 'parked'
         return endedAt > from ? [{ count: 1, createdAt, end: { at: endedAt, state } }] : []
       })
+      for (const { item } of axes[axis].state.history.letters()) {
+        const at = item.at.getTime()
+        if (at > from) cohorts.push({ count: 1, createdAt: at, end: { at, state: 'parked' } })
+      }
       return Promise.resolve({ from, to, cohorts })
     },
     oldestPayloadAgeMs(axis) {
@@ -83,8 +88,4 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
       )
     },
   }
-}
-
-function earliest(rows: Iterable<Row>): Row | undefined {
-  return [...rows].sort((a, b) => a.sequence - b.sequence)[0]
 }

@@ -10,8 +10,12 @@ export interface Row {
   readonly createdAt: number
   message: StoredMessage
   payload: 'stored' | 'deleted'
-  /** Set when the payload is deleted. */
+  /** Set when the payload is deleted or corrected. */
   bodyDigest: string | undefined
+  /** The body before its first correction. */
+  originalBody?: Uint8Array | undefined
+  /** Whether it is a dead letter that an operator has skipped or cancelled. */
+  isSetAside?: boolean
   place: Place
   dueAt: number
   /** The row's place in the line. */

@@ -39,6 +39,7 @@ export function settle(state: AxisState, outcome: SettleOutcome, now: number): S
 export function succeed(state: AxisState, row: Row, now: number): void {
   state.dequeue(row, 'done')
   row.endedAt = now
+  state.history.countsAt(now, row.message.group).succeeded += 1
 }
 
 /** Extends a lease. A lost lease is restored if the row has not been leased since. */
@@ -64,7 +65,8 @@ export function release(state: AxisState, lease: Lease, now: number, delayMs?: n
   wait(state, row, now, delayMs)
 }
 
-function wait(state: AxisState, row: Row, now: number, delayMs?: number): void {
+/** Returns a row to the line; with a delay, to its back. */
+export function wait(state: AxisState, row: Row, now: number, delayMs?: number): void {
   row.lease = undefined
   row.lostLease = undefined
   row.dueAt = now + boundedDelayMs(delayMs ?? 0)

@@ -5,6 +5,7 @@ import {
   type NewMessage,
   type PendingTimer,
   type ScheduleRow,
+  type ServiceChange,
   type TimerCall,
   type TimerInbox,
   type TimerKey,
@@ -20,6 +21,7 @@ interface Timer {
   readonly at: number
   readonly key?: string
   readonly firingId?: string
+  readonly firedMessageId?: string
   readonly message?: NewMessage
 }
 
@@ -28,6 +30,13 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
   pending(): readonly PendingTimer[]
+  /** The message ids of the fired timers of a business key, latest first. */
+  fired(key: string): readonly string[]
+  /** Makes an operator's change. Returns the ids of its messages, or undefined if its object does not exist. */
+  operate(
+    change: Exclude<ServiceChange, { action: 'unsubscribe' }>,
+    isPreview: boolean,
+  ): Promise<readonly string[] | undefined>
 }
 
 const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
@@ -134,6 +143,32 @@ export function createMemoryTimers(
         const { contractName, tenantId = '' } = message
         return { contractName, key, ...(tenantId === '' ? {} : { tenantId }), dueAt: new Date(at) }
       }),
+    fired: (key) =>
+      [...timers.committed.values()]
+        .filter((timer) => timer.key === key)
+        .sort((a, b) => b.at - a.at)
+        .flatMap(({ firedMessageId }) => firedMessageId ?? []),
+    operate: (request, isPreview) =>
+      inOwnTransaction(async (transaction) => {
+        if (request.action === 'runSchedule') {
+          const key = JSON.stringify([request.name, request.expression])
+          const row = schedules.get(key)
+          if (row !== undefined && !isPreview)
+            schedules.set(key, { ...row, requestedAt: Math.max(clock.now(), (row.requestedAt ?? 0) + 1) })
+          return row && []
+        }
+        const name = nameOf(request.timer)
+        if (!isPreview) await transactions.takeTurn(name, transaction)
+        const timer = timers.committed.get(name)
+        if (timer?.message === undefined) return undefined
+        if (!isPreview)
+          timers.write(
+            name,
+            'to' in request ? { ...timer, at: request.to.getTime() } : undefined,
+            transaction,
+          )
+        return [timer.message.id]
+      }),
     countPending() {
       const counts = new Map<string, number>()
       for (const { message } of timers.committed.values())
@@ -163,7 +198,11 @@ export function createMemoryTimers(
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
         const messages = due.map(({ name, message }) => {
           const firingId = uuidV7()
-          timers.write(name, { at: now, firingId }, transaction)
+          timers.write(
+            name,
+            { at: now, firingId, key: timers.latest(name)?.key ?? '', firedMessageId: message.id },
+            transaction,
+          )
           if (!isCancellable) return message
           firings.write(firingId, { at: now, isCancelled: false }, transaction)
           return { ...message, timerId: firingId }
@@ -185,9 +224,10 @@ export function createMemoryTimers(
         const key = JSON.stringify([schedule.name, schedule.expression])
         if (schedules.has(key) && schedules.get(key)?.nextAt !== expectedAt) return false
         await inbox.append(messages, { transaction })
+        const requestedAt = schedules.get(key)?.requestedAt
         for (const [other, { name, nextAt }] of schedules)
           if (name === schedule.name && nextAt < clock.now() - timerLimits.replacedMs) schedules.delete(other)
-        schedules.set(key, schedule)
+        schedules.set(key, requestedAt === undefined ? schedule : { ...schedule, requestedAt })
         return true
       }),
   }

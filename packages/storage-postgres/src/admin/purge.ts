@@ -1,5 +1,6 @@
 import type { MessageFilter } from '@litebus/core'
 import type { Database } from '../database/database.ts'
+import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
 
@@ -34,7 +35,8 @@ export async function purge(
   }
 }
 
-async function deleteRows(
+/** Deletes messages, each given as its sequence and whether it is in the queue. Returns their number. */
+export async function deleteRows(
   run: (text: string, values: readonly unknown[]) => Promise<readonly (readonly (string | null)[])[]>,
   axis: AxisNames,
   chosen: readonly (readonly (string | null)[])[],
@@ -47,7 +49,7 @@ async function deleteRows(
     order by q.seq for update`,
     [queued],
   )
-  const [row] = await run(
+  const deleted = await run(
     `with q as (
       delete from ${axis.queue} q where q.seq = any (array(
         select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[])
@@ -62,9 +64,10 @@ async function deleteRows(
       delete from ${axis.message} m using (
         select q.seq from q union all select d.seq from d union all select x.seq from x
       ) g where m.seq = g.seq
-      returning m.seq
-    ) select count(*)::text from m`,
+      returning m.id
+    ) select m.id::text from m`,
     [queued, ended],
   )
-  return Number(row?.[0] ?? 0)
+  await run(forgetErrorTexts(axis, '$1::uuid[]'), [deleted.map(([id]) => id)])
+  return deleted.length
 }

@@ -83,7 +83,8 @@ export function recordOf(row: Row): MessageRecord {
   }
 }
 
-function failuresOf(text: string | null | undefined): readonly FailureRecord[] {
+/** Decodes a stored history of failures. */
+export function failuresOf(text: string | null | undefined): readonly FailureRecord[] {
   if (text == null) return []
   const records = JSON.parse(text) as readonly { n: number; c: string; k: string; t: number; m?: string }[]
   return records.map(({ n, c, k, t, m }) => ({

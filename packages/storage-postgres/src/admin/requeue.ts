@@ -1,5 +1,5 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
-import type { Database } from '../database/database.ts'
+import type { Database, Run } from '../database/database.ts'
 import { laneLockSlots } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
@@ -22,14 +22,7 @@ export async function requeue(
     )
     if (letters.length === 0) return { requested: 0, requeued: 0 }
     const lanes = [...new Set(letters.flatMap(([, lane]) => (lane == null ? [] : [lane])))]
-    if (lanes.length > 0) {
-      await run(
-        `select pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot)::text from (
-          select distinct hashtext(u.lane) & ${String(laneLockSlots - 1)} as slot from unnest($1::text[]) u(lane)
-          order by 1) s`,
-        [lanes],
-      )
-    }
+    await lockLanes(run, axis, lanes)
     const [moved] = await run(
       `with x as (
         delete from ${axis.dead} x where x.seq = any ($1::bigint[])
@@ -48,4 +41,16 @@ export async function requeue(
     )
     return { requested: letters.length, requeued: Number(moved?.[0] ?? 0) }
   })
+}
+
+/** Waits for the mutexes of some lanes, in a fixed order. */
+export async function lockLanes(run: Run, axis: AxisNames, lanes: readonly string[]): Promise<void> {
+  if (lanes.length > 0) {
+    await run(
+      `select pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot)::text from (
+          select distinct hashtext(u.lane) & ${String(laneLockSlots - 1)} as slot from unnest($1::text[]) u(lane)
+          order by 1) s`,
+      [lanes],
+    )
+  }
 }

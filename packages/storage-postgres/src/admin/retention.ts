@@ -4,6 +4,7 @@ import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
+import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 
@@ -85,11 +86,11 @@ function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): 
   return `d as (
     update ${axis.done} d set payload_deleted = true where d.seq = any (array(${sequences})) returning d.seq
   ), m as (
-    update ${axis.message} m set body = null, body_digest = sha256(m.body), ordering_key = null,
+    update ${axis.message} m set body = null, original_body = null, body_digest = coalesce(m.body_digest, sha256(m.body)), ordering_key = null,
       correlation_id = null, causation_id = null, source_id = null, group_name = ${keptGroup},
       metadata = '{"group":"' || ${keptGroup} || '"}'
-    where m.seq in (select d.seq from d) returning m.seq
-  )`
+    where m.seq in (select d.seq from d) returning m.id
+  ), f as (${forgetErrorTexts(axis, 'array(select m.id from m)')})`
 }
 
 function deleteIdentities(axis: AxisNames, sequences: string): string {

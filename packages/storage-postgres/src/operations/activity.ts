@@ -15,7 +15,7 @@ const mostSucceeded = 250_000
  */
 export async function readActivity(
   read: Run,
-  { message, queue, done, dead }: AxisNames,
+  { message, queue, done, dead, failure }: AxisNames,
   { windowMs, intervals }: { readonly windowMs: number; readonly intervals: number },
 ): Promise<ActivityWindow> {
   const [times] = await read(
@@ -51,7 +51,10 @@ export async function readActivity(
       union all ${ended('succeeded', `${done} e where e.payload_deleted`)}
       union all ${ended('parked', `${dead} e where true`)})
     select c.n::text, (select ${milliseconds('m.created_at')} from ${message} m where m.seq = c.seq), c.state,
-      ${milliseconds('c.ended_at')} from cohort c`,
+      ${milliseconds('c.ended_at')} from cohort c
+    union all
+    select count(*)::text, ${milliseconds('max(f.ended_at)')}, 'parked', ${milliseconds('max(f.ended_at)')} from ${failure} f
+    where f.removed_at > $2::timestamptz and f.ended_at > $2::timestamptz group by width_bucket(f.ended_at, $1::timestamptz[])`,
     [bounds, bounds[0]],
   )
   return { from, to, cohorts: rows.map(cohortOf) }

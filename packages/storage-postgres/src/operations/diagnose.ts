@@ -18,15 +18,18 @@ export async function diagnose(
   const schema = createSchemaManager(database, names)
   const { installed, expected } = await schema.version()
   const { faults } = await schema.validate()
-  const drift = faults.map((problem): Finding => ({
-    check: 'schema',
-    severity: 'error',
-    problem,
-    remedy:
-      installed < expected
-        ? 'Check the name of the service or schema. If it is right, run litebus migrate.'
-        : 'Run litebus migrate. If the difference remains, restore the definition that litebus migrate --sql prints without a database.',
-  }))
+  // Administrators may add indexes for their own queries.
+  const drift = faults
+    .filter((fault) => !/^index .* is not of this schema$/u.test(fault))
+    .map((problem): Finding => ({
+      check: 'schema',
+      severity: 'error',
+      problem,
+      remedy:
+        installed < expected
+          ? 'Check the name of the service or schema. If it is right, run litebus migrate.'
+          : 'Run litebus migrate. If the difference remains, restore the definition that litebus migrate --sql prints without a database.',
+    }))
   if (installed < expected) return drift
   return [
     ...drift,

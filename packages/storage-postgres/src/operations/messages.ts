@@ -13,10 +13,13 @@ import type { Row, Run } from '../database/database.ts'
 import { hasId } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 
-const summaryColumns = `octet_length(m.body)::text, ${recordColumns}`
-const joinsOf = (axis: AxisNames): string => filterSql(axis, {}).joins
+/** The columns that {@link listedOf} reads. */
+export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`
+/** Their tables. */
+export const joinsOf = (axis: AxisNames): string => filterSql(axis, {}).joins
 
-function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<MessageSummary> {
+/** Decodes a message without its payload. */
+export function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<MessageSummary> {
   return { item: summaryOf(axis, recordOf(record), Number(bytes)), position: [String(record[0])] }
 }
 

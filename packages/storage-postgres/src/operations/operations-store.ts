@@ -12,6 +12,9 @@ import type { Names } from '../schema/names.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
+import { createActions, type Write } from './actions.ts'
+import { createBrowsing } from './browse.ts'
+import { createHistory } from './history.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
 export function createOperationsStore(
@@ -23,7 +26,29 @@ export function createOperationsStore(
     await migrated()
     return withPlannerSettings(database, 'inspect the storage')(text, values)
   }
+  const write: Write = async (work) => {
+    await migrated()
+    return database.transaction('change the storage for an operator', async (run) => {
+      // The transaction of a handler may hold a row for long, and this one holds key mutexes while it waits.
+      await run("select set_config('lock_timeout', '3s', true), set_config('jit', 'off', true)", [])
+      return work(run)
+    })
+  }
   return {
+    work: {
+      ...createBrowsing(read, names),
+      ...createActions(read, write, names),
+      ...createHistory(read, write, names),
+      async firedTimers(key) {
+        const rows = await read(
+          `select t.message_id::text from ${names.timer} t where t.key = $1::text and t.fired_at is not null
+          order by t.fired_at desc limit 100`,
+          [key],
+        )
+        return rows.flatMap(([id]) => id ?? [])
+      },
+    },
+    schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),
     waitsFor: (axis, id) => waitsFor(read, names[axis], id),
     blockedKeys: (axis, range) => blockedKeys(read, names[axis], range),

@@ -1,4 +1,5 @@
 import { appendFunctions, currentFunctions, lineFunctions } from './current/functions.ts'
+import { historyTables } from './current/history-tables.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
@@ -115,8 +116,8 @@ export const migrations: readonly Migration[] = [
     marker: 'timer.firing_id',
     name: 'the line of ready work, timers and message identity',
     isAdditive: true,
-    relations: 'timer_(firing|call)|lineage',
-    functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
+    relations: 'timer_(firing|call)|lineage|action|history|history_mark|(inbox|outbox)_failure',
+    functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
@@ -130,6 +131,7 @@ export const migrations: readonly Migration[] = [
       ]),
       `alter table ${names.sleeper} add column statistics json`,
       ...timerRecords(names),
+      ...historyTables(names),
       ...timerFunctions(names),
       ...lineageTable(names),
     ],

@@ -12,6 +12,8 @@ export interface AxisNames {
   readonly done: string
   /** Dead letters. */
   readonly dead: string
+  /** Dead letters that were redriven or purged. */
+  readonly failure: string
   /** Scan positions and current runs of busy ordering keys. */
   readonly lane: string
   /** Feeds `seq`; cache 1, because happens-before depends on it. */
@@ -64,6 +66,12 @@ export interface Names {
   readonly instance: string
   /** Pauses and resumes. */
   readonly control: string
+  /** The audit of changes to messages, timers, schedules and subscriptions. */
+  readonly action: string
+  /** Counts by minute and group. */
+  readonly history: string
+  /** The time up to which they are complete. */
+  readonly historyMark: string
   /** Token buckets and concurrency slots of groups. */
   readonly groupLimit: string
   /** The redrive audit. */
@@ -118,6 +126,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     queue: qualify(`${which}_queue`),
     done: qualify(`${which}_done`),
     dead: qualify(`${which}_dead`),
+    failure: qualify(`${which}_failure`),
     lane: qualify(`${which}_lane`),
     sequence: qualify(`${which}_sequence`),
     generation: qualify(`${which}_generation`),
@@ -144,6 +153,9 @@ export function namesOf(schemaName: string, prefix: string): Names {
     lineage: qualify('lineage'),
     instance: qualify('instance'),
     control: qualify('control'),
+    action: qualify('action'),
+    history: qualify('history'),
+    historyMark: qualify('history_mark'),
     groupLimit: qualify('group_limit'),
     redrive: qualify('redrive'),
     dedup: qualify('dedup'),

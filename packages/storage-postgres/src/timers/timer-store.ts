@@ -162,7 +162,8 @@ export function createTimerStore({
       const [[now, next, schedules] = []] = await read(
         `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where fired_at is null),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
-            'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')})))::text from ${schedule})`,
+            'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')},
+            'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule})`,
         [],
       )
       return {
@@ -192,7 +193,7 @@ export function createTimerStore({
       if (fired > 0) wake()
       return fired
     },
-    async advance({ name, expression, nextAt, lastAt, checkedAt }, expectedAt, messages) {
+    async advance({ name, expression, nextAt, lastAt, checkedAt, outcome }, expectedAt, messages) {
       const isAdvanced = await database.transaction('advance a schedule', async (run) => {
         // Two expressions of one name may write the same tick.
         await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [schedule + name])
@@ -200,11 +201,19 @@ export function createTimerStore({
           `with replaced as (
             delete from ${schedule} where ctid = any (array(select ctid from ${schedule}
               where name = $1 and expression <> $2 and next_at < now() - ${ms(timerLimits.replacedMs)} for update skip locked)))
-          insert into ${schedule} as s (name, expression, next_at, last_at, checked_at) values ($1, $2, ${timeOf('$3')}, ${timeOf('$4')}, ${timeOf('$6')})
-          on conflict (name, expression) do update set next_at = excluded.next_at, last_at = excluded.last_at, checked_at = excluded.checked_at
+          insert into ${schedule} as s (name, expression, next_at, last_at, checked_at, outcome) values ($1, $2, ${timeOf('$3')}, ${timeOf('$4')}, ${timeOf('$6')}, $7::text::json)
+          on conflict (name, expression) do update set next_at = excluded.next_at, last_at = excluded.last_at, checked_at = excluded.checked_at, outcome = excluded.outcome
             where s.next_at = ${timeOf('$5')}
           returning null`,
-          [name, expression, nextAt, lastAt ?? null, expectedAt ?? null, checkedAt ?? null],
+          [
+            name,
+            expression,
+            nextAt,
+            lastAt ?? null,
+            expectedAt ?? null,
+            checkedAt ?? null,
+            JSON.stringify(outcome ?? null),
+          ],
         )
         if (rows.length > 0 && messages.length > 0) await append(run, messages)
         return rows.length > 0

@@ -76,8 +76,8 @@ begin
     if p_message is null then
       exit when not exists (select from ${timer} t where ${isTimer});
     else
-      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body)
-      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body) on conflict do nothing;
+      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id)
+      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body, p_id) on conflict do nothing;
       exit when found;
     end if;
   end loop;
@@ -94,7 +94,7 @@ begin
   else
     if v_exists then
       update ${timer} t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
-        message = p_message, body = p_body where ${isTimer};
+        message = p_message, body = p_body, message_id = p_id where ${isTimer};
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;

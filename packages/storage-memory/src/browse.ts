@@ -1,0 +1,97 @@
+import {
+  type GroupLoad,
+  type MessageSummary,
+  type WorkCount,
+  type WorkFilter,
+  type WorkItem,
+} from '@litebus/core/adapter'
+import { defaultGroup, summaryOf } from '@litebus/core/internal'
+import { recordOf } from './administration.ts'
+import type { AxisState } from './axis-state.ts'
+import { earliest } from './lane.ts'
+import { isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+
+/** The fields by which rows are filtered and counted. */
+export function fieldsOf(row: Row, now: number): Record<'state' | 'group' | 'contract' | 'tenant', string> {
+  const { group = defaultGroup, contractName: contract } = row.message
+  return { state: stateOf(row, now), group, contract, tenant: tenantOf(row) }
+}
+
+/** The rows of a filter, by sequence. */
+export function selectWork(state: AxisState, filter: WorkFilter, now: number): Row[] {
+  const { ids, ...wanted } = filter
+  const rows =
+    ids === undefined ? [...state.byId.values()] : [...new Set(ids)].flatMap((id) => state.byId.get(id) ?? [])
+  return rows
+    .filter((row) => row.place === 'queue' || (ids ?? filter.state) !== undefined)
+    .filter((row) =>
+      Object.entries({ ...fieldsOf(row, now), orderingKey: row.message.orderingKey }).every(
+        ([name, value]) => (wanted[name as keyof typeof wanted] ?? value) === value,
+      ),
+    )
+    .sort((a, b) => a.sequence - b.sequence)
+}
+
+const readyAt = (row: Row): number => row.lease?.expiresAt ?? row.queuedAt
+
+/** A row with the facts that decide whether it can run. */
+export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
+  const summarize = (one: Row): MessageSummary =>
+    summaryOf(state.axis, recordOf(one, now), one.message.body.byteLength)
+  const lane = row.place === 'queue' ? state.laneOf(row) : undefined
+  const letter = lane && earliest(lane.letters)
+  const first = lane?.rows[0] ?? row
+  return {
+    message: summarize(row),
+    letter: letter && summarize(letter),
+    predecessor: first === row ? undefined : summarize(first),
+    owner: isHeld(row, now) ? row.lease?.owner : undefined,
+    readyMs: row.place === 'queue' ? now - readyAt(row) : undefined,
+    isSetAside: row.isSetAside === true,
+  }
+}
+
+/** Counts equal names, the most frequent first. */
+export function tally(names: readonly string[]): WorkCount[] {
+  return [...Map.groupBy(names, (name) => name)]
+    .map(([name, { length: count }]) => ({ name, count }))
+    .sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1))
+}
+
+/** The load of each group, and the number of its rows that are due or have been attempted. */
+export function loadsOf(state: AxisState, now: number): { load: GroupLoad; backlog: number }[] {
+  return [...Map.groupBy(selectWork(state, {}, now), (row) => fieldsOf(row, now).group)].map(
+    ([group, rows]) => {
+      const count = (wanted: string): number => rows.filter((row) => stateOf(row, now) === wanted).length
+      const backlog = rows.filter((row) => row.attempts > 0 || isDue(row, now))
+      const load = {
+        group,
+        awaiting: count('awaiting'),
+        leased: count('leased'),
+        retryScheduled: count('retryScheduled'),
+        oldestAgeMs: now - (backlog[0]?.createdAt ?? now),
+        tenants: tally(rows.map(tenantOf).filter((tenant) => tenant !== '')).slice(0, 5),
+      }
+      return { load, backlog: backlog.length }
+    },
+  )
+}
+
+/** See `WorkStore.front`. */
+export function frontOf(state: AxisState, now: number): (WorkItem & { count: number })[] {
+  const heads = selectWork(state, {}, now).filter(
+    (row) => isDue(row, now) && (state.laneOf(row)?.rows[0] ?? row) === row,
+  )
+  const kinds = Map.groupBy(heads, (row) => {
+    const { group = defaultGroup, contractName, contractVersion } = row.message
+    return JSON.stringify([group, contractName, contractVersion, (state.laneOf(row)?.letters.size ?? 0) > 0])
+  })
+  return [...kinds.values()].map((rows) => ({
+    ...itemOf(
+      state,
+      rows.reduce((a, b) => (readyAt(b) < readyAt(a) ? b : a)),
+      now,
+    ),
+    count: rows.length,
+  }))
+}

@@ -1,0 +1,52 @@
+import type { MessageChange } from '@litebus/core/adapter'
+import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
+import { digestOf } from './append.ts'
+import type { AxisState } from './axis-state.ts'
+import { selectWork } from './browse.ts'
+import { blocksKey } from './lane.ts'
+import { isHeld, type Row } from './row.ts'
+import { wait } from './settle.ts'
+
+const isWaiting = (row: Row): boolean => row.place === 'queue' && row.lease === undefined
+
+const appliesTo: Readonly<Record<MessageChange['action'], (row: Row, now: number) => boolean>> = {
+  runNow: (row, now) => isWaiting(row) && row.dueAt > now,
+  cancel: (row) => row.place === 'queue',
+  skip: (row) => row.place === 'dead' && row.message.orderingKey !== undefined && blocksKey(row),
+  purge: (row, now) => !isHeld(row, now),
+  correct: (row) => row.place === 'dead' || isWaiting(row),
+}
+
+/** The rows to which a change applies, by sequence. */
+export function changedRows(state: AxisState, change: MessageChange, now: number): Row[] {
+  return selectWork(state, filterOfChange(change), now).filter((row) => appliesTo[change.action](row, now))
+}
+
+/** Applies a change to some of its {@link changedRows}. */
+export function changeRows(state: AxisState, change: MessageChange, rows: readonly Row[], now: number): void {
+  // These rows get a new place, now or when they are redriven.
+  if (change.action === 'runNow' || change.action === 'cancel')
+    for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message)))
+      due.remove(ofGroup)
+  for (const row of rows)
+    switch (change.action) {
+      case 'runNow':
+        wait(state, row, now, 0)
+        break
+      case 'cancel':
+        row.isSetAside = true
+        state.park(row, cancelledByOperator, now)
+        break
+      case 'skip':
+        row.isSetAside = true
+        state.unblock(row)
+        break
+      case 'purge':
+        state.forget(row)
+        break
+      case 'correct':
+        row.originalBody ??= row.message.body
+        row.bodyDigest ??= digestOf(row.message.body)
+        row.message = { ...row.message, body: Uint8Array.from(change.body) }
+    }
+}

@@ -1,0 +1,124 @@
+import type { Clock } from '@litebus/core'
+import type {
+  ActionRecord,
+  Axis,
+  Listed,
+  ServiceChange,
+  SubscriptionStore,
+  WorkStore,
+} from '@litebus/core/adapter'
+import { controlRetentionMs } from '@litebus/core/internal'
+import type { AxisState } from './axis-state.ts'
+import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
+import { changedRows, changeRows } from './change-messages.ts'
+import { inRange } from './list-range.ts'
+import type { MemoryTimers } from './timers.ts'
+import type { MemoryWorkSignal } from './work-signal.ts'
+
+interface Parts {
+  readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
+  readonly timers: MemoryTimers
+  readonly subscriptions: SubscriptionStore
+  readonly clock: Clock
+}
+
+/** Creates the lists, changes and history for operators. */
+export function createMemoryWork({ axes, timers, subscriptions, clock }: Parts): WorkStore {
+  let actions: Listed<ActionRecord>[] = []
+  let position = 0
+  const audit = (record: Omit<ActionRecord, 'at'>): void => {
+    actions = actions.filter(({ item }) => clock.now() - item.at.getTime() < controlRetentionMs)
+    actions.push({ item: { ...record, at: new Date(clock.now()) }, position: [String(--position)] })
+  }
+  /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
+  const changeService = async (
+    change: ServiceChange,
+    isPreview: boolean,
+  ): Promise<readonly string[] | undefined> => {
+    if (change.action !== 'unsubscribe') return timers.operate(change, isPreview)
+    const all = await subscriptions.list()
+    if (!all.some(({ contract, group }) => contract === change.contract && group === change.group))
+      return undefined
+    if (!isPreview) await subscriptions.remove([change])
+    return []
+  }
+  return {
+    async browse(axis, filter, range) {
+      const { state } = axes[axis]
+      const sign = filter.state === 'succeeded' ? -1 : 1
+      const rows = selectWork(state, filter, clock.now())
+      const page = await inRange(
+        rows.map((item) => ({ item, position: [String(sign * item.sequence)] })),
+        range,
+      )
+      return page.map((one) => ({ ...one, item: itemOf(state, one.item, clock.now()) }))
+    },
+    count(axis, filter, by) {
+      const rows = selectWork(axes[axis].state, filter, clock.now())
+      return Promise.resolve(tally(rows.map((row) => fieldsOf(row, clock.now())[by])).slice(0, 100))
+    },
+    loads: (axis) => Promise.resolve(loadsOf(axes[axis].state, clock.now()).map(({ load }) => load)),
+    heldKeys(axis, range) {
+      const { state } = axes[axis]
+      const lanes = [...state.groups.values()].flatMap((group) => [...group.lanes.values()])
+      const held = lanes.flatMap(({ id, rows, letters }) =>
+        rows[0] === undefined || rows.length + letters.size < 2
+          ? []
+          : {
+              item: { ...itemOf(state, rows[0], clock.now()), count: rows.length },
+              position: ['0', ...id.split('\0')] as const,
+            },
+      )
+      return inRange(held, range)
+    },
+    front: (axis) => Promise.resolve(frontOf(axes[axis].state, clock.now())),
+    firedTimers: (key) => Promise.resolve(timers.fired(key).slice(0, 100)),
+    preview: async (change) =>
+      'filter' in change
+        ? changedRows(axes[change.axis].state, change, clock.now()).length
+        : Number((await changeService(change, true)) !== undefined),
+    changeMessages(change, note, { limit, after }) {
+      const { axis, action } = change
+      const { state, signal } = axes[axis]
+      const rows = changedRows(state, change, clock.now())
+        .filter(({ sequence }) => sequence > Number(after?.[0] ?? 0))
+        .slice(0, limit)
+      changeRows(state, change, rows, clock.now())
+      const ids = rows.map(({ message }) => message.id)
+      if (ids.length > 0) audit({ ...note, action, axis, messageIds: ids })
+      signal.raise()
+      return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })
+    },
+    async changeService(change, note) {
+      const messageIds = await changeService(change, false)
+      if (messageIds !== undefined) audit({ ...note, action: change.action, axis: 'inbox', messageIds })
+      return messageIds !== undefined
+    },
+    actions: (id, range) =>
+      inRange(
+        actions.filter(({ item }) => id === undefined || item.messageIds.includes(id)),
+        range,
+      ),
+    originalBody: (axis, id) => Promise.resolve(axes[axis].state.byId.get(id)?.originalBody?.slice()),
+    record(axis) {
+      const { state } = axes[axis]
+      for (const { load, backlog } of loadsOf(state, clock.now()))
+        if (backlog > 0)
+          Object.assign(state.history.countsAt(clock.now(), load.group), {
+            backlog,
+            oldestAgeMs: load.oldestAgeMs,
+          })
+      state.history.prune(clock.now())
+      return Promise.resolve(false)
+    },
+    history: (axis, { from, stepMs, group }) =>
+      Promise.resolve(axes[axis].state.history.points(from.getTime(), stepMs, group)),
+    throughput(axis) {
+      const { groups, history } = axes[axis].state
+      return Promise.resolve(
+        [...groups.keys()].map((name) => ({ name, count: history.throughput(name, clock.now()) })),
+      )
+    },
+    pastFailures: (axis, id, range) => inRange(axes[axis].state.history.letters(id), range),
+  }
+}

@@ -1,0 +1,155 @@
+import { keyParked, type WorkCount, type WorkItem, type WorkStore } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import { milliseconds } from '../admin/query.ts'
+import type { Row, Run } from '../database/database.ts'
+import { blockingLetters } from '../schema/current/function-parts.ts'
+import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
+import { literal, type AxisNames, type Names } from '../schema/names.ts'
+import { joinsOf, listedOf, summaryColumns } from './messages.ts'
+import { isBacklog, isHeld, workSql } from './work-filter.ts'
+
+/** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
+const examined = '500'
+const readyAt = `coalesce(q.lease_expires_at, case when coalesce(q.queued_at, q.due_at) is null then m.created_at else ${place} end)`
+
+const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
+  `(select e.seq from ${queue} e where (e.lane, e.seq) >= (${lane}, 0) and e.lane <= ${lane} order by e.lane, e.seq limit 1)`
+
+/** Creates the lists and counts of messages. */
+export function createBrowsing(
+  read: Run,
+  names: Names,
+): Pick<WorkStore, 'browse' | 'count' | 'loads' | 'heldKeys' | 'front'> {
+  return {
+    async browse(axis, filter, { limit, after }) {
+      const { rows, seq, values, bind } = workSql(names[axis], filter)
+      const [beyond, direction] = filter.state === 'succeeded' ? ['<', 'desc'] : ['>', 'asc']
+      const chosen = `select ${seq}, 1 as n ${rows} ${after === undefined ? '' : `and ${seq} ${beyond} ${bind(after[0], 'bigint')}`}
+        order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
+      const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
+      return found.map((one) => ({ item: one.item, position: [one.seq] }))
+    },
+    async count(axis, filter, by) {
+      const { rows, columns, values } = workSql(names[axis], filter)
+      const counts = await read(
+        `select ${columns[by]}, count(*)::text ${rows} group by 1 order by count(*) desc, 1 limit 100`,
+        values,
+      )
+      return counts.map(([name, count]) => ({
+        name: by === 'group' && name === '' ? defaultGroup : String(name),
+        count: Number(count),
+      }))
+    },
+    async loads(axis) {
+      const { queue, message } = names[axis]
+      // Grouping by the columns first lets the planner use their statistics, and hash instead of sort.
+      const rows = await read(
+        `with c as (
+          select q.group_name, ${tenantOfRow} as tenant, count(*) as n, count(*) filter (where q.attempts = 0) as awaiting,
+            count(*) filter (where ${isHeld}) as leased, min(q.seq) filter (where ${isBacklog}) as seq
+          from ${queue} q group by q.group_name, q.tenant, q.line_tenant),
+        t as (select c.group_name, c.tenant, sum(c.n) as n, sum(c.awaiting) as awaiting, sum(c.leased) as leased, min(c.seq) as seq
+          from c group by 1, 2),
+        r as (select t.*, row_number() over (partition by t.group_name order by t.tenant is null, t.n desc, t.tenant) as rank from t)
+        select nullif(r.group_name, ''), sum(r.awaiting)::text, sum(r.leased)::text, sum(r.n - r.awaiting - r.leased)::text,
+          (select ${milliseconds('now() - m.created_at')} from ${message} m where m.seq = min(r.seq)),
+          (json_agg(json_build_object('name', r.tenant, 'count', r.n) order by r.rank) filter (where r.rank <= 5 and r.tenant is not null))::text
+        from r group by r.group_name order by r.group_name`,
+        [],
+      )
+      return rows.map(([group, awaiting, leased, retryScheduled, age, tenants]) => ({
+        group: group ?? defaultGroup,
+        awaiting: Number(awaiting),
+        leased: Number(leased),
+        retryScheduled: Number(retryScheduled),
+        oldestAgeMs: Math.max(0, Number(age ?? 0)),
+        tenants: JSON.parse(tenants ?? '[]') as WorkCount[],
+      }))
+    },
+    async heldKeys(axis, { limit, after }) {
+      const { queue, dead } = names[axis]
+      const keys = (condition: string, least: string): string =>
+        `(select q.lane, min(q.seq) as seq, count(*) as n from ${queue} q where q.lane > $1::text and ${condition}
+          group by q.lane having count(*) >= ${least} order by q.lane limit $2::integer)`
+      const found = await readItems(read, names[axis], {
+        chosen: `${keys('true', '2')} union ${keys(`q.lane in (select b.lane from ${dead} b where b.blocks)`, '1')} order by 1 limit $2::integer`,
+        values: [after?.slice(1).join('') ?? '', limit],
+        order: 'q.lane',
+      })
+      // A lane can be longer than one text of a cursor.
+      return found.map(({ item, count, lane }) => ({
+        item: { ...item, count },
+        position: ['0', ...(lane.match(/.{1,500}/gsu) ?? [])],
+      }))
+    },
+    async front(axis) {
+      const found = await readItems(read, names[axis], {
+        chosen: frontSql(names[axis]),
+        values: [],
+        order: 'c.seq',
+      })
+      return found.map(({ item, count }) => ({ ...item, count }))
+    },
+  }
+}
+
+/** The oldest rows are examined besides the lines, because a row that has missed its wake-up is in no line. */
+function frontSql(names: AxisNames): string {
+  const { queue, dead, message } = names
+  const nextGroup = (condition: string): string =>
+    `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
+  return `with recursive g as (${nextGroup('true')} union all select n.* from g, lateral ${nextGroup('q.group_name > g.group_name')} n),
+    s as (
+      select l.seq from g, lateral (select q.seq from ${queue} q
+        where q.group_name = g.group_name and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l
+      union (select q.seq from ${queue} q order by q.seq limit ${examined})
+      union (select ${firstOfLane(names, 'b.lane')} from ${dead} b
+        where b.lane is not null and b.blocks and exists (select from ${queue} w where w.lane = b.lane) limit ${examined}))
+    select (array_agg(q.seq order by ${readyAt}, q.seq))[1] as seq, count(*) as n
+    from s, lateral (select * from ${queue} q where q.seq = s.seq offset 0) q,
+      lateral (select m.created_at, m.contract_name, m.contract_version from ${message} m where m.seq = s.seq offset 0) m
+    where ${readyAt} <= now() and (q.lane is null or q.seq = ${firstOfLane(names, 'q.lane')})
+    group by q.group_name, m.contract_name, m.contract_version, exists (${blockingLetters(names, 'q.lane')} offset 0)
+    order by 1 limit 1000`
+}
+
+/** Reads the rows (`seq`, `n`) of a query with the messages that they wait for, in one snapshot. */
+async function readItems(
+  read: Run,
+  names: AxisNames,
+  {
+    chosen,
+    values,
+    order,
+  }: { readonly chosen: string; readonly values: readonly unknown[]; readonly order: string },
+): Promise<readonly { item: WorkItem; seq: string; count: number; lane: string }[]> {
+  const summary = (seq: string): string =>
+    `(select to_json(array[${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
+  const rows = await read(
+    `with c as materialized (${chosen})
+    select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}
+    from c, lateral (
+      select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
+        case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms
+      from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
+    lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
+      nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor offset 0) k
+    order by ${order}`,
+    values,
+  )
+  const parse = (text: string): WorkItem['message'] => listedOf(names, JSON.parse(text) as Row).item
+  return rows.map(([seq, count, lane, owner, readyMs, isSetAside, message, letter, predecessor]) => ({
+    seq: String(seq),
+    count: Number(count),
+    lane: lane ?? '',
+    item: {
+      message: parse(String(message)),
+      letter: letter == null ? undefined : parse(letter),
+      predecessor: predecessor == null ? undefined : parse(predecessor),
+      owner: owner ?? undefined,
+      readyMs: readyMs == null ? undefined : Number(readyMs),
+      isSetAside: isSetAside === 'true',
+    },
+  }))
+}

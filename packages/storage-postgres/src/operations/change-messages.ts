@@ -1,0 +1,105 @@
+import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
+import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
+import { deleteRows } from '../admin/purge.ts'
+import { lockLanes } from '../admin/requeue.ts'
+import type { Run } from '../database/database.ts'
+import { failureRecord, rowsOfLane, withFailure } from '../schema/current/function-parts.ts'
+import { wakeUp } from '../schema/current/line.ts'
+import type { AxisNames } from '../schema/names.ts'
+import { isHeld, workSql } from './work-filter.ts'
+
+const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
+  runNow: 'q.lease_expires_at is null and q.due_at > now()',
+  cancel: 'q.seq is not null',
+  skip: 'x.blocks and x.lane is not null',
+  purge: `not ${isHeld}`,
+  correct: '(x.seq is not null or q.seq is not null and q.lease_expires_at is null)',
+}
+
+/** The messages to which a change applies. */
+export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof workSql> {
+  const sql = workSql(names, filterOfChange(change))
+  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]}` }
+}
+
+/**
+ * Changes a range of messages in the transaction of `run`. It locks dead letters before key mutexes, as a requeue does,
+ * and key mutexes before queue rows, as a lease does.
+ */
+export async function changeMessages(
+  run: Run,
+  names: AxisNames,
+  change: MessageChange,
+  { limit, after }: ListRange,
+): ReturnType<WorkStore['changeMessages']> {
+  const all = changedRows(names, change)
+  const chosen = await run(
+    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} and ${all.seq} > ${all.bind(after?.[0] ?? '0', 'bigint')}
+    order by ${all.seq} limit ${all.bind(limit, 'integer')}`,
+    all.values,
+  )
+  const lock = (table: string): ReturnType<Run> =>
+    run(`select t.seq::text from ${table} t where t.seq = any ($1::bigint[]) order by t.seq for update`, [
+      chosen.map(([seq]) => seq),
+    ])
+  const lanes = [...new Set(chosen.flatMap(([, lane]) => lane ?? []))]
+  const letters = await lock(names.dead)
+  await lockLanes(run, names, lanes)
+  const locked = [...letters, ...(await lock(names.queue)), ...(await lock(names.done))].map(([seq]) => seq)
+  // A row may have changed before it was locked.
+  const still = changedRows(names, change)
+  const rows = await run(
+    `select m.seq::text, (q.seq is not null)::text, m.id::text ${still.rows} and ${still.seq} = any (${still.bind(locked, 'bigint[]')}) order by m.seq`,
+    still.values,
+  )
+  const seqs = rows.map(([seq]) => seq)
+  switch (change.action) {
+    case 'runNow':
+      await run(
+        `update ${names.queue} set due_at = clock_timestamp(), queued_at = clock_timestamp() where seq = any ($1::bigint[])`,
+        [seqs],
+      )
+      break
+    case 'cancel':
+      await run(cancelSql(names), [seqs, cancelledByOperator.category, cancelledByOperator.code])
+      break
+    case 'skip':
+      await run(`update ${names.dead} set blocks = false where seq = any ($1::bigint[])`, [seqs])
+      await run(wakeSql(names), [lanes])
+      break
+    case 'purge':
+      await deleteRows(run, names, rows)
+      break
+    case 'correct':
+      // With the digest of the original, a redelivery of that is still a duplicate.
+      await run(
+        `update ${names.message} set original_body = coalesce(original_body, body), body_digest = coalesce(body_digest, sha256(body)),
+          body = decode($2::text, 'base64') where seq = any ($1::bigint[])`,
+        [seqs, Buffer.from(change.body).toString('base64')],
+      )
+  }
+  return {
+    ids: rows.map(([, , id]) => String(id)),
+    next: chosen.length < limit ? undefined : [String(chosen.at(-1)?.[0])],
+  }
+}
+
+/** Without its queue row, a lease can be neither renewed nor settled. The trigger `wake_key` replaces an anchor. */
+function cancelSql({ queue, dead }: AxisNames): string {
+  const failure = failureRecord({
+    attempt: 'q.attempts',
+    category: '$2::text',
+    code: '$3::text',
+    at: 'now()',
+  })
+  return `with q as (delete from ${queue} where seq = any ($1::bigint[]) returning *)
+    insert into ${dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select q.seq, now(), q.attempts, false, q.lane, $2::text, $3::text, coalesce(q.first_failure_at, now()), ${withFailure('q.failures', failure)} from q`
+}
+
+/** A skipped dead letter stops being the anchor without being deleted, so no trigger wakes its key. */
+function wakeSql({ queue }: AxisNames): string {
+  return `update ${queue} q set is_anchor = true, ${wakeUp} where q.seq = any (array(
+    select f.seq from unnest($1::text[]) u(lane), lateral (
+      select q.seq from ${queue} q where ${rowsOfLane('u.lane', '0')} order by q.lane, q.seq limit 1 for update) f))`
+}
