@@ -16,10 +16,11 @@ import { withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
 import { countBacklog, drainAll, type Backlog } from './backlog.ts'
 import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
-import { describeInstance } from './describe-instance.ts'
+import { describeInstance, withStartLine } from './describe-instance.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { createIngresses, createRelays, createWorkers } from './engines.ts'
 import { groupRetentionPart } from './group-retention.ts'
+import { createMonitor } from './monitor.ts'
 import { planBus, type BusPlan } from './plan.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
@@ -125,11 +126,12 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     findPeers: () => service?.findPeers(),
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
+  const monitor = createMonitor(plan, () => host.health(), logger)
   const service: ServicePart | undefined =
     storage.instances &&
     createServicePart(storage.instances, plan, {
       subscriptions,
-      current: describeInstance(plan, { workers, ingresses }),
+      current: describeInstance(plan, { workers, relays, ingresses, scheduler, monitor }),
       logger,
     })
   const { schema, topology } = startSteps(plan, { subscriptions, service, logger })
@@ -173,7 +175,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const parts: HostedPart[] = [
     { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
     schema?.part,
-    service?.part,
+    service && monitor.attachTo(service.part),
     groupRetentionPart(plan, logger),
     transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
     topology?.part,
@@ -186,9 +188,11 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       }),
     ...handling,
   ].filter((part) => part !== undefined)
-  const host = createHost({
+  const host: Host = createHost({
     ...pick(options, 'exitAfterMs', 'clock', 'logger'),
-    parts,
+    parts: parts.map((part) =>
+      part === parts.at(-1) ? withStartLine(part, plan, [...ingresses.keys()]) : part,
+    ),
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
   let draining: Promise<unknown> = Promise.resolve()

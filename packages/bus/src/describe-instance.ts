@@ -1,12 +1,15 @@
 import { hostname } from 'node:os'
 import { env, pid } from 'node:process'
 import { uuidV7 } from '@litebus/core'
-import { definedOptions, type Finding, type ServiceInstance } from '@litebus/core/adapter'
+import { definedOptions, isolateLogger, type Finding, type ServiceInstance } from '@litebus/core/adapter'
+import type { HostedPart } from '@litebus/host'
 import type { Ingress } from '@litebus/ingress'
-import type { Worker } from './engines.ts'
+import type { ConfiguredProcessor, Worker } from './engines.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
 import { subscriptionsOf } from './subscriptions.ts'
+import { type Monitor } from './monitor.ts'
+import { type Scheduler } from './scheduling/scheduler.ts'
 
 const noNotifications: Finding = {
   check: 'pooler',
@@ -16,13 +19,18 @@ const noNotifications: Finding = {
   remedy: 'Set listen in postgresStorage to a direct connection.',
 }
 
+interface InstanceParts {
+  readonly workers: readonly Worker[]
+  readonly relays: readonly ConfiguredProcessor[]
+  readonly ingresses: ReadonlyMap<string, Ingress>
+  readonly scheduler: Scheduler | undefined
+  readonly monitor: Monitor
+}
+
 /** Returns a function that describes a bus in its current state, for the other instances and for operators. */
 export function describeInstance<TTransaction>(
   plan: BusPlan<TTransaction>,
-  {
-    workers,
-    ingresses,
-  }: { readonly workers: readonly Worker[]; readonly ingresses: ReadonlyMap<string, Ingress> },
+  { workers, relays, ingresses, scheduler, monitor }: InstanceParts,
 ): () => ServiceInstance {
   const { service, version, transport, publishes, sendOnly, worker, relay, clock } = plan.options
   const ofGroups = groupsWithOwnRetention(plan).map(({ options: { retention } }) =>
@@ -50,12 +58,36 @@ export function describeInstance<TTransaction>(
   })
   return () => ({
     ...profile,
+    downParts: monitor.downParts(),
+    processors: [...workers, ...relays].flatMap(({ engine }) => engine.report?.() ?? []),
+    schedules: scheduler?.digests ?? [],
+    holdsTimers: scheduler?.holdsTimers() === true,
     pausedGroups: workers
       .filter(({ engine, group }) => engine.state === 'paused' && profile.groups?.includes(group))
       .map(({ group }) => group),
     findings: [
+      ...(scheduler?.findings() ?? []),
       ...(plan.storage.inbox.isWorkSignalDegraded() ? [noNotifications] : []),
       ...[...ingresses.values()].flatMap((ingress) => ingress.findings?.() ?? []),
     ],
   })
+}
+
+/** Logs what a bus works on, once its last part has started. */
+export function withStartLine<TTransaction>(
+  part: HostedPart,
+  { options, storage }: BusPlan<TTransaction>,
+  queues: readonly string[],
+): HostedPart {
+  return {
+    ...part,
+    async start(...values) {
+      await part.start?.(...values)
+      isolateLogger(options.logger).info('bus started', {
+        service: options.service,
+        schema: storage.operations?.schemaName?.(),
+        queues: queues.join(', '),
+      })
+    },
+  }
 }

@@ -49,7 +49,8 @@ export function createServicePart<TTransaction>(
   let isShared = false
   let running: Promise<void> | undefined
 
-  const findPeers: ServicePart['findPeers'] = () => registry.announce(own, ttlMs)
+  const findPeers: ServicePart['findPeers'] = () =>
+    registry.announce({ ...own, processors: current().processors ?? [] }, ttlMs)
   const warnOfIdleGroups = (): void => {
     for (const group of subscriptions.foreignGroups) {
       if (others.some(({ groups }) => groups?.includes(group) === true) || throttle(group) === 0) continue
@@ -98,10 +99,12 @@ export function createServicePart<TTransaction>(
       return retryMs
     }
   }
+  /** The reports of processors change all the time, and wait for the next renewal. */
+  const isUnchanged = (): boolean => isDeepStrictEqual(own, { ...current(), processors: own.processors })
   const sleepUnlessChanged = async (ms: number): Promise<void> => {
     const until = clock.monotonic() + ms
     do await sleep(clock, watchMs, stopping.signal)
-    while (!stopping.signal.aborted && clock.monotonic() < until && isDeepStrictEqual(own, current()))
+    while (!stopping.signal.aborted && clock.monotonic() < until && isUnchanged())
   }
   const run = async (first: Promise<number>): Promise<void> => {
     await sleepUnlessChanged(await first)

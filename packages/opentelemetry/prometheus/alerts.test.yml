@@ -2,6 +2,19 @@
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
+  - name: a stall fires, and a pause does not
+    interval: 1m
+    input_series:
+      - { series: 'litebus_stalled{job="billing",litebus_stall_cause="noHandler"}', values: '1x10' }
+      - { series: 'litebus_stalled{job="billing",litebus_stall_cause="paused"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: LiteBusStalled
+        exp_alerts:
+          - exp_labels: { severity: page, job: billing, litebus_stall_cause: noHandler }
+            exp_annotations:
+              summary: 'Work of billing is stalled: noHandler'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
   - name: a healthy run fires nothing
     interval: 1m
     input_series:

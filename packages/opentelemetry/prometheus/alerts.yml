@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: 'The oldest due message of the outbox of {{ $labels.job }} waits for {{ $value | humanize }} ms'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
+      - alert: LiteBusStalled
+        expr: max by (job, litebus_stall_cause) (litebus_stalled{litebus_stall_cause!="paused"}) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: 'Work of {{ $labels.job }} is stalled: {{ $labels.litebus_stall_cause }}'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
       - alert: LiteBusInboxDeadLetters
         expr: max by (job) (litebus_inbox_queue_depth{litebus_inbox_status="DeadLettered"}) > 0
         labels: { severity: ticket }

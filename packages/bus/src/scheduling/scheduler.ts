@@ -1,6 +1,13 @@
 import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
-import { errorFields, sleep, type NewMessage } from '@litebus/core/adapter'
-import { copyForGroup, createLogThrottle, inFreshContext, withTimeoutOr } from '@litebus/core/internal'
+import { errorFields, sleep, type Finding, type NewMessage } from '@litebus/core/adapter'
+import {
+  copyForGroup,
+  createLogThrottle,
+  inFreshContext,
+  scheduleDigest,
+  stackFrames,
+  withTimeoutOr,
+} from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
 import type { Ingress } from '@litebus/ingress'
 import type { BusPlan } from '../plan.ts'
@@ -15,6 +22,12 @@ const lockedMs = 100
 
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
 export interface Scheduler {
+  /** Identifies its schedules. */
+  readonly digests: readonly string[]
+  /** Whether its last pass held due timers back. */
+  holdsTimers(): boolean
+  /** The failures of up to ten schedules that could not be stored with them. */
+  findings(): readonly Finding[]
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
   /** Runs passes until nothing is due, or until a monotonic time. */
@@ -41,6 +54,7 @@ export function createScheduler<TTransaction>(
   const throttle = createLogThrottle(clock, 60_000)
   const stopping = new AbortController()
   let pruneAt = Number.NEGATIVE_INFINITY
+  let holdsTimers = false
   let running: Promise<unknown> | undefined
 
   const rowsOf = (message: NewMessage): readonly NewMessage[] => {
@@ -85,6 +99,7 @@ export function createScheduler<TTransaction>(
     )
       logger.error('timers or schedules could not be run: trying again', {
         ...subject,
+        ...stackFrames(error),
         count,
         ...errorFields(error),
       })
@@ -98,6 +113,7 @@ export function createScheduler<TTransaction>(
     inFreshContext(async () => {
       const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await timers.state()
       const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
+      holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
       if (waitMs <= 0) waitMs = await fire().catch(timersFailed)
       const time = now + offsetMs
@@ -136,6 +152,9 @@ export function createScheduler<TTransaction>(
   }
   return {
     pass,
+    digests: schedules.map(scheduleDigest),
+    holdsTimers: () => holdsTimers,
+    findings: () => tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     async drain(deadline) {
       // The other half of the time is left for the handlers.
       const holdUntil = (clock.monotonic() + deadline) / 2

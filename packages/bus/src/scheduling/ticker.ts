@@ -1,8 +1,13 @@
 import { isLiteBusError, type Logger } from '@litebus/core'
 import {
+  classifyFailure,
   createMessageWriter,
+  errorText,
+  errorType,
+  isolateErrorListener,
   liteBusNamespace,
   uuidV5,
+  type Finding,
   type NewMessage,
   type ScheduleRow,
   type TimerStore,
@@ -24,6 +29,8 @@ export interface Ticker {
   start(): Promise<void>
   /** Writes a tick if one is due, and returns the time of the next. */
   tick(rows: readonly ScheduleRow[], now: number): Promise<number>
+  /** The failure of its last tick, if that could not be stored. */
+  finding(): Finding | undefined
 }
 
 interface TickerParts<TTransaction> {
@@ -45,17 +52,20 @@ export function createTicker<TTransaction>(
     store: inbox,
     contracts: jobs,
   })
+  const onError = isolateErrorListener(options.worker?.onError ?? options.onError, logger)
+  let finding: Finding | undefined
+  let isFailing = false
   let savedAt = Number.NEGATIVE_INFINITY
   /** The first tick after `from`, cached because every pass needs it. */
   let upcoming = { from: 0, at: 0 }
 
+  const ownScope = [options.service ?? []].flat()
+  const idOf = (time: number, scope: readonly string[]): string =>
+    uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time, ...scope]))
   /** Two expressions with a common tick write one message. Two services do not, or their follow-ups would collide. */
-  const rowsOfTick = async (
-    time: number,
-    scope = [options.service ?? []].flat(),
-  ): Promise<readonly NewMessage[]> => {
+  const rowsOfTick = async (time: number, scope = ownScope): Promise<readonly NewMessage[]> => {
     const at = new Date(time)
-    const messageId = uuidV5(liteBusNamespace, JSON.stringify(['tick', name, contract.name, time, ...scope]))
+    const messageId = idOf(time, scope)
     const row = await writer.prepare({
       contract,
       message: schedule.message(at),
@@ -80,7 +90,7 @@ export function createTicker<TTransaction>(
   }
   const save = (
     own: ScheduleRow | undefined,
-    next: Pick<ScheduleRow, 'nextAt' | 'lastAt'>,
+    next: Pick<ScheduleRow, 'nextAt' | 'lastAt' | 'outcome'>,
     now: number,
     messages: readonly NewMessage[] = [],
   ): Promise<boolean> => {
@@ -102,9 +112,77 @@ export function createTicker<TTransaction>(
     const nextAt = schedule.after(isMissed ? now - graceMs : dueAt)
     await subscriptions.refresh()
     const messages = isSkipped ? [] : await rowsOfTick(dueAt)
-    if (await save(own, { nextAt, lastAt: isSkipped ? own.lastAt : dueAt }, now, messages))
+    const outcome = {
+      ...own.outcome,
+      isFailing: false,
+      messageId: messages[0]?.id ?? own.outcome?.messageId,
+      skippingSince: isSkipped && !isMissed ? (own.outcome?.skippingSince ?? dueAt) : undefined,
+    }
+    if (await save(own, { nextAt, lastAt: isSkipped ? own.lastAt : dueAt, outcome }, now, messages))
       warnOfSkipped(isSkipped ? dueAt : schedule.after(dueAt), nextAt, isMissed ? 'missed' : 'overlap')
     return nextAt
+  }
+  /** Writes the message that an operator has asked for. Its id follows from the request, so instances write it once. */
+  const serve = async (own: ScheduleRow, servedAt: number, now: number): Promise<void> => {
+    await subscriptions.refresh()
+    const messages = await rowsOfTick(servedAt, [...ownScope, '', 'requested'])
+    const outcome = { ...own.outcome, isFailing: false, messageId: messages[0]?.id, servedAt }
+    await save(own, { nextAt: own.nextAt, outcome }, now, messages)
+  }
+  const advance = async (
+    own: ScheduleRow | undefined,
+    history: readonly ScheduleRow[],
+    now: number,
+  ): Promise<number> => {
+    if (own !== undefined && isTooFarAhead(own, now)) {
+      if (await save(own, { nextAt: schedule.after(now), lastAt: undefined }, now))
+        logger.warn(
+          'the next tick of a schedule was too far ahead, as after a clock jump: it was recomputed',
+          {
+            schedule: name,
+            storedTick: new Date(own.nextAt).toISOString(),
+          },
+        )
+      return schedule.after(now)
+    }
+    const others = history.filter((row) => row !== own)
+    const nextAt = firstOwedTick(schedule, own, others, now)
+    if (nextAt !== own?.nextAt) {
+      if ((await save(own, { nextAt }, now)) && own !== undefined)
+        warnOfSkipped(own.nextAt, nextAt, 'another expression applied')
+    } else if (nextAt <= now) return write(own, history, now)
+    else if (own.requestedAt !== undefined && own.requestedAt !== own.outcome?.servedAt)
+      await serve(own, own.requestedAt, now)
+    else if (others.length > 0 && now - savedAt >= heartbeatMs) await save(own, { nextAt }, now)
+    return nextAt
+  }
+  /** A failing tick is repeated with every poll, but reported and stored once. */
+  const recordError = async (own: ScheduleRow | undefined, error: unknown, now: number): Promise<void> => {
+    if (own === undefined)
+      finding = {
+        check: 'workers',
+        severity: 'error',
+        problem: `The schedule ${name.slice(0, 100).toWellFormed()} cannot be stored: ${errorType(error)}.`,
+        remedy: 'Check the logs, and shorten a very long name.',
+      }
+    // The worker reports that.
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) return
+    if (!isFailing)
+      onError(error, {
+        messageId: idOf(own?.nextAt ?? now, ownScope),
+        contract: { name: contract.name, version: contract.version },
+        attempt: 1,
+        failure: classifyFailure(error),
+        next: 'retry',
+      })
+    isFailing = true
+    if (own === undefined || own.outcome?.isFailing === true) return
+    const text = (options.worker?.keepErrorText === false ? undefined : errorText(error)) ?? errorType(error)
+    await save(
+      own,
+      { nextAt: own.nextAt, outcome: { ...own.outcome, isFailing, error: { at: now, text } } },
+      now,
+    )
   }
   return {
     name,
@@ -123,25 +201,16 @@ export function createTicker<TTransaction>(
     async tick(rows, now) {
       const history = rows.filter((row) => row.name === name)
       const own = history.find((row) => row.expression === expression)
-      if (own !== undefined && isTooFarAhead(own, now)) {
-        if (await save(own, { nextAt: schedule.after(now), lastAt: undefined }, now))
-          logger.warn(
-            'the next tick of a schedule was too far ahead, as after a clock jump: it was recomputed',
-            {
-              schedule: name,
-              storedTick: new Date(own.nextAt).toISOString(),
-            },
-          )
-        return schedule.after(now)
+      try {
+        const nextAt = await advance(own, history, now)
+        isFailing = false
+        finding = undefined
+        return nextAt
+      } catch (error) {
+        await recordError(own, error, now)
+        throw error
       }
-      const others = history.filter((row) => row !== own)
-      const nextAt = firstOwedTick(schedule, own, others, now)
-      if (nextAt !== own?.nextAt) {
-        if ((await save(own, { nextAt }, now)) && own !== undefined)
-          warnOfSkipped(own.nextAt, nextAt, 'another expression applied')
-      } else if (nextAt <= now) return write(own, history, now)
-      else if (others.length > 0 && now - savedAt >= heartbeatMs) await save(own, { nextAt }, now)
-      return nextAt
     },
+    finding: () => finding,
   }
 }
