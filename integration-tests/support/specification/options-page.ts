@@ -67,7 +67,10 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
   opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
-  operations: { OperationsOptions: '`createOperations`' },
+  operations: {
+    OperationsOptions: '`createOperations`',
+    ServiceOperationsOptions: '`createServiceOperations`',
+  },
   console: { ConsoleOptions: '`createConsole`', ServeOptions: '`serveConsole`' },
   redrive: {
     RedriveOptions: '`createRedrive`',

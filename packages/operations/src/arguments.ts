@@ -23,14 +23,19 @@ export function isStorable(text: unknown): text is string {
 
 type Rule = ReturnType<typeof optional.any>
 
-const textRule = (rule: Rule): Rule =>
+/** Restricts a rule to storable text that is not blank. */
+export const textRule = (rule: Rule): Rule =>
   optional.that(
     rule,
     (text: unknown) => isStorable(text) && text.trim() !== '',
     `of 1 to ${String(longestText)} characters, not blank and without NUL`,
   )
 
-const page = { limit: optional.integer(100, { min: 1, max: 1000 }), after: 'text?' } as const
+/** The rules of a page. */
+export const page: OptionShape<PageRequest> = {
+  limit: optional.integer(100, { min: 1, max: 1000 }),
+  after: 'text?',
+}
 const axis = { ...optional.oneOf(undefined, axes), required: true }
 
 /** The arguments of each kind of call. */

@@ -1,10 +1,10 @@
 import { InvalidOperationError } from '@litebus/core'
-import { defaultGroup, pauseOf } from '@litebus/core/internal'
+import { defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
-import { describePause, instanceUsers } from './workers.ts'
+import { instanceUsers } from './workers.ts'
 
 /** The users that the redrive guard compares. */
 interface Users {

@@ -1,8 +1,8 @@
 import { readRetention, type Finding, type LiveInstance } from '@litebus/core/adapter'
-import { pauseOf } from '@litebus/core/internal'
+import { findStalls, isServedBy, pauseOf, readSituation } from '@litebus/core/internal'
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
-import { instanceUsers, isServedBy } from './workers.ts'
+import { instanceUsers } from './workers.ts'
 
 const dayMs = 86_400_000
 
@@ -18,6 +18,7 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
       ...reportedBy(instances),
       ...(await checkWorkers(context, instances)),
       ...(await checkPauses(context)),
+      ...(await checkProgress(context)),
       ...(await checkRetention(context, instances)),
     )
   } catch (error) {
@@ -34,8 +35,8 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
 
 /** Only an instance knows its own connections and queues. Replicas report the same findings, which are merged. */
 function reportedBy(instances: readonly LiveInstance[]): readonly Finding[] {
-  const reports = instances.flatMap(({ findings = [], host, id }) =>
-    findings.map((finding) => ({ finding, host: host ?? id })),
+  const reports = instances.flatMap(({ findings = [], downParts = [], host, id }) =>
+    [...findings, ...downParts.map(downFinding)].map((finding) => ({ finding, host: host ?? id })),
   )
   return [...Map.groupBy(reports, ({ finding }) => finding.problem).values()].flatMap(
     ([first, ...others]) => {
@@ -44,6 +45,31 @@ function reportedBy(instances: readonly LiveInstance[]): readonly Finding[] {
       return { ...first.finding, problem: `${first.finding.problem} Reported by ${first.host}${more}.` }
     },
   )
+}
+
+function downFinding({
+  name,
+  error = 'unknown',
+}: {
+  readonly name: string
+  readonly error?: string
+}): Finding {
+  return {
+    check: 'workers',
+    severity: 'error',
+    problem: `The ${name} is down: ${error}.`,
+    remedy:
+      name === 'transport' ? 'Restore the connection to the broker.' : 'Check the logs of the instance.',
+  }
+}
+
+/** Pauses and missing workers have checks of their own, which also report them before a message waits. */
+async function checkProgress(context: Context): Promise<readonly Finding[]> {
+  const { work } = context.store
+  const stalls = work === undefined ? [] : await findStalls(work, await readSituation(context))
+  return stalls
+    .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
+    .map(({ problem, remedy }) => ({ check: 'workers', severity: 'error', problem, remedy }))
 }
 
 async function checkWorkers(
@@ -67,7 +93,7 @@ async function checkWorkers(
         problem: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}. Due in the ${axis}: ${String(due)}.`,
         remedy:
           axis === 'inbox'
-            ? 'Start the service. If the group no longer exists, set removed or storedAs in groups.'
+            ? 'Start the service. If the group no longer exists, set removed or storedAs in groups, and cancel or purge its messages.'
             : 'Start the service.',
       })
     }

@@ -6,6 +6,14 @@ export type {
   MessageSummary,
   PendingTimer,
   SearchField,
+  ActionRecord,
+  GroupLoad,
+  HistoryPoint,
+  PastFailure,
+  ScheduleState,
+  Stall,
+  WaitReason,
+  WorkCount,
 } from '@litebus/core/adapter'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions, OperationsStorage } from './options.ts'
@@ -22,6 +30,21 @@ export type {
   PageRequest,
   PauseRequest,
   Schedule,
-  WaitReason,
   Workers,
 } from './types.ts'
+export { actionPermissions } from './actions.ts'
+export { createServiceOperations } from './service-operations.ts'
+export type {
+  Action,
+  ActionApproval,
+  ActionResult,
+  ExplainedMessage,
+  GroupOverview,
+  HeldKey,
+  HistoryRequest,
+  MessageSelection,
+  ScheduleOverview,
+  ServiceOperations,
+  ServiceOperationsOptions,
+} from './service-types.ts'
+export { followMessage, type Trail, type TrailStep } from './trail.ts'

@@ -4,15 +4,15 @@ import {
   type Axis,
   type MessageSummary,
   type RedriveRecord,
+  type WorkItem,
 } from '@litebus/core/adapter'
-import { pauseOf } from '@litebus/core/internal'
+import { readSituation, reasonOf } from '@litebus/core/internal'
 import { axes, readArguments } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
-import type { FindRequest, MessageDetails, Page, WaitReason } from './types.ts'
-import { describePause, isServedBy } from './workers.ts'
+import type { FindRequest, MessageDetails, Page } from './types.ts'
 
-const shownRedrives = 100
+const shown = { limit: 100 }
 
 /** Searches inbox and outbox. */
 export async function findMessages(
@@ -21,13 +21,27 @@ export async function findMessages(
   request: FindRequest = {},
 ): Promise<Page<MessageSummary>> {
   const { by, ...page } = readArguments('find', { ...request, text })
-  const search = (wanted: string): Promise<Page<MessageSummary>> => {
+  const search = async (wanted: string): Promise<Page<MessageSummary>> => {
+    const timerIds = (request.by === undefined ? await store.work?.firedTimers(wanted) : undefined) ?? []
+    const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
+      const rows: MessageSummary[] = []
+      for (const id of timerIds)
+        rows.push(
+          ...(await store.find('inbox', { text: id, by: ['id', 'sourceId'] }, shown)).map(({ item }) => item),
+        )
+      return rows
+        .filter((row) => !by.some((field) => row[field] === wanted))
+        .map((item) => ({ item, position: ['0', item.createdAt.toISOString() + item.id] as const }))
+        .filter(({ position }) => position[1] < (after?.[1] ?? '~'))
+        .sort((a, b) => (a.position[1] < b.position[1] ? 1 : -1))
+        .slice(0, limit)
+    }
     const lists = axes.map(
       (axis): List<MessageSummary> =>
         (range) =>
           store.find(axis, { text: wanted, by }, range),
     )
-    return readPage(lists, page, ({ createdAt }) => -createdAt.getTime())
+    return readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
   }
   const found = await search(text)
   // Keys may contain spaces and capitals, so a pasted value is normalized only if it matches nothing as it is.
@@ -48,71 +62,24 @@ export async function explainMessage(
   if (message === undefined) return undefined
   const redrives: RedriveRecord[] = []
   for await (const record of context.audit.read({ place: axis, messageIds: [id] }))
-    if (redrives.push(record) > shownRedrives) redrives.shift()
+    if (redrives.push(record) > shown.limit) redrives.shift()
+  const { work } = context.store
+  const current = await itemOf(context, message)
   return definedOptions<MessageDetails>({
-    message,
-    reason: await reasonOf(context, message),
+    message: current.message,
+    reason: await reasonOf(current, await readSituation(context)),
+    actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
+    pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
     causedBy: await byId('inbox', message.causationId),
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
   })
 }
 
-/** Reasons that need an operator come before those that end by themselves. */
-async function reasonOf(context: Context, message: MessageSummary): Promise<WaitReason | undefined> {
-  const { axis, id, state, dueAt } = message
-  if (state === 'succeeded') return undefined
-  if (state === 'parked')
-    return { code: 'deadLettered', text: 'It is a dead letter. Fix the cause, then redrive it.' }
-  if (state === 'leased') return { code: 'running', text: 'A worker has leased it.' }
-  const waitsFor = await context.store.waitsFor(axis, id)
-  if (waitsFor?.state === 'parked')
-    return {
-      code: 'blocked',
-      text: 'A dead letter blocks its ordering key. Redrive or purge that message.',
-      waitsFor,
-    }
-  const stopped = await stoppedGroup(context, message)
-  if (stopped !== undefined) return stopped
-  if (waitsFor !== undefined)
-    return { code: 'behind', text: 'It waits for an earlier message of its ordering key.', waitsFor }
-  if (dueAt === undefined || dueAt.getTime() <= context.clock.now())
-    return {
-      code: 'queued',
-      text:
-        axis === 'inbox'
-          ? 'It is due, and waits for a free handler or for a limit of its group.'
-          : 'It is due, and waits for the relay or the broker.',
-    }
-  return state === 'retryScheduled'
-    ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }
-    : {
-        code: 'delayed',
-        text: `It is delayed until ${dueAt.toISOString()}${axis === 'inbox' ? ' by its sender or handler' : ', by its sender or because the broker is unavailable'}.`,
-      }
-}
-
-async function stoppedGroup(
-  { store, control }: Context,
-  { axis, group, contractName }: MessageSummary,
-): Promise<WaitReason | undefined> {
-  const pause = axis === 'inbox' ? pauseOf(await control.pauses(), group) : undefined
-  if (pause !== undefined) return { code: 'paused', text: describePause(pause) }
-  const serving = (await store.instances()).filter((instance) => isServedBy(instance, axis, group))
-  if (serving.length === 0) {
-    // Processors that were created without a bus are not registered.
-    if ((await store.backlogs(axis)).some((backlog) => backlog.group === group && backlog.hasProcessor))
-      return undefined
-    return {
-      code: 'noWorker',
-      text: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}.`,
-    }
-  }
-  const isUnknown =
-    axis === 'inbox' &&
-    !contractName.startsWith('litebus.') &&
-    serving.every(({ handles }) => handles.length > 0 && !handles.includes(contractName))
-  return isUnknown
-    ? { code: 'noWorker', text: `No running instance has a handler for ${contractName}.` }
-    : undefined
+async function itemOf({ store }: Context, message: MessageSummary): Promise<WorkItem> {
+  const { axis, id } = message
+  if (store.work !== undefined)
+    return (await store.work.browse(axis, { ids: [id] }, { limit: 1 }))[0]?.item ?? { message }
+  const waitsFor = await store.waitsFor(axis, id)
+  return waitsFor?.state === 'parked' ? { message, letter: waitsFor } : { message, predecessor: waitsFor }
 }

@@ -1,11 +1,12 @@
 import { isUuid, type Axis, type BlockedKey } from '@litebus/core/adapter'
+import { skipsDeadLetters } from '@litebus/core/internal'
 import { intervals, pointsOf } from './activity.ts'
 import { axes, readArguments } from './arguments.ts'
 import { auditLists } from './audit.ts'
 import { createDeadLetters } from './dead-letters.ts'
 import { runDoctor } from './doctor.ts'
 import { explainMessage, findMessages } from './messages.ts'
-import { readOptions, type OperationsOptions } from './options.ts'
+import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
@@ -16,7 +17,11 @@ import { listWorkers, setState } from './workers.ts'
  * @throws OptionsError naming every fault.
  */
 export function createOperations(options: OperationsOptions): Operations {
-  const context = readOptions(options)
+  return operationsOf(readOptions(options))
+}
+
+/** The operations that every storage supports. */
+export function operationsOf(context: Context): Operations {
   const { storage, store, control } = context
   const idOf = (axis: Axis, id: string): string => readArguments('message', { axis, id }).id.toLowerCase()
   return {
@@ -33,7 +38,12 @@ export function createOperations(options: OperationsOptions): Operations {
       const id = idOf(axis, given)
       const record = isUuid(id) ? await storage[axis].get(id) : undefined
       if (record?.payload !== 'stored') return undefined
-      return { body: record.message.body, headers: record.message.headers ?? {} }
+      const originalBody = await store.work?.originalBody(axis, id)
+      return {
+        body: record.message.body,
+        headers: record.message.headers ?? {},
+        ...(originalBody && { originalBody }),
+      }
     },
     async blockedKeys(page = {}) {
       const lists = axes.map(
@@ -41,12 +51,22 @@ export function createOperations(options: OperationsOptions): Operations {
           (range) =>
             store.blockedKeys(axis, range),
       )
-      return readPage(lists, readArguments('page', page), ({ blockedBy }) => blockedBy.createdAt.getTime())
+      const found = await readPage(lists, readArguments('page', page), ({ blockedBy }) =>
+        blockedBy.createdAt.getTime(),
+      )
+      const instances = await store.instances()
+      return {
+        ...found,
+        items: found.items.filter(({ blockedBy }) => !skipsDeadLetters(instances, blockedBy)),
+      }
     },
     workers: () => listWorkers(context),
     async timers(request = {}) {
       const { key, ...page } = readArguments('timers', request)
-      return readPage([(range) => store.timers(key, range)], page, ({ dueAt }) => dueAt.getTime())
+      const search = (wanted?: string): ReturnType<Operations['timers']> =>
+        readPage([(range) => store.timers(wanted, range)], page, ({ dueAt }) => dueAt.getTime())
+      const found = await search(key)
+      return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())
     },
     async schedules() {
       const { schedules = [] } = (await storage.timers?.state()) ?? {}

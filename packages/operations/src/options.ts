@@ -1,4 +1,4 @@
-import { OptionsError, type Clock, type Logger, type MessageStore } from '@litebus/core'
+import { OptionsError, type Clock, type Logger, type MessageContract, type MessageStore } from '@litebus/core'
 import {
   optional,
   resolveOptions,
@@ -8,6 +8,7 @@ import {
   type RedriveAudit,
   type SubscriptionStore,
   type TimerStore,
+  type WorkStore,
 } from '@litebus/core/adapter'
 import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOptions } from '@litebus/redrive'
 
@@ -53,6 +54,13 @@ export interface Context extends OperationsOptions {
   readonly store: OperationsStore
   readonly control: ControlLog
   readonly audit: RedriveAudit
+  readonly timers: OperationsStorage['timers']
+}
+
+/** The same for a storage that supports browsing and actions. */
+export interface ServiceContext extends Context {
+  readonly work: WorkStore
+  readonly contracts: readonly MessageContract<unknown>[]
 }
 
 const shape: OptionShape<OperationsOptions> = {
@@ -73,5 +81,11 @@ export function readOptions(given: OperationsOptions): Context {
   )
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
   const { operations: store, control } = options.storage as Required<OperationsStorage>
-  return { ...options, store, control, audit: options.storage.redriveAudit ?? memoryAudit() }
+  return {
+    ...options,
+    store,
+    control,
+    timers: options.storage.timers,
+    audit: options.storage.redriveAudit ?? memoryAudit(),
+  }
 }

@@ -1,14 +1,17 @@
 import type { StatusCounts } from '@litebus/core'
 import type {
+  ActionRecord,
   Axis,
   BlockedKey,
   ControlChange,
   Finding,
   LiveInstance,
   MessageSummary,
+  PastFailure,
   PendingTimer,
   RedriveRecord,
   SearchField,
+  WaitReason,
 } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
 
@@ -34,7 +37,7 @@ export interface ActivityPoint {
   readonly at: Date
   /** Messages that succeeded in the interval. */
   readonly succeeded: number
-  /** Messages that were dead-lettered in the interval and have not been redriven. */
+  /** Messages that were dead-lettered in the interval. */
   readonly deadLettered: number
   /** Unfinished messages at its end. */
   readonly backlog: number
@@ -56,19 +59,8 @@ export interface Overview {
 
 /** A search for messages. */
 export interface FindRequest extends PageRequest {
-  /** The fields of which one must equal the text. @defaultValue all except `causationId` */
+  /** The fields of which one must equal the text. @defaultValue all except `causationId`, and the keys of fired timers */
   readonly by?: readonly SearchField[] | undefined
-}
-
-/** Why a message has not succeeded yet. */
-export interface WaitReason {
-  /** The reason, for programs. */
-  readonly code:
-    'deadLettered' | 'blocked' | 'paused' | 'noWorker' | 'behind' | 'retry' | 'delayed' | 'running' | 'queued'
-  /** The reason as a sentence. */
-  readonly text: string
-  /** For `blocked` and `behind`, the earlier message of its ordering key. */
-  readonly waitsFor?: MessageSummary
 }
 
 /** A message, and what is known about its history. */
@@ -83,12 +75,18 @@ export interface MessageDetails {
   readonly caused: Page<MessageSummary>
   /** Its last 100 audit entries, oldest first. */
   readonly redrives: readonly RedriveRecord[]
+  /** The last 100 actions of operators on it, newest first. */
+  readonly actions?: readonly ActionRecord[]
+  /** The last 100 times that it was a dead letter before a redrive, newest first. */
+  readonly pastFailures?: readonly PastFailure[]
 }
 
 /** The parts of a message that may contain personal data. */
 export interface MessagePayload {
   /** The stored bytes. */
   readonly body: Uint8Array
+  /** The bytes that were sent, if an operator has corrected them. */
+  readonly originalBody?: Uint8Array
   /** The application's headers. */
   readonly headers: Readonly<Record<string, string>>
 }

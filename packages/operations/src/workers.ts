@@ -1,19 +1,9 @@
 import { ArgumentError } from '@litebus/core'
-import { definedOptions, type Axis, type ControlChange, type ServiceInstance } from '@litebus/core/adapter'
-import { pauseOf } from '@litebus/core/internal'
+import { definedOptions } from '@litebus/core/adapter'
+import { isServedBy, pauseOf } from '@litebus/core/internal'
 import { readArguments } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { GroupStatus, PauseRequest, Workers } from './types.ts'
-
-/** Whether an instance handles the messages of an inbox group, or publishes those of the outbox. */
-export function isServedBy({ groups = [], sends }: ServiceInstance, axis: Axis, group: string): boolean {
-  return axis === 'inbox' ? groups.includes(group) : sends.length > 0
-}
-
-/** Says who has paused what, and why. */
-export function describePause({ actor, group, reason }: ControlChange): string {
-  return `${actor} has paused ${group === undefined ? 'the service' : `the handler group ${group}`}: ${reason}`
-}
 
 /** The database users of the running buses. */
 export async function instanceUsers({ store }: Context): Promise<readonly string[]> {

@@ -26,6 +26,7 @@ it('finds nothing on a healthy system, with read permission only', async () => {
   const options = { ...fromQueue(), migrate: false, worker: { retention: { retentionMs: 30 * 86_400_000 } } }
   await billing.start(options, application.url)
   await ageSucceeded(billing, { ...options, ...fromQueue() })
+  await billing.sql('create index by_tenant on inbox_message (tenant)')
   expect(await billing.cliAs(reader.url)('doctor')).toEqual({ code: 0, out: 'No problems found.', err: '' })
 })
 

@@ -1,0 +1,167 @@
+import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
+import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal'
+import { checkCorrection } from './correction.ts'
+import type { ServiceContext } from './options.ts'
+import { readRequest } from './service-arguments.ts'
+import type { Action, ServiceOperations } from './service-types.ts'
+
+/** The permission that a user interface must require for each action. None of them implies another. */
+export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit' | 'purge'>> = Object.freeze({
+  runNow: 'act',
+  cancel: 'act',
+  skip: 'act',
+  moveTimer: 'act',
+  runSchedule: 'act',
+  correct: 'edit',
+  purge: 'purge',
+  cancelTimer: 'purge',
+  unsubscribe: 'purge',
+})
+
+/** Messages per transaction. Each may need the mutex of its key. */
+const portion = 500
+
+const consequences: Partial<Record<Action['action'], string>> = {
+  runNow: 'A message still waits for the earlier ones of its ordering key, and for the limits of its group.',
+  cancel:
+    'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it.',
+  skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',
+  purge:
+    'Purged messages cannot be restored, and a duplicate of one would be handled. Leased messages are left.',
+  correct:
+    'A dead letter stays one until it is redriven. The copies of other handler groups are not changed.',
+  unsubscribe:
+    'The unfinished messages of the subscription are cancelled, and its dead letters skipped. A release with the handler subscribes again.',
+}
+
+/** The changes of which an action consists. */
+interface Plan {
+  readonly service?: ServiceChange
+  readonly messages: readonly MessageChange[]
+  readonly note?: string | undefined
+}
+
+/** Creates the actions. */
+export function createActions(
+  context: ServiceContext,
+  operations: Pick<ServiceOperations, 'redriveRefusal'>,
+): Pick<ServiceOperations, 'preview' | 'act'> {
+  const { work } = context
+  const prepare = async (given: Action) => {
+    if (!Object.hasOwn(actionPermissions, given.action))
+      throw new ArgumentError(
+        `expected action to be one of ${Object.keys(actionPermissions).join(', ')}, found another value`,
+      )
+    const request = readRequest(given.action, given)
+    const plan = await planOf(context, request)
+    const subject = subjectOf(request)
+    let count = 0
+    for (const change of plan.messages) count += await work.preview(change)
+    if (count === 0 && plan.service !== undefined && (await work.preview(plan.service)) === 0)
+      throw notFound(subject)
+    const notes = [consequences[request.action], plan.note].filter((note) => note !== undefined)
+    // These two could otherwise do what the guard forbids a redrive.
+    const refusal =
+      request.action === 'purge' || request.action === 'correct'
+        ? await operations.redriveRefusal()
+        : undefined
+    return { ...plan, subject, notes, refusal, count: plan.messages.length === 0 ? 1 : count }
+  }
+  return {
+    async preview(action) {
+      const { count, notes, refusal } = await prepare(action)
+      return { count, notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`] }
+    },
+    async act(action, approval) {
+      const { actor, reason, limit } = readRequest('approval', approval)
+      const { service, messages, subject, notes, refusal, count: matching } = await prepare(action)
+      if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+      const note = { actor, reason, subject }
+      const hasChanged = service !== undefined && (await work.changeService(service, note))
+      if (messages.length === 0) {
+        if (!hasChanged) throw notFound(subject)
+        return { count: 1, notes }
+      }
+      // Without a bound, an action could follow a flood of new messages for ever.
+      const most = limit ?? matching
+      let count = 0
+      for (const change of messages)
+        for (let after: ListPosition | undefined = ['0']; after !== undefined && count < most;) {
+          const { ids, next } = await work.changeMessages(change, note, {
+            limit: Math.min(portion, most - count),
+            after,
+          })
+          count += ids.length
+          after = next
+        }
+      return { count, notes }
+    },
+  }
+}
+
+async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
+  switch (request.action) {
+    case 'correct': {
+      const { action, axis = 'inbox' } = request
+      const id = request.id.toLowerCase()
+      const { body, note } = await checkCorrection(context, { axis, id }, request.body)
+      return { messages: [{ action, axis, filter: { ids: [id] }, body }], note }
+    }
+    case 'moveTimer':
+    case 'cancelTimer': {
+      const { contract: contractName, key, tenant: tenantId, ...change } = request
+      return { service: { ...change, timer: { contractName, key, tenantId } }, messages: [] }
+    }
+    case 'runSchedule': {
+      const { instances, schedules } = await readSituation(context)
+      const followed = new Set(instances.flatMap((instance) => instance.schedules ?? []))
+      const row = schedules.find((one) => one.name === request.name && followed.has(scheduleDigest(one)))
+      if (row === undefined)
+        throw new InvalidOperationError(
+          `expected a running instance with the schedule ${request.name}, found none: check the name, and start or upgrade the service`,
+        )
+      return { service: { ...request, expression: row.expression }, messages: [] }
+    }
+    case 'unsubscribe': {
+      const { contract, group } = request
+      const user = (await context.store.instances()).find((instance) => canHandle(instance, group, contract))
+      if (user !== undefined)
+        throw new InvalidOperationError(
+          `expected no handler for ${contract} in the group ${group}, found one on ${user.host ?? user.id}: remove the handler first, or pause the group`,
+        )
+      return {
+        service: request,
+        messages: (['cancel', 'skip'] as const).map((action) => ({
+          action,
+          axis: 'inbox',
+          filter: { contract, group },
+        })),
+      }
+    }
+    case 'runNow':
+    case 'cancel':
+    case 'skip':
+    case 'purge': {
+      const { action, axis = 'inbox', ...filter } = request
+      if (Object.values(filter).every((value) => value === undefined))
+        throw new ArgumentError(
+          `expected a selection for ${action}, found none: pass ids, state, group, contract, tenant or orderingKey`,
+        )
+      return { messages: [{ action, axis, filter }] }
+    }
+  }
+}
+
+function subjectOf(request: Action): string {
+  return Object.entries(request)
+    .filter(([name, value]) => value !== undefined && !['action', 'axis', 'body', 'id', 'ids'].includes(name))
+    .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
+    .join(', ')
+}
+
+function notFound(subject: string): InvalidOperationError {
+  return new InvalidOperationError(
+    `expected a pending timer, schedule or subscription with ${subject}, found none: list them again. A timer that has fired is a message`,
+  )
+}

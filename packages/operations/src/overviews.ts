@@ -1,0 +1,137 @@
+import type { Axis, WorkItem } from '@litebus/core/adapter'
+import {
+  canHandle,
+  isServedBy,
+  pauseOf,
+  processorsOf,
+  readSituation,
+  reasonOf,
+  scheduleDigest,
+  scheduleStateOf,
+  skipsDeadLetters,
+  type Situation,
+} from '@litebus/core/internal'
+import { axes, readArguments } from './arguments.ts'
+import type { ServiceContext } from './options.ts'
+import { readPage, type List } from './pages.ts'
+import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
+import type { Page, PageRequest } from './types.ts'
+
+/** Adds its reason to a message. */
+export async function explain(item: WorkItem, situation: Situation): Promise<ExplainedMessage> {
+  return { message: item.message, reason: await reasonOf(item, situation) }
+}
+
+/** Lists the held keys of the inbox, and then those of the outbox. */
+export async function listHeldKeys(context: ServiceContext, request: PageRequest): Promise<Page<HeldKey>> {
+  const lists = axes.map(
+    (axis): List<WorkItem & { readonly count: number }> =>
+      (range) =>
+        context.work.heldKeys(axis, range),
+  )
+  const page = await readPage(lists, readArguments('page', request), () => 0)
+  const situation = await readSituation(context)
+  const keys = await Promise.all(
+    page.items.map(async ({ count, ...item }) =>
+      item.letter === undefined || skipsDeadLetters(situation.instances, item.message)
+        ? { ...(await explain(item, situation)), waiting: count - 1 }
+        : { ...(await explain({ message: item.letter }, situation)), waiting: count },
+    ),
+  )
+  return { ...page, items: keys.filter(({ waiting }) => waiting > 0) }
+}
+
+/** Lists every group of which the storage has a trace. */
+export async function listGroups(
+  { work, store, storage, control }: ServiceContext,
+  axis: Axis,
+): Promise<readonly GroupOverview[]> {
+  const [loads, rates, instances] = await Promise.all([
+    work.loads(axis),
+    work.throughput(axis),
+    store.instances(),
+  ])
+  const pauses = axis === 'inbox' ? await control.pauses() : []
+  const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
+  const names = new Set([
+    ...[...loads, ...pauses, ...subscriptions].flatMap(({ group }) => group ?? []),
+    ...instances.flatMap(({ groups = [], processors = [] }) =>
+      axis === 'inbox' ? groups : processors.filter((one) => one.axis === axis).map(({ group }) => group),
+    ),
+  ])
+  return [...names].sort().map((group) => {
+    const processors = processorsOf(instances, { axis, group })
+    const pause = pauseOf(pauses, group)
+    return {
+      ...(loads.find((load) => load.group === group) ?? {
+        group,
+        awaiting: 0,
+        leased: 0,
+        retryScheduled: 0,
+        oldestAgeMs: 0,
+        tenants: [],
+      }),
+      ...(pause && { pause }),
+      instances: instances.filter((one) => isServedBy(one, axis, group)).length,
+      pausedInstances: instances.filter(
+        ({ pausedGroups = [] }) => axis === 'inbox' && pausedGroups.includes(group),
+      ).length,
+      perMinute: rates.find(({ name }) => name === group)?.count ?? 0,
+      limits: processors.at(-1)?.limits,
+      waitsFor: processors.find(({ waitsFor }) => waitsFor !== undefined)?.waitsFor,
+      subscriptions: subscriptions
+        .filter((one) => one.group === group)
+        .map(({ contract }) => ({
+          contract,
+          isHandled: instances.some((one) => canHandle(one, group, contract)),
+        })),
+    }
+  })
+}
+
+/** Lists one page of the schedules. */
+export async function listSchedules(
+  context: ServiceContext,
+  request: PageRequest,
+): Promise<Page<ScheduleOverview>> {
+  const range = readArguments('page', request)
+  const situation = await readSituation(context)
+  const all = situation.schedules
+    .map((item) => ({
+      item,
+      position: ['0', `${item.name.slice(0, 900).toWellFormed()} ${scheduleDigest(item)}`] as const,
+    }))
+    .sort((a, b) => (a.position[1] < b.position[1] ? -1 : 1))
+  const page = await readPage(
+    [
+      ({ limit, after }) =>
+        Promise.resolve(all.filter(({ position }) => position[1] > (after?.[1] ?? '')).slice(0, limit)),
+    ],
+    range,
+    () => 0,
+  )
+  const ids = page.items.flatMap(({ outcome }) => outcome?.messageId ?? [])
+  const messages = await context.work.browse('inbox', { ids }, { limit: range.limit })
+  const items = page.items.map(async (row): Promise<ScheduleOverview> => {
+    const {
+      name,
+      expression,
+      nextAt,
+      lastAt,
+      requestedAt,
+      outcome: { messageId, error, servedAt } = {},
+    } = row
+    const last = messages.find(({ item }) => item.message.id === messageId)
+    return {
+      name,
+      expression,
+      nextAt: new Date(nextAt),
+      ...(lastAt === undefined ? {} : { lastAt: new Date(lastAt) }),
+      state: scheduleStateOf(row, situation),
+      last: last && (await explain(last.item, situation)),
+      lastError: error && { at: new Date(error.at), text: error.text },
+      isRequested: requestedAt !== undefined && requestedAt !== servedAt,
+    }
+  })
+  return { ...page, items: await Promise.all(items) }
+}

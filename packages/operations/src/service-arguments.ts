@@ -1,0 +1,97 @@
+import { ArgumentError } from '@litebus/core'
+import { isUuid, optional, required, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import { historyRetentionMs, messageStates } from '@litebus/core/internal'
+import { axes, isStorable, page, textRule } from './arguments.ts'
+
+const axis = optional.oneOf('inbox', axes)
+const text = textRule(required.kind('text'))
+const someText = textRule(optional.any(undefined))
+const anyText = optional.that(optional.any(undefined), isStorable, 'of at most 1000 characters, without NUL')
+const isId = (id: unknown): boolean => typeof id === 'string' && isUuid(id.toLowerCase())
+const needed = (accepts: (value: unknown) => boolean, expected: string): typeof text => ({
+  ...optional.where(optional.any(undefined), accepts, expected),
+  required: true,
+})
+
+const selection = {
+  axis,
+  state: optional.oneOf(undefined, messageStates),
+  ids: optional.where(
+    optional.kind('list?', undefined),
+    (ids: readonly unknown[]) => ids.length <= 1000 && ids.every(isId),
+    'to list at most 1000 UUIDs',
+  ),
+  group: someText,
+  contract: someText,
+  tenant: anyText,
+  orderingKey: anyText,
+}
+const onMessages = { action: text, ...selection }
+const onTimer = { action: text, contract: text, key: text, tenant: anyText }
+
+/** The arguments of each call and action. */
+const shapes: Readonly<
+  Record<
+    | 'messages'
+    | 'counts'
+    | 'history'
+    | 'approval'
+    | 'runNow'
+    | 'cancel'
+    | 'skip'
+    | 'purge'
+    | 'correct'
+    | 'cancelTimer'
+    | 'moveTimer'
+    | 'runSchedule'
+    | 'unsubscribe',
+    object
+  >
+> = {
+  messages: { ...selection, ...page },
+  counts: {
+    ...selection,
+    by: { ...optional.oneOf(undefined, ['state', 'group', 'contract', 'tenant']), required: true },
+  },
+  history: {
+    axis,
+    group: someText,
+    windowMs: optional.integer(3_600_000, { min: 60_000, max: historyRetentionMs }),
+  },
+  approval: { actor: text, reason: text, limit: optional.integer(undefined, { min: 0 }) },
+  runNow: onMessages,
+  cancel: onMessages,
+  skip: onMessages,
+  purge: onMessages,
+  // A rule for the body would quote it in its fault.
+  correct: { action: text, axis, id: needed(isId, 'to be a UUID'), body: 'any?' },
+  cancelTimer: onTimer,
+  moveTimer: {
+    ...onTimer,
+    to: needed(
+      (to) => to instanceof Date && to.getTime() >= 0 && to.getUTCFullYear() <= 9999,
+      'to be a Date from 1970 to 9999',
+    ),
+  },
+  runSchedule: { action: text, name: text },
+  unsubscribe: { action: text, contract: text, group: text },
+}
+
+/**
+ * Validates arguments, and applies their defaults.
+ *
+ * @throws ArgumentError naming every fault.
+ */
+export function readRequest<T extends object, Call extends keyof typeof shapes>(
+  call: Call,
+  given: T,
+): T & {
+  readonly [
+    Name in keyof T & (Call extends 'approval' ? never : 'axis' | 'limit' | 'windowMs')
+  ]-?: NonNullable<T[Name]>
+} {
+  const { options, faults } = resolveGroup<T>('', given, shapes[call] as OptionShape<T>)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+  const { ids } = options as { readonly ids?: readonly string[] }
+  return { ...options, ...(ids && { ids: ids.map((id) => id.toLowerCase()) }) } as never
+}

@@ -1,0 +1,86 @@
+import { OptionsError } from '@litebus/core'
+import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
+import { findStalls, readSituation } from '@litebus/core/internal'
+import { createActions } from './actions.ts'
+import { intervals } from './activity.ts'
+import { readArguments } from './arguments.ts'
+import { auditLists } from './audit.ts'
+import { operationsOf } from './operations.ts'
+import { readOptions } from './options.ts'
+import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
+import { readPage } from './pages.ts'
+import { readRequest } from './service-arguments.ts'
+import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
+import type { AuditEntry } from './types.ts'
+
+const minuteMs = 60_000
+
+/**
+ * Like {@link createOperations}, with browsing, actions and history. The storage needs `operations.work`.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function createServiceOperations({
+  contracts = [],
+  ...options
+}: ServiceOperationsOptions): ServiceOperations {
+  const base = readOptions(options)
+  const { work } = base.store
+  if (work === undefined)
+    throw new OptionsError('operations', [
+      'expected a storage with operations.work, found one without: update it, or use createOperations',
+    ])
+  // Refuses invalid contracts now, and not during an incident.
+  createContractRegistry(contracts)
+  const context = { ...base, work, contracts }
+  const operations = operationsOf(context)
+  const axisOf = (axis: Axis): Axis => readArguments('activity', { axis }).axis
+  return {
+    ...operations,
+    ...createActions(context, operations),
+    stalls: async () => findStalls(work, await readSituation(context)),
+    async messages(request = {}) {
+      const { axis, limit, after, ...filter } = readRequest('messages', request)
+      const page = await readPage([(range) => work.browse(axis, filter, range)], { limit, after }, () => 0)
+      const situation = await readSituation(context)
+      return { ...page, items: await Promise.all(page.items.map((item) => explain(item, situation))) }
+    },
+    async counts(by, selection = {}) {
+      const { axis, ...filter } = readRequest('counts', { ...selection, by })
+      return work.count(axis, filter, by)
+    },
+    heldKeys: (page = {}) => listHeldKeys(context, page),
+    groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
+    scheduleStates: (page = {}) => listSchedules(context, page),
+    auditLog: async (page = {}) =>
+      readPage<AuditEntry | ActionRecord>(
+        [...auditLists(context), (range) => work.actions(undefined, range)],
+        readArguments('page', page),
+        ({ at }) => -at.getTime(),
+      ),
+    async history(request = {}) {
+      const { axis, windowMs, group } = readRequest('history', request)
+      const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs
+      const length = Math.ceil(windowMs / stepMs)
+      const now = (await context.timers?.state())?.now ?? context.clock.now()
+      const from = (Math.floor(now / stepMs) - length + 1) * stepMs
+      const stored = await work.history(axis, { from: new Date(from), stepMs, group })
+      return Array.from({ length }, (_, index) => from + index * stepMs).map(
+        (time) =>
+          stored.find(({ at }) => at.getTime() === time) ?? {
+            at: new Date(time),
+            succeeded: 0,
+            deadLettered: 0,
+            backlog: 0,
+            oldestAgeMs: 0,
+          },
+      )
+    },
+    pastFailures: async (axis, page = {}) =>
+      readPage(
+        [(range) => work.pastFailures(axisOf(axis), undefined, range)],
+        readArguments('page', page),
+        () => 0,
+      ),
+  }
+}

@@ -1,0 +1,144 @@
+import type { MessageContract } from '@litebus/core'
+import type {
+  ActionRecord,
+  Axis,
+  GroupLoad,
+  HistoryPoint,
+  MessageSummary,
+  PastFailure,
+  ProcessorLimits,
+  ProcessorReport,
+  ScheduleState,
+  Stall,
+  WaitReason,
+  WorkCount,
+  WorkFilter,
+} from '@litebus/core/adapter'
+import type { OperationsOptions } from './options.ts'
+import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
+
+/** Options of {@link createServiceOperations}. */
+export interface ServiceOperationsOptions extends OperationsOptions {
+  /** Validate corrected payloads. @defaultValue none: only JSON payloads can be corrected, and only their syntax is checked */
+  readonly contracts?: readonly MessageContract<unknown>[]
+}
+
+/** Selects messages of one store. */
+export interface MessageSelection extends WorkFilter {
+  /** The store. @defaultValue 'inbox' */
+  readonly axis?: Axis | undefined
+}
+
+/** A message in a list. */
+export interface ExplainedMessage {
+  /** The message. */
+  readonly message: MessageSummary
+  /** Why it is unfinished; absent if it has succeeded. */
+  readonly reason?: WaitReason | undefined
+}
+
+/** An ordering key, as the message that holds it. */
+export interface HeldKey extends ExplainedMessage {
+  /** Number of messages behind that one. */
+  readonly waiting: number
+}
+
+/** A group of the inbox or outbox. */
+export interface GroupOverview extends GroupStatus, GroupLoad {
+  /** Successes per minute, over five recent minutes. */
+  readonly perMinute: number
+  /** Its limits, as its newest instance reports them. */
+  readonly limits?: ProcessorLimits | undefined
+  /** What keeps an instance from taking more messages. */
+  readonly waitsFor?: ProcessorReport['waitsFor']
+  /** The contracts that it gets, and whether a running instance has a handler for each. */
+  readonly subscriptions: readonly { readonly contract: string; readonly isHandled: boolean }[]
+}
+
+/** A schedule with its state. */
+export interface ScheduleOverview extends Schedule {
+  /** Its state. */
+  readonly state: ScheduleState
+  /** Its last message; with several handler groups, that of the first. */
+  readonly last?: ExplainedMessage | undefined
+  /** The last error that kept it from writing a message. */
+  readonly lastError?: { readonly at: Date; readonly text: string } | undefined
+  /** Whether an operator's request to run it is waiting for an instance. */
+  readonly isRequested: boolean
+}
+
+/** What an operator can do. */
+export type Action =
+  | ({ readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' } & MessageSelection)
+  | {
+      readonly action: 'correct'
+      readonly axis?: Axis | undefined
+      readonly id: string
+      readonly body: Uint8Array | string
+    }
+  | ({ readonly contract: string; readonly key: string; readonly tenant?: string | undefined } & (
+      { readonly action: 'cancelTimer' } | { readonly action: 'moveTimer'; readonly to: Date }
+    ))
+  | { readonly action: 'runSchedule'; readonly name: string }
+  | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
+
+/** Who acts, and how far. */
+export interface ActionApproval {
+  /** Who acts, for the audit. */
+  readonly actor: string
+  /** Why, for the audit. */
+  readonly reason: string
+  /** The most messages to change, such as a confirmed `count`. @defaultValue those that match at the start */
+  readonly limit?: number | undefined
+}
+
+/** What an action would do, or has done. */
+export interface ActionResult {
+  /** The number of messages. A timer or a run of a schedule counts as one. */
+  readonly count: number
+  /** Consequences that the operator should know. */
+  readonly notes: readonly string[]
+}
+
+/** Selects a part of the history. */
+export interface HistoryRequest {
+  /** The store. @defaultValue 'inbox' */
+  readonly axis?: Axis | undefined
+  /** From one minute to 30 days. @defaultValue one hour */
+  readonly windowMs?: number | undefined
+  /** The group. @defaultValue all */
+  readonly group?: string | undefined
+}
+
+/** {@link Operations}, with browsing, actions and history. */
+export interface ServiceOperations extends Operations {
+  /** The work that is not expected to finish without help. `doctor` includes it. */
+  stalls(): Promise<readonly Stall[]>
+  /** Lists messages with their reasons, oldest first; succeeded ones newest first. */
+  messages(request?: MessageSelection & PageRequest): Promise<Page<ExplainedMessage>>
+  /** The 100 largest counts of the selected messages. Each `name` is a value for that field of a selection. */
+  counts(
+    by: 'state' | 'group' | 'contract' | 'tenant',
+    selection?: MessageSelection,
+  ): Promise<readonly WorkCount[]>
+  /** Lists the ordering keys in which messages wait for another, whatever its state. */
+  heldKeys(page?: PageRequest): Promise<Page<HeldKey>>
+  /** Lists the groups of a store, by default the inbox. */
+  groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the schedules by name. */
+  scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
+  /** Validates an action and counts its messages, without changing anything. */
+  preview(action: Action): Promise<ActionResult>
+  /**
+   * Performs an action. Each 500 messages are changed and audited in one transaction, so it can be repeated after an error.
+   *
+   * @throws InvalidOperationError if its object does not exist or does not allow it, or the redrive guard refuses.
+   */
+  act(action: Action, approval: ActionApproval): Promise<ActionResult>
+  /** The entries of `audit` together with those of `act`, newest first. */
+  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ActionRecord>>
+  /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
+  history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
+  /** Lists the dead letters of a store that were redriven or purged in the last 30 days. */
+  pastFailures(axis: Axis, page?: PageRequest): Promise<Page<PastFailure>>
+}

@@ -1,0 +1,92 @@
+import { errorType, type MessageSummary, type SearchField } from '@litebus/core/adapter'
+import { isStorable, readArguments } from './arguments.ts'
+import type { Operations } from './types.ts'
+
+/** A stored message on a {@link Trail}. */
+export interface TrailStep {
+  /** The service that has it. */
+  readonly service: string
+  /** The message. */
+  readonly message: MessageSummary
+  /** Index of the step that led to it: the sender's outbox message, or else the message whose handler sent it. */
+  readonly parent?: number
+}
+
+/** The messages that a search has found, with their causes and effects. */
+export interface Trail {
+  /** At most 200 messages. Each comes after its parent. */
+  readonly steps: readonly TrailStep[]
+  /** Whether there may be more. */
+  readonly isTruncated: boolean
+  /** The services that could not be searched, with the type of each error. */
+  readonly unavailable: readonly { readonly service: string; readonly error: string }[]
+}
+
+const mostSteps = 200
+const mostSearches = 100
+const links: readonly SearchField[] = ['id', 'sourceId', 'causationId', 'correlationId']
+
+/** Searches several services, by name, as `find` does, and follows the ids of what it finds in both directions. */
+export async function followMessage(
+  services: Readonly<Record<string, Pick<Operations, 'find'>>>,
+  text: string,
+): Promise<Trail> {
+  readArguments('find', { text })
+  const found = new Map<string, TrailStep>()
+  const errors = new Map<string, string>()
+  const ids = new Set<string>()
+  const search = async (wanted: string, by?: readonly SearchField[]): Promise<void> => {
+    const searches = Object.entries(services).map(async ([service, operations]) => {
+      if (errors.has(service)) return []
+      try {
+        return (await operations.find(wanted, { by, limit: mostSteps + 1 })).items.map((message) => ({
+          service,
+          message,
+        }))
+      } catch (error) {
+        errors.set(service, errorType(error))
+        return []
+      }
+    })
+    for (const step of (await Promise.all(searches)).flat()) {
+      const { axis, id, correlationId, sourceId, causationId } = step.message
+      found.set(`${id} ${axis} ${step.service}`, step)
+      for (const link of [correlationId, id, sourceId, causationId])
+        if (isStorable(link) && link.trim() !== '') ids.add(link)
+    }
+  }
+  await search(text)
+  let searches = 0
+  for (const id of ids) {
+    if (found.size > mostSteps || ++searches > mostSearches) break
+    await search(id, links)
+  }
+  return {
+    steps: inCausalOrder([...found.values()].slice(0, mostSteps)),
+    isTruncated: found.size > mostSteps || searches > mostSearches,
+    unavailable: [...errors].map(([service, error]) => ({ service, error })),
+  }
+}
+
+function inCausalOrder(found: readonly TrailStep[]): TrailStep[] {
+  const byTime = found.toSorted((a, b) => a.message.createdAt.getTime() - b.message.createdAt.getTime())
+  const parents = new Map(byTime.map((step) => [step, parentOf(step, byTime)]))
+  const steps: TrailStep[] = []
+  const add = (step: TrailStep, parent?: number): void => {
+    if (!parents.delete(step)) return
+    const index = steps.push(parent === undefined ? step : { ...step, parent }) - 1
+    for (const child of byTime) if (parents.get(child) === step) add(child, index)
+  }
+  // Senders choose the ids, so these can form a cycle, which has no root.
+  for (const step of [...byTime.filter((one) => parents.get(one) === undefined), ...byTime]) add(step)
+  return steps
+}
+
+function parentOf({ service, message }: TrailStep, steps: readonly TrailStep[]): TrailStep | undefined {
+  const { axis, id, sourceId = id, causationId } = message
+  const stored = (within: string, wanted: string | undefined): TrailStep[] =>
+    steps.filter((step) => step.message.axis === within && step.message.id === wanted)
+  const [sent] = axis === 'inbox' ? stored('outbox', sourceId) : []
+  const causes = stored('inbox', causationId)
+  return sent ?? causes.find((step) => step.service === service) ?? causes[0]
+}
