@@ -263,7 +263,7 @@ it('frees the keys that a rolled-back handler holds, and runs a schedule once', 
   await bus.drain()
   await bus.drain()
   expect(await operations.counts('contract', { state: 'succeeded' })).toEqual([{ name: 'job', count: 2 }])
-  expect(await operations.doctor()).toEqual([])
+  expect(await operations.stalls()).toEqual([])
   await using storage = postgresStorage({
     connection: (await billing.createRole(readGrants)).url,
     schema: 'litebus_billing',

@@ -15,9 +15,10 @@ const readyAt = `coalesce(q.lease_expires_at, case when coalesce(q.queued_at, q.
 const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
   `(select e.seq from ${queue} e where (e.lane, e.seq) >= (${lane}, 0) and e.lane <= ${lane} order by e.lane, e.seq limit 1)`
 
-/** Creates the lists and counts of messages. */
+/** Creates the lists and counts of messages. `aggregate` groups by hashing, where the planner would sort the whole queue. */
 export function createBrowsing(
   read: Run,
+  aggregate: Run,
   names: Names,
 ): Pick<WorkStore, 'browse' | 'count' | 'loads' | 'heldKeys' | 'front'> {
   return {
@@ -31,8 +32,9 @@ export function createBrowsing(
     },
     async count(axis, filter, by) {
       const { rows, columns, values } = workSql(names[axis], filter)
-      const counts = await read(
-        `select ${columns[by]}, count(*)::text ${rows} group by 1 order by count(*) desc, 1 limit 100`,
+      const counts = await aggregate(
+        `with c as materialized (select ${columns[by]} as name, count(*) as n ${rows} group by 1)
+        select c.name, c.n::text from c order by c.n desc, c.name limit 100`,
         values,
       )
       return counts.map(([name, count]) => ({
@@ -42,14 +44,11 @@ export function createBrowsing(
     },
     async loads(axis) {
       const { queue, message } = names[axis]
-      // Grouping by the columns first lets the planner use their statistics, and hash instead of sort.
-      const rows = await read(
-        `with c as (
+      const rows = await aggregate(
+        `with t as materialized (
           select q.group_name, ${tenantOfRow} as tenant, count(*) as n, count(*) filter (where q.attempts = 0) as awaiting,
             count(*) filter (where ${isHeld}) as leased, min(q.seq) filter (where ${isBacklog}) as seq
-          from ${queue} q group by q.group_name, q.tenant, q.line_tenant),
-        t as (select c.group_name, c.tenant, sum(c.n) as n, sum(c.awaiting) as awaiting, sum(c.leased) as leased, min(c.seq) as seq
-          from c group by 1, 2),
+          from ${queue} q group by 1, 2),
         r as (select t.*, row_number() over (partition by t.group_name order by t.tenant is null, t.n desc, t.tenant) as rank from t)
         select nullif(r.group_name, ''), sum(r.awaiting)::text, sum(r.leased)::text, sum(r.n - r.awaiting - r.leased)::text,
           (select ${milliseconds('now() - m.created_at')} from ${message} m where m.seq = min(r.seq)),

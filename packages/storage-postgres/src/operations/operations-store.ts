@@ -22,10 +22,13 @@ export function createOperationsStore(
   names: Names,
   migrated: () => Promise<void>,
 ): OperationsStore {
-  const read: Run = async (text, values) => {
-    await migrated()
-    return withPlannerSettings(database, 'inspect the storage')(text, values)
-  }
+  const readWith =
+    (settings: Record<string, string>): Run =>
+    async (text, values) => {
+      await migrated()
+      return withPlannerSettings(database, 'inspect the storage', settings)(text, values)
+    }
+  const read = readWith({})
   const write: Write = async (work) => {
     await migrated()
     return database.transaction('change the storage for an operator', async (run) => {
@@ -36,7 +39,7 @@ export function createOperationsStore(
   }
   return {
     work: {
-      ...createBrowsing(read, names),
+      ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
       ...createHistory(read, write, names),
       async firedTimers(key) {
