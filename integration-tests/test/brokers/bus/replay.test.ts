@@ -1,0 +1,58 @@
+import { expect, test } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import { createOperations } from '@litebus/operations'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { eventually } from '../../../support/services/index.ts'
+import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
+
+await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
+  test('gives a new service its history in order, and repeats nothing for an existing one', async () => {
+    await using scope = new AsyncDisposableStack()
+    const broker = scope.use(await open())
+    const { url: connection } = scope.use(await postgres.createDatabase())
+    const stream = `${broker.prefix}orders`
+    const contract = defineContract<number>({ name: 'placed', version: 1, stream })
+    const start = async (name: string) => {
+      const handled: number[] = []
+      const bus = scope.use(
+        createBus({
+          service: broker.prefix + name,
+          storage: postgresStorage({ connection, logger }),
+          transport: await broker.connect(logger),
+          publishes: [contract],
+          handlers: [defineHandler({ contract, handle: (number) => void handled.push(number) })],
+          logger,
+        }),
+      )
+      await bus.start()
+      const hasHandled = (...expected: number[]) =>
+        eventually(
+          () => {
+            expect(handled).toEqual(expected)
+          },
+          { expectation: `the events of ${name}` },
+        )
+      return { bus, hasHandled }
+    }
+    const orders = await start('orders')
+    for (const number of [1, 2, 3]) await orders.bus.publish(contract, number, { orderingKey: 'k' })
+    await orders.hasHandled(1, 2, 3)
+    const operations = createOperations({ storage: orders.bus.storage })
+    await eventually(
+      async () => {
+        const { retained, warnings } = await operations.planReplay({ streams: [stream] })
+        expect(retained?.count).toBe(3)
+        expect(warnings.join()).not.toContain('instance')
+      },
+      { expectation: 'three published events, and a relay' },
+    )
+
+    const search = await start('search')
+    const replay = await operations.replay({ streams: [stream], actor: 'ada', reason: 'new service' })
+    expect(replay).toMatchObject({ queued: 3, isFinished: true })
+    await orders.bus.publish(contract, 4, { orderingKey: 'k' })
+    await search.hasHandled(1, 2, 3, 4)
+    await orders.hasHandled(1, 2, 3, 4)
+  }, 90_000)
+})

@@ -1,0 +1,40 @@
+import type { Replay, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
+
+/** The result of a dry run. */
+export interface ReplayPlan extends ReplaySurvey {
+  /** Who may get duplicates, and what cannot be replayed. */
+  readonly warnings: readonly string[]
+}
+
+/** How a replay runs. */
+export interface ReplayOptions {
+  /** Maximum messages per second. @defaultValue as fast as the relay publishes */
+  readonly ratePerSecond?: number | undefined
+  /** The call returns an unfinished replay if none of its messages is published for this long. @defaultValue 60 000 */
+  readonly idleTimeoutMs?: number | undefined
+  /** Makes the call return after its current step. Messages that are already queued are still published. */
+  readonly signal?: AbortSignal | undefined
+  /** Called after each step that has made progress. */
+  readonly onProgress?: ((replay: Replay) => void) | undefined
+}
+
+/** A request to publish messages again. */
+export interface ReplayRequest extends ReplayFilter, ReplayOptions {
+  /** Who requests it, for the audit. */
+  readonly actor: string
+  /** Why, for the audit. */
+  readonly reason: string
+}
+
+/** Publishes retained messages of the outbox again. */
+export interface ReplayOperations {
+  /** A dry run: counts what a replay would publish and what retention has deleted, and changes nothing. */
+  planReplay(filter: ReplayFilter): Promise<ReplayPlan>
+  /**
+   * Has the running instances publish messages again, under their ids and in key order, and waits for them. Check
+   * `isFinished` of the result.
+   */
+  replay(request: ReplayRequest): Promise<Replay>
+  /** Continues a replay where it has stopped. The audit lists the ids. */
+  resumeReplay(id: string, options?: ReplayOptions): Promise<Replay>
+}

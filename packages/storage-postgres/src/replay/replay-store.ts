@@ -1,0 +1,108 @@
+import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/core/adapter'
+import { milliseconds } from '../admin/query.ts'
+import type { Database, Row, Run } from '../database/database.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
+import { micros } from '../schema/current/function-parts.ts'
+import type { Names } from '../schema/names.ts'
+import { queueNext } from './queue-next.ts'
+import { survey } from './scan.ts'
+
+const columns = `r.id::text, ${milliseconds('r.at')}, r.actor, r.reason, r.filter::text, r.queued::text,
+  cardinality(r.pending)::text, r.blocked::text, r.deleted::text, (r.last_seq = r.end_seq)::text`
+
+/** Creates the replays of the outbox. `migrated` rejects while the schema is not up to date. */
+export function createReplayStore(
+  database: Database,
+  names: Names,
+  migrated: () => Promise<void>,
+): ReplayStore {
+  return {
+    async survey(filter) {
+      await migrated()
+      return survey(withPlannerSettings(database, 'plan a replay'), names.outbox, filter)
+    },
+    async begin({ id, actor, reason, filter }) {
+      await migrated()
+      await database.transaction('begin a replay', (run) =>
+        run(
+          `insert into ${names.replay} (id, actor, reason, filter, end_seq)
+          select $1::uuid, $2::text, $3::text, $4::json, coalesce(max(d.seq), 0) from ${names.outbox.done} d`,
+          [id, actor, reason, JSON.stringify(filter)],
+        ),
+      )
+    },
+    async advance(id, bounds) {
+      await migrated()
+      return database.transaction('replay messages', (run) => advance(run, names, id, bounds))
+    },
+    async list({ limit, after }) {
+      await migrated()
+      const rows = await database.read(
+        'read the replays',
+        `select ${micros('r.at')}::text, ${columns} from ${names.replay} r
+        where $1::bigint is null or (${micros('r.at')}, r.id::text) < ($1::bigint, $2::text)
+        order by r.at desc, r.id::text desc limit $3::integer`,
+        [after?.[0] ?? null, after?.[1] ?? '', limit],
+      )
+      return rows.map(([at, ...row]) => ({ item: replayOf(row), position: [String(at), String(row[0])] }))
+    },
+  }
+}
+
+async function advance(
+  run: Run,
+  names: Names,
+  ...[id, { limit, maxPending }]: Parameters<ReplayStore['advance']>
+): Promise<ReplayStep | undefined> {
+  const { queue, dead } = names.outbox
+  // Every row is read by its key, whatever the statistics say.
+  await run(
+    `select set_config(name, 'off', true) from unnest('{jit,enable_seqscan,enable_bitmapscan,enable_hashjoin,enable_mergejoin}'::text[]) name`,
+    [],
+  )
+  // The lock makes processes that run the same replay take turns.
+  const [[after, to, ...stored] = []] = await run(
+    `select r.last_seq::text, r.end_seq::text, ${columns} from ${names.replay} r where r.id = $1::uuid for update`,
+    [id],
+  )
+  if (after == null || to == null) return undefined
+  const replay = replayOf(stored)
+  const isQueued = `seq = any ((select r.pending from ${names.replay} r where r.id = $1::uuid)::bigint[])`
+  const [[unpublished, blocked] = []] = await run(
+    `select string_agg(u.seq::text, ',') filter (where not u.is_blocked), count(*) filter (where u.is_blocked)::text from (
+      select q.seq, exists (select from ${dead} x where x.lane = q.lane and x.blocks) as is_blocked
+      from ${queue} q where q.${isQueued}
+      union all select x.seq, true from ${dead} x where x.${isQueued}) u`,
+    [id],
+  )
+  const left = unpublished?.split(',') ?? []
+  const goesOn = left.length < maxPending && after !== to
+  if (!goesOn && left.length === replay.pending) return { replay, queued: 0, isIdle: true }
+  const { sequences, deleted, position } = goesOn
+    ? await queueNext(run, names, { replay, rest: { after, to }, limit })
+    : { sequences: [], deleted: 0, position: after }
+  const [updated = []] = await run(
+    `update ${names.replay} r set last_seq = $2::bigint, pending = $3::bigint[], queued = r.queued + $4::bigint,
+      blocked = r.blocked + $5::bigint, deleted = r.deleted + $6::bigint
+    where r.id = $1::uuid returning ${columns}`,
+    [id, position, [...left, ...sequences], sequences.length, blocked, deleted],
+  )
+  return { replay: replayOf(updated), queued: sequences.length, isIdle: false }
+}
+
+function replayOf([id, at, actor, reason, filter, queued, pending, blocked, deleted, isAtEnd]: Row): Replay {
+  return {
+    id: String(id),
+    at: new Date(Number(at)),
+    actor: String(actor),
+    reason: String(reason),
+    filter: JSON.parse(String(filter), (name, value: unknown) =>
+      name === 'from' || name === 'before' ? new Date(value as string) : value,
+    ) as ReplayFilter,
+    queued: Number(queued),
+    pending: Number(pending),
+    blocked: Number(blocked),
+    deleted: Number(deleted),
+    isFinished: isAtEnd === 'true' && pending === '0',
+  }
+}
