@@ -42,6 +42,7 @@ export function describeInstance<TTransaction>(
     groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
     subscriptions: subscriptionsOf(plan),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
+    marksReplays: true,
     startsTimers: plan.storage.inbox.startTimers !== undefined,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
     // A worker with a filter takes no messages of others.

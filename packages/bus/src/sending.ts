@@ -18,14 +18,13 @@ import {
   type ServiceRoute,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, streamTopic } from '@litebus/core/internal'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 /** The outbox group of events and commands. Relays that know no streams do not lease it. */
 export const serviceGroup = 'service'
-const streamTopic = 'stream:'
 const receiverTopic = 'service:'
 
 /** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */

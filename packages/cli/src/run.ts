@@ -5,6 +5,7 @@ import { Command, CommanderError } from 'commander'
 import { locateService, otherSchemas } from './catalog.ts'
 import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
+import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
@@ -24,7 +25,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A redrive, purge, pause or resume took effect only in part, or `doctor` found a problem. */
+  /** A redrive, purge, replay, pause or resume took effect only in part, or `doctor` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -198,6 +199,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     (options: ActOptions) =>
       act(withLetters(), (settings, json) => purge(settings, terminal, { ...options, json })),
   )
+  addReplayCommand(program, terminal, (work) => act(globals(), work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   return program
 }

@@ -137,6 +137,14 @@ export {
   type RedriveRecord,
   type RedriveStep,
 } from './ports/redrive-audit.ts'
+export type {
+  Replay,
+  ReplayFilter,
+  ReplaySpan,
+  ReplayStep,
+  ReplayStore,
+  ReplaySurvey,
+} from './ports/replay-store.ts'
 export { type Timer } from './ports/clock.ts'
 export {
   type ControlChange,

@@ -61,3 +61,4 @@ export {
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
 export { alignedClock, coalesce } from './time/shared-polling.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
+export { streamTopic } from './messages/stream-topic.ts'

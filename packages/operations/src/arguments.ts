@@ -23,7 +23,8 @@ export function isStorable(text: unknown): text is string {
 
 type Rule = ReturnType<typeof optional.any>
 
-const textRule = (rule: Rule): Rule =>
+/** Adds the limits of an operator's text to a rule. */
+export const textRule = (rule: Rule): Rule =>
   optional.that(
     rule,
     (text: unknown) => isStorable(text) && text.trim() !== '',
@@ -78,7 +79,12 @@ export function readArguments<Call extends keyof Arguments>(
   call: Call,
   given: Arguments[Call],
 ): WithDefaults<Arguments[Call]> {
-  const { options, faults } = resolveGroup<Arguments[Call]>('', given, shapes[call])
+  return readShape<Arguments[Call]>(shapes[call], given) as WithDefaults<Arguments[Call]>
+}
+
+/** The same for any rules. */
+export function readShape<T extends object>(shape: OptionShape<T>, given: T): T {
+  const { options, faults } = resolveGroup<T>('', given, shape)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-  return options as WithDefaults<Arguments[Call]>
+  return options as T
 }

@@ -3,7 +3,7 @@ import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import type { AuditEntry } from './types.ts'
 
-/** The two lists of the audit, newest first: pauses and resumes, and redrives and purges. */
+/** The lists of the audit, newest first: pauses and resumes, redrives and purges, and replays. */
 export function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
   return [
     async (range) =>
@@ -18,6 +18,13 @@ export function auditLists({ store, control, audit }: Context): readonly List<Au
           const action = target === undefined ? 'purge' : 'redrive'
           return { item: { action, at, actor, reason, redriveId, count: settled }, position }
         },
+      ),
+    async (range) =>
+      ((await store.replays?.list(range)) ?? []).map(
+        ({ item: { id, at, actor, reason, queued }, position }) => ({
+          item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
+          position,
+        }),
       ),
   ]
 }

@@ -5,10 +5,13 @@ export type {
   LiveInstance,
   MessageSummary,
   PendingTimer,
+  Replay,
+  ReplayFilter,
   SearchField,
 } from '@litebus/core/adapter'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions, OperationsStorage } from './options.ts'
+export type { ReplayOperations, ReplayOptions, ReplayPlan, ReplayRequest } from './replay/types.ts'
 export type {
   ActivityPoint,
   AuditEntry,

@@ -7,6 +7,8 @@ import { runDoctor } from './doctor.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type OperationsOptions } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { createReplayOperations } from './replay/replay.ts'
+import type { ReplayOperations } from './replay/types.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
 
@@ -15,12 +17,13 @@ import { listWorkers, setState } from './workers.ts'
  *
  * @throws OptionsError naming every fault.
  */
-export function createOperations(options: OperationsOptions): Operations {
+export function createOperations(options: OperationsOptions): Operations & ReplayOperations {
   const context = readOptions(options)
   const { storage, store, control } = context
   const idOf = (axis: Axis, id: string): string => readArguments('message', { axis, id }).id.toLowerCase()
   return {
     ...createDeadLetters(context),
+    ...createReplayOperations(context),
     async overview() {
       const [inbox, outbox] = await Promise.all([storage.inbox.statusCounts(), storage.outbox.statusCounts()])
       return { inbox, outbox, pauses: await control.pauses(), instances: (await store.instances()).length }

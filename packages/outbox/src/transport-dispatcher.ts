@@ -303,7 +303,7 @@ function outboundOf({ message }: LeasedEnvelope, options: TransportDispatcherOpt
       message.contentType ??
       knownContentType(message, options.validate) ??
       defaultContentType,
-    deduplicationId: message.id,
+    deduplicationId: message.replayId === undefined ? message.id : `${message.id}:${message.replayId}`,
   })
   if (message.orderingKey !== undefined) outbound.orderingKey = message.orderingKey
   return outbound

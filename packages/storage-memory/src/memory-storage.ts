@@ -18,6 +18,7 @@ import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
+import { createMemoryReplays } from './replays.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
@@ -77,6 +78,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const subscriptions = createMemorySubscriptions(resolved.clock)
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
+  const replays = createMemoryReplays(axes.outbox, resolved.clock)
   let timers: MemoryTimers | undefined
   const open = (): MemoryStorage => {
     const gate = new SuspectGate({
@@ -97,7 +99,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       subscriptions,
       timers: timersInTurn(timers),
       control,
-      operations: createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
+      operations: { ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }), replays },
       forService({ service }) {
         const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))
         services.set(service, storage)

@@ -86,7 +86,7 @@ export const memoryDedupBinding: DedupBinding = {
 /** Its queries and pauses, likewise. */
 export const memoryOperationsBinding: OperationsBinding = {
   adapter: 'memory',
-  capabilities,
+  capabilities: { replays: true },
   open() {
     const clock = manualClock()
     return Promise.resolve({ ...memoryStorage({ clock }), pass: (ms: number) => clock.advance(ms) })

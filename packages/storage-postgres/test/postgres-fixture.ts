@@ -188,7 +188,7 @@ export const postgresDedupBinding = (
 /** Its queries and pauses, likewise. */
 export const postgresOperationsBinding: OperationsBinding = {
   adapter: 'postgres',
-  capabilities,
+  capabilities: { replays: true },
   async open(scope) {
     const { storage, pass } = await openSchema(scope, { owner: databaseUrl() })
     return { ...storage, pass }

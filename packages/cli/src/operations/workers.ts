@@ -76,7 +76,8 @@ export async function resume(invocation: Invocation): Promise<boolean> {
   return isConfirmed && remaining.length === 0
 }
 
-function actorOf({ options, terminal }: Invocation): string {
+/** Who runs the command, for the audit log. */
+export function actorOf({ options, terminal }: Pick<Invocation, 'options' | 'terminal'>): string {
   const actor = options.approver ?? terminal.env['USER']
   if (actor === undefined)
     throw new UsageError('expected --approver, found none: it is written to the audit log')

@@ -1,12 +1,13 @@
 import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts'
 import { messageCases } from './message-cases.ts'
 import type { OperationsFixture } from './operations-fixture.ts'
+import { replayCases } from './replay-cases.ts'
 import { serviceCases } from './service-cases.ts'
 
-/** Options for running the suite against a storage. */
+/** Options for running the suite against a storage. Declare the capability `replays: true` if it has `operations.replays`. */
 export type OperationsBinding = SuiteBinding<OperationsFixture, object>
 
 /** Binds the suite of the optional `operations` and `control` members of a storage. */
 export function operationsConformance(binding: OperationsBinding): BoundSuite {
-  return bindSuite('operations', [...messageCases, ...serviceCases], binding)
+  return bindSuite('operations', [...messageCases, ...serviceCases, ...replayCases], binding)
 }

@@ -89,6 +89,8 @@ export interface StoredMessage extends MessageMetadata {
   readonly createdAt: Date
   /** Handler group; absent for the default group. */
   readonly group?: string
+  /** In the outbox: id of the latest replay that has queued the message. */
+  readonly replayId?: string
   /** Idempotency key of the write. */
   readonly idempotencyKey?: string
 }

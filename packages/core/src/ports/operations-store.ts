@@ -3,6 +3,7 @@ import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
+import type { ReplayStore } from './replay-store.ts'
 
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {
@@ -139,6 +140,8 @@ export interface OperationsStore {
   timers(key: string | undefined, range: ListRange): Promise<readonly Listed<PendingTimer>[]>
   /** Redrives and purges, newest first, if the storage has the redrive audit. */
   redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>
+  /** The replays of the outbox, if the storage supports them. They need write permission. */
+  readonly replays?: ReplayStore
   /** The user of this connection, if the storage has users. */
   user?(): Promise<string>
   /** Checks the schema, the server settings, and the permissions of this connection and of the application's users. */

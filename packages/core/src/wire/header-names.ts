@@ -64,7 +64,7 @@ export const hopHeaders: {
   readonly lastFailureAt: 'msg.last-failure-at'
   /** `true` on dead letters only, so that one that is moved back manually restarts at its first attempt. */
   readonly deadLetter: 'msg.dead-letter'
-  /** Redrive that brought the message back. */
+  /** Redrive or replay that brought the message back. */
   readonly redriveId: 'msg.redrive-id'
 } = Object.freeze({
   failureCategory: 'msg.failure-category',

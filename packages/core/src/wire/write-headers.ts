@@ -1,5 +1,5 @@
 import type { StoredMessage } from '../messages/new-message.ts'
-import { isReservedHeader, wireHeaders } from './header-names.ts'
+import { hopHeaders, isReservedHeader, wireHeaders } from './header-names.ts'
 import { writeTrace } from './trace-header.ts'
 
 type WireMessage = Omit<StoredMessage, 'body' | 'createdAt'>
@@ -22,6 +22,7 @@ export function writeHeaders(message: WireMessage): Record<string, string> {
   write(wireHeaders.tenantId, message.tenantId)
   write(wireHeaders.idempotencyKey, message.idempotencyKey)
   write(wireHeaders.orderingKey, message.orderingKey)
+  write(hopHeaders.redriveId, message.replayId)
   writeTrace(message.trace, headers)
   return headers
 }

@@ -1,8 +1,8 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import type { Database } from '../database/database.ts'
-import { laneLockSlots } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
+import { lockLanes, rewindLanes } from './rewind-lanes.ts'
 
 /**
  * Requeues dead letters under their original sequence, so they go first; those parked for lost leases run in isolation.
@@ -21,15 +21,11 @@ export async function requeue(
       [...values, limit],
     )
     if (letters.length === 0) return { requested: 0, requeued: 0 }
-    const lanes = [...new Set(letters.flatMap(([, lane]) => (lane == null ? [] : [lane])))]
-    if (lanes.length > 0) {
-      await run(
-        `select pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot)::text from (
-          select distinct hashtext(u.lane) & ${String(laneLockSlots - 1)} as slot from unnest($1::text[]) u(lane)
-          order by 1) s`,
-        [lanes],
-      )
-    }
+    await lockLanes(
+      run,
+      axis,
+      letters.map(([, lane]) => lane),
+    )
     const [moved] = await run(
       `with x as (
         delete from ${axis.dead} x where x.seq = any ($1::bigint[])
@@ -39,11 +35,7 @@ export async function requeue(
         select x.seq, clock_timestamp(), case when x.code = 'LEASE_EXPIRED' then 2 else 0 end, x.lane, x.first_failure_at, x.failures
         from x order by x.seq
         returning seq, lane
-      ), l as (
-        update ${axis.lane} t set safe_from = least(t.safe_from, q.low), pending_from = least(t.pending_from, q.low)
-        from (select q.lane, min(q.seq) as low from q where q.lane is not null group by q.lane) q
-        where t.lane = q.lane
-      ) select count(*)::text from q`,
+      ), l as (${rewindLanes(axis)}) select count(*)::text from q`,
       [letters.map(([sequence]) => sequence)],
     )
     return { requested: letters.length, requeued: Number(moved?.[0] ?? 0) }

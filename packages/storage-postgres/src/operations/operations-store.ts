@@ -8,6 +8,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
+import { createReplayStore } from '../replay/replay-store.ts'
 import type { Names } from '../schema/names.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
@@ -30,6 +31,7 @@ export function createOperationsStore(
     activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),
     diagnose: (users) => diagnose(database, names, users),
     user: async () => String((await database.read('read the user', 'select current_user::text', []))[0]?.[0]),
+    replays: createReplayStore(database, names, migrated),
     async backlogs(axis) {
       const rows = await read(
         `select nullif(q.group_name, ''), count(*) filter (where coalesce(q.lease_expires_at, q.due_at, now()) <= now())::text,

@@ -68,6 +68,8 @@ export interface Names {
   readonly groupLimit: string
   /** The redrive audit. */
   readonly redrive: string
+  /** The audit and progress of replays. */
+  readonly replay: string
   /** Keys of consumers without an inbox. */
   readonly dedup: string
   /** Feeds generations of their claims. */
@@ -146,6 +148,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     control: qualify('control'),
     groupLimit: qualify('group_limit'),
     redrive: qualify('redrive'),
+    replay: qualify('replay'),
     dedup: qualify('dedup'),
     dedupGeneration: qualify('dedup_generation'),
     index: (name) => quote(`${prefix}${name}`),
