@@ -1,5 +1,6 @@
 import type { Replay } from '@litebus/core/adapter'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
+import { plainArray, textArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
@@ -51,6 +52,7 @@ async function moveToQueue(
   const lanes = rows.map(([, tenant, key, group]) =>
     key == null ? null : laneIdOf(tenant ?? undefined, key, group ?? undefined),
   )
+  const arrays = [plainArray(sequences), textArray(lanes)]
   const given = 'q as (select * from unnest($1::bigint[], $2::text[]) u(seq, lane))'
   // Leases of schema version 3 find a row below their position only by its due time.
   await run(
@@ -59,14 +61,14 @@ async function moveToQueue(
       returning m.seq, q.lane, m.metadata, m.tenant, m.contract_name as contract
     ) insert into ${axis.queue} (seq, due_at, lane, ${copiedColumns})
     select m.seq, clock_timestamp(), m.lane, ${copiedValues('m.', 'm.lane')} from m order by m.seq`,
-    [sequences, lanes, replayId],
+    [...arrays, replayId],
   )
   // Last, because the relay cannot lease these keys from here to the commit.
   await lockLanes(run, axis, lanes)
   await run(
     `with ${given}, l as (${rewindLanes(axis)})
     select ${notifyGroup(names, axis)}::text from ${names.sleeper} t where t.axis = 'outbox' and t.expires_at > now()`,
-    [sequences, lanes],
+    arrays,
   )
   return sequences
 }

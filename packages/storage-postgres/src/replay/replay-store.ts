@@ -1,5 +1,6 @@
 import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/core/adapter'
 import { milliseconds } from '../admin/query.ts'
+import { plainArray } from '../database/array-literal.ts'
 import type { Database, Row, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
@@ -68,24 +69,25 @@ async function advance(
   if (after == null || to == null) return undefined
   const replay = replayOf(stored)
   const isQueued = `seq = any ((select r.pending from ${names.replay} r where r.id = $1::uuid)::bigint[])`
-  const [[unpublished, blocked] = []] = await run(
-    `select string_agg(u.seq::text, ',') filter (where not u.is_blocked), count(*) filter (where u.is_blocked)::text from (
+  const [[unpublished, waiting, blocked] = []] = await run(
+    `select array_agg(u.seq) filter (where not u.is_blocked)::text,
+      count(*) filter (where not u.is_blocked)::text, count(*) filter (where u.is_blocked)::text from (
       select q.seq, exists (select from ${dead} x where x.lane = q.lane and x.blocks) as is_blocked
       from ${queue} q where q.${isQueued}
       union all select x.seq, true from ${dead} x where x.${isQueued}) u`,
     [id],
   )
-  const left = unpublished?.split(',') ?? []
-  const goesOn = left.length < maxPending && after !== to
-  if (!goesOn && left.length === replay.pending) return { replay, queued: 0, isIdle: true }
+  const left = Number(waiting)
+  const goesOn = left < maxPending && after !== to
+  if (!goesOn && left === replay.pending) return { replay, queued: 0, isIdle: true }
   const { sequences, deleted, position } = goesOn
     ? await queueNext(run, names, { replay, rest: { after, to }, limit })
     : { sequences: [], deleted: 0, position: after }
   const [updated = []] = await run(
-    `update ${names.replay} r set last_seq = $2::bigint, pending = $3::bigint[], queued = r.queued + $4::bigint,
-      blocked = r.blocked + $5::bigint, deleted = r.deleted + $6::bigint
+    `update ${names.replay} r set last_seq = $2::bigint, pending = $3::bigint[] || $4::bigint[],
+      queued = r.queued + cardinality($4::bigint[]), blocked = r.blocked + $5::bigint, deleted = r.deleted + $6::bigint
     where r.id = $1::uuid returning ${columns}`,
-    [id, position, [...left, ...sequences], sequences.length, blocked, deleted],
+    [id, position, unpublished, plainArray(sequences), blocked, deleted],
   )
   return { replay: replayOf(updated), queued: sequences.length, isIdle: false }
 }
