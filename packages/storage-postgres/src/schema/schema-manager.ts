@@ -7,6 +7,8 @@ import {
   type SchemaInfo,
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
+import { refuseCitusWorker } from './citus.ts'
+import { keepTablesLocal } from './current/citus-marker.ts'
 import { compareManifests, readManifest, storeManifestSql } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
 import { migrations as released, type Migration } from './migrations.ts'
@@ -90,6 +92,7 @@ export function createSchemaManager(
         const found = await readInstalled(run, names)
         if (found.oldest > expected)
           throw new StoreUnavailableError(String(versionFault(found, expected, names)))
+        if (found.version === 0) await refuseCitusWorker(run)
         const restored = found.version === 0 ? await restoredVersion(run, names, migrations) : 0
         if (found.version + restored === 0) refuseForeign(await readManifest(run, names, migrations), names)
         // With every table locked beforehand, no statement of any migration waits for one while it blocks others.
@@ -174,6 +177,7 @@ end $litebus$`,
 )`,
         ]
   return [
+    keepTablesLocal,
     ...first,
     ...pending.flatMap((migration) => [
       ...(migration.version > restored ? migration.statements(names) : []),
