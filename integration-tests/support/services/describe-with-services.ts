@@ -55,6 +55,12 @@ const providers = {
       return (await import('./servicebus/start-emulator.ts')).startServiceBusEmulator
     throw new ServiceMissing('NOT RUN: emulator of Azure Service Bus: start Docker')
   },
+  async startCitus() {
+    const { hasContainerEngine } = await import('./container-engine.ts')
+    if (process.env.CITUS_URL !== undefined || (await hasContainerEngine()))
+      return (await import('./postgres/start-citus.ts')).startCitus
+    throw new ServiceMissing('NOT RUN: Citus: set CITUS_URL, or start Docker')
+  },
   confluentPackage,
   startPgbouncer() {
     if (findProgram('pgbouncer') !== undefined || existsSync('/usr/sbin/pgbouncer')) {

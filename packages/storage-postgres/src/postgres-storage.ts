@@ -12,6 +12,7 @@ import {
   type InstanceRegistry,
   type OperationsStore,
   type RedriveAudit,
+  type SchemaInfo,
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
@@ -29,6 +30,7 @@ import { clientConfig, connectionOf, type PostgresConnection } from './connectio
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
+import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
 import { literal, namesOf } from './schema/names.ts'
@@ -120,11 +122,17 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   const closed = new AbortController()
   const manager = createSchemaManager(maintenance, names)
   const waiting = { logger, limitMs: resolved.maintenanceTimeoutMs, signal: closed.signal }
+  const citus = createCitusGuard(maintenance, names, logger)
+  const migrate = async (): Promise<SchemaInfo> => {
+    const info = await manager.migrate(waiting)
+    await citus.afterMigration()
+    return info
+  }
   const schema: SchemaManager = {
     ...manager,
     async migrate(given: MigrateOptions | null = null) {
-      if (!resolveMigrateOptions(given).wait) return manager.migrate(waiting)
-      return absenceOf(pool, resolved).retry(() => manager.migrate(waiting), {
+      if (!resolveMigrateOptions(given).wait) return migrate()
+      return absenceOf(pool, resolved).retry(migrate, {
         message: 'the schema cannot be brought up to date yet: trying again',
         signal: closed.signal,
       })
@@ -198,10 +206,13 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     // to a replaced server for as long as it is used.
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
-        case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end`,
+        case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
+        ${hasCitus} as has_citus`,
       [],
     )
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
+    // Not awaited: `run` may be in a transaction of the application, which holds locks or the last connection.
+    if (row?.[2] === 'true') void citus.found()
     const server = await refuseSequenceBehind(run, [names.inbox, names.outbox])
     Object.assign(checkedServers, { inbox: server, outbox: server })
   }
@@ -348,7 +359,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       },
     }),
     advanceTime: (ms) => advanceTime(maintenance, names, ms),
-    instances: createInstanceRegistry(housekeeping.database, names),
+    instances: createInstanceRegistry(housekeeping.database, names, citus.found),
     control: createControlLog(housekeeping.database, names, migrated),
     operations: createOperationsStore(database, names, migrated),
     redriveAudit: createRedriveAudit(maintenance, names, migrated),

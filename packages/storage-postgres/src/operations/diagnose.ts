@@ -1,5 +1,6 @@
 import type { Finding } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
+import { citusFindings } from '../schema/citus.ts'
 import { searchIndexes } from '../schema/current/search-indexes.ts'
 import { manifestArguments, ownNames } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
@@ -30,6 +31,7 @@ export async function diagnose(
   if (installed < expected) return drift
   return [
     ...drift,
+    ...(await citusFindings(read, names)),
     ...(await checkSearchIndexes(read, names)),
     ...(await checkRoleNames(read, applicationUsers)),
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),

@@ -1,3 +1,4 @@
+import { citusMarker } from './current/citus-marker.ts'
 import { currentFunctions, lineFunctions } from './current/functions.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
@@ -115,8 +116,8 @@ export const migrations: readonly Migration[] = [
     marker: 'timer.firing_id',
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    relations: 'timer_(firing|call)|lineage|replay',
-    functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
+    relations: 'timer_(firing|call)|lineage|replay|citus_marker',
+    functions: `citus_(mark|prepare)|timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
@@ -131,6 +132,7 @@ export const migrations: readonly Migration[] = [
       ...timerFunctions(names),
       ...lineageTable(names),
       ...replayTable(names),
+      ...citusMarker(names),
     ],
   },
 ]

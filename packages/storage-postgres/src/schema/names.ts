@@ -70,6 +70,8 @@ export interface Names {
   readonly redrive: string
   /** The audit and progress of replays. */
   readonly replay: string
+  /** An empty table whose writes make Citus use two-phase commit. */
+  readonly citusMarker: string
   /** Keys of consumers without an inbox. */
   readonly dedup: string
   /** Feeds generations of their claims. */
@@ -149,6 +151,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     groupLimit: qualify('group_limit'),
     redrive: qualify('redrive'),
     replay: qualify('replay'),
+    citusMarker: qualify('citus_marker'),
     dedup: qualify('dedup'),
     dedupGeneration: qualify('dedup_generation'),
     index: (name) => quote(`${prefix}${name}`),

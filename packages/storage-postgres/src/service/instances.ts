@@ -1,21 +1,28 @@
 import type { InstanceRegistry, ServiceInstance } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import { hasCitus } from '../schema/citus.ts'
 import type { Names } from '../schema/names.ts'
 
-/** Builds the registry of the buses that use a schema. */
-export function createInstanceRegistry(database: Database, { instance: table }: Names): InstanceRegistry {
+/** Builds the registry of the buses that use a schema. Citus can be installed while they run, so each heartbeat looks for it. */
+export function createInstanceRegistry(
+  database: Database,
+  { instance: table }: Names,
+  onCitus: () => Promise<void>,
+): InstanceRegistry {
   return {
     async announce(instance, ttlMs) {
-      await database.run(
+      const [own] = await database.run(
         'register an instance',
         `with expired as (
           delete from ${table} where id in (
             select id from ${table} where expires_at <= clock_timestamp() and id <> $1::uuid for update skip locked))
         insert into ${table} (id, profile, expires_at)
         values ($1::uuid, $2::json, clock_timestamp() + $3::float8 * interval '1 millisecond')
-        on conflict (id) do update set profile = excluded.profile, seen_at = excluded.seen_at, expires_at = excluded.expires_at`,
+        on conflict (id) do update set profile = excluded.profile, seen_at = excluded.seen_at, expires_at = excluded.expires_at
+        returning ${hasCitus}`,
         [instance.id, JSON.stringify(instance), ttlMs],
       )
+      if (own?.[0] === 'true') await onCitus()
       // Read after the commit, so that of two instances that start together at least one sees the other.
       const rows = await database.read(
         'list instances',
