@@ -86,5 +86,5 @@ export function readArguments<Call extends keyof Arguments>(
 export function readShape<T extends object>(shape: OptionShape<T>, given: T): T {
   const { options, faults } = resolveGroup<T>('', given, shape)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-  return options as T
+  return options
 }

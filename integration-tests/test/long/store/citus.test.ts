@@ -41,7 +41,9 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
 
   function open(scope: AsyncDisposableStack, options = '') {
     const schema = `citus_${randomUUID().slice(0, 8)}`
-    scope.adopt(schema, async () => void (await admin.query(`drop schema if exists ${schema} cascade`)))
+    scope.adopt(schema, async () => {
+      await admin.query(`drop schema if exists ${schema} cascade`)
+    })
     const pool = scope.adopt(new pg.Pool({ connectionString: url, options }), (own) => own.end())
     return { schema, storage: scope.use(postgresStorage({ pool, schema, logger })) }
   }
@@ -60,7 +62,9 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
   it.each(testedLibraries)('every write in a transaction of $name commits in two phases', async (tested) => {
     await using scope = new AsyncDisposableStack()
     const { storage: plain } = open(scope)
-    const library = scope.adopt(await tested.open(url), async (opened) => void (await opened.close()))
+    const library = scope.adopt(await tested.open(url), async (opened) => {
+      await opened.close()
+    })
     const storage = library.storage(plain)
     const withOrder = async (write: (transaction: never) => Promise<unknown>, id: string = randomUUID()) => {
       await library.transaction(async (transaction) => {
@@ -84,6 +88,7 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
     await withOrder((transaction) => bus.cancel(contract, { transaction, key: id }))
     await withOrder((transaction) => storage.dedup.complete('key', generation, { transaction }))
     await untilStored(id)
+    expect(await plain.dedup.claim('key', 60_000)).toMatchObject({ state: 'completed' })
   })
 
   it.each(['', '-c citus.enable_schema_based_sharding=on', '-c citus.use_citus_managed_tables=on'])(
@@ -104,7 +109,7 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
       expect(await storage.dedup.completeInTransaction({ key: 'key', generation }, insert)).toBe('applied')
       expect(await storage.operations.diagnose?.([])).toEqual([])
       await expect(storage.transaction(insert)).rejects.toMatchObject({
-        message: expect.stringContaining('commit'),
+        cause: { message: expect.stringContaining('commit') },
       })
     },
   )
