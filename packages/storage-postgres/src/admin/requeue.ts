@@ -1,4 +1,5 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
+import { textArray } from '../database/array-literal.ts'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { filterSql, where } from './filter-sql.ts'
@@ -21,11 +22,7 @@ export async function requeue(
       [...values, limit],
     )
     if (letters.length === 0) return { requested: 0, requeued: 0 }
-    await lockLanes(
-      run,
-      axis,
-      letters.map(([, lane]) => lane),
-    )
+    await lockLanes(run, axis, textArray(letters.map(([, lane]) => lane ?? null)))
     const [moved] = await run(
       `with x as (
         delete from ${axis.dead} x where x.seq = any ($1::bigint[])

@@ -2,19 +2,13 @@ import type { Run } from '../database/database.ts'
 import { laneLockSlots } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../schema/names.ts'
 
-/** Takes the mutexes of lanes, so that no lease call advances their positions until the transaction ends. */
-export async function lockLanes(
-  run: Run,
-  axis: AxisNames,
-  lanes: readonly (string | null | undefined)[],
-): Promise<void> {
-  const distinct = [...new Set(lanes.flatMap((lane) => lane ?? []))]
-  if (distinct.length === 0) return
+/** Takes the mutexes of an array literal of lanes, so that no lease call advances their positions until the transaction ends. */
+export async function lockLanes(run: Run, axis: AxisNames, lanes: string): Promise<void> {
   await run(
-    `select pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot)::text from (
+    `select count(pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot))::text from (
       select distinct hashtext(u.lane) & ${String(laneLockSlots - 1)} as slot from unnest($1::text[]) u(lane)
-      order by 1) s`,
-    [distinct],
+      where u.lane is not null order by 1) s`,
+    [lanes],
   )
 }
 

@@ -9,6 +9,12 @@ export function laneIdOf(tenantId: string | undefined, orderingKey: string, grou
   return `${prefixOf(group)}${String(tenant.length)}|${tenant}${orderingKey}`
 }
 
+/** {@link laneIdOf} in SQL, for a message `m` and its stored group. The length is in UTF-16 code units. */
+export function laneIdSql(group: string): string {
+  return `coalesce('@' || nullif(${group}, '') || '|', '')
+    || length(regexp_replace(m.tenant, '[\u{10000}-\u{10ffff}]', '..', 'g')) || '|' || m.tenant || m.ordering_key`
+}
+
 function prefixOf(group: string | undefined): string {
   const name = storedGroup(group)
   return name === '' ? '' : `@${name}|`

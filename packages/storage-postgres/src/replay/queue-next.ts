@@ -1,16 +1,17 @@
 import type { Replay } from '@litebus/core/adapter'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
-import { plainArray, textArray } from '../database/array-literal.ts'
-import type { Row, Run } from '../database/database.ts'
-import { laneIdOf } from '../database/lane-id.ts'
+import type { Run } from '../database/database.ts'
+import { laneIdSql } from '../database/lane-id.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
-import { copiedColumns, copiedValues, groupIn } from '../schema/current/group-parts.ts'
+import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
+import { groupOf } from '../schema/current/message-columns.ts'
 import type { Names } from '../schema/names.ts'
 import { firstWindow, matchingRows, scanArguments, type Window } from './scan.ts'
 
 /** What a step has queued, how many deleted payloads it has passed, and the last sequence that it has examined. */
 interface Queued {
-  readonly sequences: readonly string[]
+  /** An array literal. */
+  readonly sequences: string
   readonly deleted: number
   readonly position: string
 }
@@ -23,18 +24,19 @@ export async function queueNext(
 ): Promise<Queued> {
   const window = await firstWindow(run, names.outbox, rest)
   // Retention takes the same row locks: a row either keeps its payload, or is counted by the next statement.
-  const rows = await run(
-    `select d.seq::text, m.tenant, m.ordering_key, nullif(${groupIn('m.metadata')}, '')
-    ${matchingRows(names.outbox)} and not d.payload_deleted order by d.seq limit $7::integer for update of d`,
+  const [[sequences, lanes, last] = []] = await run(
+    `select array_agg(c.seq)::text, array_agg(c.lane)::text, case when count(*) = $7::integer then max(c.seq)::text end from (
+      select d.seq, ${laneIdSql(groupOf('m'))} as lane
+      ${matchingRows(names.outbox)} and not d.payload_deleted order by d.seq limit $7::integer for update of d) c`,
     [...scanArguments(window, replay.filter), limit],
   )
-  const position = rows[limit - 1]?.[0] ?? window.to
+  const position = last ?? window.to
   const [deleted] = await run(
     `select count(*)::text ${matchingRows(names.outbox)} and d.payload_deleted`,
     scanArguments({ ...window, to: position }, replay.filter),
   )
-  const sequences = rows.length === 0 ? [] : await moveToQueue(run, names, replay.id, rows)
-  return { sequences, deleted: Number(deleted?.[0]), position }
+  if (sequences != null) await moveToQueue(run, names, replay.id, [sequences, String(lanes)])
+  return { sequences: sequences ?? '{}', deleted: Number(deleted?.[0]), position }
 }
 
 /** The metadata of `m`, with the replay id `$3` as its last member in place of an earlier one. */
@@ -45,30 +47,24 @@ async function moveToQueue(
   run: Run,
   names: Names,
   replayId: string,
-  rows: readonly Row[],
-): Promise<string[]> {
+  arrays: readonly [sequences: string, lanes: string],
+): Promise<void> {
   const axis = names.outbox
-  const sequences = rows.map(([sequence]) => String(sequence))
-  const lanes = rows.map(([, tenant, key, group]) =>
-    key == null ? null : laneIdOf(tenant ?? undefined, key, group ?? undefined),
-  )
-  const arrays = [plainArray(sequences), textArray(lanes)]
   const given = 'q as (select * from unnest($1::bigint[], $2::text[]) u(seq, lane))'
   // Leases of schema version 3 find a row below their position only by its due time.
   await run(
     `with ${given}, d as (delete from ${axis.done} d where d.seq = any ($1::bigint[])), m as (
       update ${axis.message} m set metadata = ${markedMetadata} from q where m.seq = q.seq
-      returning m.seq, q.lane, m.metadata, m.tenant, m.contract_name as contract
+      returning m.seq, q.lane, ${groupOf('m')} as group_name, m.tenant, m.contract_name as contract
     ) insert into ${axis.queue} (seq, due_at, lane, ${copiedColumns})
     select m.seq, clock_timestamp(), m.lane, ${copiedValues('m.', 'm.lane')} from m order by m.seq`,
     [...arrays, replayId],
   )
   // Last, because the relay cannot lease these keys from here to the commit.
-  await lockLanes(run, axis, lanes)
+  await lockLanes(run, axis, arrays[1])
   await run(
     `with ${given}, l as (${rewindLanes(axis)})
     select ${notifyGroup(names, axis)}::text from ${names.sleeper} t where t.axis = 'outbox' and t.expires_at > now()`,
     arrays,
   )
-  return sequences
 }

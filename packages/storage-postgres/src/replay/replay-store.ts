@@ -1,6 +1,5 @@
 import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/core/adapter'
 import { milliseconds } from '../admin/query.ts'
-import { plainArray } from '../database/array-literal.ts'
 import type { Database, Row, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
@@ -82,14 +81,15 @@ async function advance(
   if (!goesOn && left === replay.pending) return { replay, queued: 0, isIdle: true }
   const { sequences, deleted, position } = goesOn
     ? await queueNext(run, names, { replay, rest: { after, to }, limit })
-    : { sequences: [], deleted: 0, position: after }
+    : { sequences: '{}', deleted: 0, position: after }
   const [updated = []] = await run(
     `update ${names.replay} r set last_seq = $2::bigint, pending = $3::bigint[] || $4::bigint[],
       queued = r.queued + cardinality($4::bigint[]), blocked = r.blocked + $5::bigint, deleted = r.deleted + $6::bigint
     where r.id = $1::uuid returning ${columns}`,
-    [id, position, unpublished, plainArray(sequences), blocked, deleted],
+    [id, position, unpublished, sequences, blocked, deleted],
   )
-  return { replay: replayOf(updated), queued: sequences.length, isIdle: false }
+  const next = replayOf(updated)
+  return { replay: next, queued: next.queued - replay.queued, isIdle: false }
 }
 
 function replayOf([id, at, actor, reason, filter, queued, pending, blocked, deleted, isAtEnd]: Row): Replay {

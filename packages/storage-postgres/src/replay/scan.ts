@@ -24,7 +24,7 @@ export async function firstWindow(run: Run, { done }: AxisNames, { after, to }: 
 
 /** The `from` and `where` clauses for the published rows `d` and their messages `m`. It takes {@link scanArguments}. */
 export function matchingRows({ done, message }: AxisNames): string {
-  // The metadata is not parsed, for the reasons given at `groupIn`. The topic precedes the headers.
+  // The metadata is not parsed, since JSON types reject some header values. The topic precedes the headers.
   return `from ${done} d cross join lateral (select * from ${message} m where m.seq = d.seq offset 0) m
     where d.seq > $1::bigint and d.seq <= $2::bigint
       and ($3::text[] is null or m.contract_name = any ($3::text[]))
