@@ -12,6 +12,25 @@ CREATE SEQUENCE litebus.inbox_sought START 0 CACHE 1;
 
 CREATE SEQUENCE litebus.redrive_id_seq START 1 CACHE 1;
 
+CREATE TABLE litebus.action (
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  id uuid NOT NULL DEFAULT gen_random_uuid(),
+  action text NOT NULL,
+  axis text NOT NULL,
+  actor text NOT NULL,
+  reason text NOT NULL,
+  subject text NOT NULL,
+  message_ids uuid[] NOT NULL,
+  PRIMARY KEY (at, id)
+);
+
+CREATE INDEX action_message ON litebus.action USING gin (message_ids);
+
+CREATE TABLE litebus.citus_marker (
+  id integer NOT NULL,
+  PRIMARY KEY (id)
+);
+
 CREATE TABLE litebus.control (
   id bigint NOT NULL,
   at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
@@ -42,6 +61,24 @@ CREATE TABLE litebus.group_limit (
   leased bigint[] NOT NULL,
   PRIMARY KEY (axis, group_name)
 ) WITH (fillfactor=10);
+
+CREATE TABLE litebus.history (
+  axis text COLLATE "C" NOT NULL,
+  minute timestamp with time zone NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  succeeded bigint NOT NULL DEFAULT 0,
+  dead_lettered bigint NOT NULL DEFAULT 0,
+  backlog bigint NOT NULL DEFAULT 0,
+  oldest_age_ms bigint NOT NULL DEFAULT 0,
+  PRIMARY KEY (axis, minute, group_name)
+);
+
+CREATE TABLE litebus.history_mark (
+  axis text COLLATE "C" NOT NULL,
+  counted_until timestamp with time zone NOT NULL,
+  sampled_minute timestamp with time zone,
+  PRIMARY KEY (axis)
+);
 
 CREATE INDEX inbox_by_causation ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"causationId":"'::text, 2), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"causationId":"'::text) > 0);
 
@@ -77,6 +114,20 @@ CREATE INDEX inbox_done_identity ON litebus.inbox_done USING btree (ended_at) WH
 
 CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHERE (NOT payload_deleted);
 
+CREATE TABLE litebus.inbox_failure (
+  removed_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  seq bigint NOT NULL,
+  ended_at timestamp with time zone NOT NULL,
+  id uuid NOT NULL,
+  contract_name text COLLATE "C" NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  code text COLLATE "C" NOT NULL,
+  failures jsonb NOT NULL,
+  PRIMARY KEY (removed_at, seq)
+);
+
+CREATE INDEX inbox_failure_id ON litebus.inbox_failure USING btree (id);
+
 CREATE TABLE litebus.inbox_lane (
   lane text COLLATE "C" NOT NULL,
   generation bigint NOT NULL,
@@ -106,6 +157,7 @@ CREATE TABLE litebus.inbox_message (
   correlation_id text,
   causation_id text,
   source_id text,
+  original_body bytea,
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -216,12 +268,29 @@ CREATE INDEX redrive_id ON litebus.redrive USING btree (redrive_id, id);
 
 CREATE INDEX redrive_message ON litebus.redrive USING btree (place, message_id);
 
+CREATE TABLE litebus.replay (
+  id uuid NOT NULL,
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  last_seq bigint NOT NULL DEFAULT 0,
+  end_seq bigint NOT NULL,
+  queued bigint NOT NULL DEFAULT 0,
+  blocked bigint NOT NULL DEFAULT 0,
+  deleted bigint NOT NULL DEFAULT 0,
+  pending bigint[] NOT NULL DEFAULT '{}'::bigint[],
+  actor text NOT NULL,
+  reason text NOT NULL,
+  filter json NOT NULL,
+  PRIMARY KEY (id)
+);
+
 CREATE TABLE litebus.schedule (
   name text COLLATE "C" NOT NULL,
   expression text COLLATE "C" NOT NULL,
   next_at timestamp with time zone NOT NULL,
   last_at timestamp with time zone,
   checked_at timestamp with time zone,
+  requested_at timestamp with time zone,
+  outcome json,
   PRIMARY KEY (name, expression)
 );
 
@@ -261,6 +330,7 @@ CREATE TABLE litebus.timer (
   body bytea,
   set_at timestamp with time zone,
   firing_id uuid,
+  message_id uuid,
   PRIMARY KEY (key, contract_name, tenant)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
@@ -286,6 +356,39 @@ CREATE TABLE litebus.timer_firing (
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
 CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
+
+CREATE OR REPLACE FUNCTION litebus.citus_mark()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  delete from "litebus"."citus_marker";
+  return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.citus_prepare()
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+ SET lock_timeout TO '2s'
+AS $function$
+declare
+  v_table regclass;
+begin
+  perform pg_advisory_xact_lock('-1135446907044254596'::bigint);
+  if not exists (select from pg_catalog.pg_dist_partition p where p.logicalrelid = '"litebus"."citus_marker"'::regclass) then
+    perform citus_add_local_table_to_metadata('"litebus"."citus_marker"');
+    return true;
+  end if;
+  v_table := (select t.tgrelid::regclass from pg_catalog.pg_trigger t
+    where t.tgfoid = '"litebus"."citus_mark"()'::regprocedure and t.tgenabled = 'D' limit 1);
+  if v_table is null then return false; end if;
+  execute format('alter table %s enable trigger citus_mark', v_table);
+  return true;
+end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
  RETURNS boolean
@@ -1071,6 +1174,25 @@ begin
   o_seqs := array(
     select q.seq from (select q.*, coalesce(coalesce(q.tenant, q.line_tenant), '') as turn from "litebus"."inbox_queue" q where q.seq = any (o_seqs)) q
     order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_keep_failure()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  insert into "litebus"."inbox_failure" (seq, ended_at, id, contract_name, group_name, code, failures)
+  select old.seq, old.ended_at, m.id, m.contract_name, coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end), old.code, old.failures
+  from "litebus"."inbox_message" m where m.seq = old.seq;
+  return old;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint)
@@ -2611,8 +2733,8 @@ begin
     if p_message is null then
       exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
     else
-      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body)
-      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body) on conflict do nothing;
+      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id)
+      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body, p_id) on conflict do nothing;
       exit when found;
     end if;
   end loop;
@@ -2630,7 +2752,7 @@ begin
   else
     if v_exists then
       update "litebus"."timer" t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
-        message = p_message, body = p_body where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
+        message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;

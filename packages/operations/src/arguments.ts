@@ -83,7 +83,12 @@ export function readArguments<Call extends keyof Arguments>(
   call: Call,
   given: Arguments[Call],
 ): WithDefaults<Arguments[Call]> {
-  const { options, faults } = resolveGroup<Arguments[Call]>('', given, shapes[call])
+  return readShape<Arguments[Call]>(shapes[call], given) as WithDefaults<Arguments[Call]>
+}
+
+/** The same for any rules. */
+export function readShape<T extends object>(shape: OptionShape<T>, given: T): T {
+  const { options, faults } = resolveGroup<T>('', given, shape)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-  return options as WithDefaults<Arguments[Call]>
+  return options
 }

@@ -5,6 +5,8 @@ export type {
   LiveInstance,
   MessageSummary,
   PendingTimer,
+  Replay,
+  ReplayFilter,
   SearchField,
   ActionRecord,
   GroupLoad,
@@ -17,6 +19,7 @@ export type {
 } from '@litebus/core/adapter'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions, OperationsStorage } from './options.ts'
+export type { ReplayOperations, ReplayOptions, ReplayPlan, ReplayRequest } from './replay/types.ts'
 export type {
   ActivityPoint,
   AuditEntry,

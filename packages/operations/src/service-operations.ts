@@ -9,6 +9,7 @@ import { operationsOf } from './operations.ts'
 import { readOptions } from './options.ts'
 import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage } from './pages.ts'
+import { createReplayOperations } from './replay/replay.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry } from './types.ts'
@@ -16,7 +17,7 @@ import type { AuditEntry } from './types.ts'
 const minuteMs = 60_000
 
 /**
- * Like {@link createOperations}, with browsing, actions and history. The storage needs `operations.work`.
+ * Like {@link createOperations}, with browsing, actions, replay and history. The storage needs `operations.work`.
  *
  * @throws OptionsError naming every fault.
  */
@@ -38,6 +39,7 @@ export function createServiceOperations({
   return {
     ...operations,
     ...createActions(context, operations),
+    ...createReplayOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
       const { axis, limit, after, ...filter } = readRequest('messages', request)

@@ -15,6 +15,7 @@ import type {
   WorkFilter,
 } from '@litebus/core/adapter'
 import type { OperationsOptions } from './options.ts'
+import type { ReplayOperations } from './replay/types.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 
 /** Options of {@link createServiceOperations}. */
@@ -111,7 +112,7 @@ export interface HistoryRequest {
 }
 
 /** {@link Operations}, with browsing, actions and history. */
-export interface ServiceOperations extends Operations {
+export interface ServiceOperations extends Operations, ReplayOperations {
   /** The work that is not expected to finish without help. `doctor` includes it. */
   stalls(): Promise<readonly Stall[]>
   /** Lists messages with their reasons, oldest first; succeeded ones newest first. */

@@ -19,6 +19,7 @@ import { createMemoryInstances } from './instances.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
+import { createMemoryReplays } from './replays.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
@@ -79,6 +80,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const subscriptions = createMemorySubscriptions(resolved.clock)
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
+  const replays = createMemoryReplays(axes.outbox, resolved.clock)
   let timers: MemoryTimers | undefined
   let workStore: WorkStore | undefined
   const open = (): MemoryStorage => {
@@ -104,6 +106,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       operations: {
         ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
         work: workStore,
+        replays,
       },
       forService({ service }) {
         const storage = services.get(service) ?? (services.size === 0 ? open() : memoryStorage(options))

@@ -1,6 +1,5 @@
 import { StoreUnavailableError, type MessageStore, type RetentionRequest } from '@litebus/core'
 import {
-  axisInstruments,
   gateSuspects,
   normalizeUuid,
   readMessageQuery,
@@ -15,7 +14,7 @@ import {
   type SeparateLeaser,
   type SuspectGate,
 } from '@litebus/core/adapter'
-import { defaultGroup, hasGroupLimit } from '@litebus/core/internal'
+import { defaultGroup, hasGroupLimit, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
@@ -94,7 +93,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     parked: new ParkedMessages(),
     distrust: parts.distrust,
     onRepaired(keys: number) {
-      housekeeping.telemetry.count(axisInstruments[axis.axis].keysRepaired, keys)
+      housekeeping.telemetry.count(keysRepairedInstrument(axis.axis), keys)
     },
   }
   const administration = { database: maintenance, axis }

@@ -31,8 +31,7 @@ export type AxisInstruments = Readonly<
     | 'keysBlocked'
     | 'workSignalDegraded'
     | 'diagnosticsUnavailable'
-    | 'cleanupErrors'
-    | 'keysRepaired',
+    | 'cleanupErrors',
     Instrument
   >
 >
@@ -102,7 +101,6 @@ function ofAxis(axis: Axis): AxisInstruments {
       'The query for the queue gauges failed; they show the last result for up to a minute.',
     ),
     cleanupErrors: counter('cleanup.errors', 'A run of retention failed.'),
-    keysRepaired: counter('keys.repaired', 'An ordering key had missed its wake-up and was resumed.'),
   })
 }
 
@@ -129,6 +127,13 @@ export const groupWaitingInstruments: Readonly<Record<Axis, Instrument>> = Objec
   inbox: groupWaiting('inbox'),
   outbox: groupWaiting('outbox'),
 })
+
+/** The counter of lost wake-ups of an inbox or outbox. */
+export function keysRepairedInstrument(axis: Axis): Instrument {
+  return define(scopeOf(axis), 'counter', `litebus.${axis}.keys.repaired`, {
+    description: 'An ordering key had missed its wake-up and was resumed.',
+  })
+}
 
 /** The gauge of a bus for stalled work. */
 export const stalledInstrument: Instrument = define('LiteBus.Inbox', 'gauge', 'litebus.stalled', {
@@ -241,6 +246,8 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     ...Object.values<Instrument>({ ...axisInstruments.inbox }),
     ...Object.values<Instrument>({ ...axisInstruments.outbox }),
     ...Object.values(groupWaitingInstruments),
+    keysRepairedInstrument('inbox'),
+    keysRepairedInstrument('outbox'),
     stalledInstrument,
     ...Object.values<Instrument>({ ...transportInstruments }),
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),

@@ -1,7 +1,8 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
 import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
 import { deleteRows } from '../admin/purge.ts'
-import { lockLanes } from '../admin/requeue.ts'
+import { lockLanes } from '../admin/rewind-lanes.ts'
+import { textArray } from '../database/array-literal.ts'
 import type { Run } from '../database/database.ts'
 import { failureRecord, rowsOfLane, withFailure } from '../schema/current/function-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
@@ -44,7 +45,7 @@ export async function changeMessages(
     ])
   const lanes = [...new Set(chosen.flatMap(([, lane]) => lane ?? []))]
   const letters = await lock(names.dead)
-  await lockLanes(run, names, lanes)
+  await lockLanes(run, names, textArray(lanes))
   const locked = [...letters, ...(await lock(names.queue)), ...(await lock(names.done))].map(([seq]) => seq)
   // A row may have changed before it was locked.
   const still = changedRows(names, change)

@@ -1,8 +1,10 @@
+import { citusMarker } from './current/citus-marker.ts'
 import { appendFunctions, currentFunctions, lineFunctions } from './current/functions.ts'
 import { historyTables } from './current/history-tables.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
+import { replayTable } from './current/replay-table.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
 import { grantFunctionLike, grantLike, grantOverloadsAlike } from './grants.ts'
@@ -116,8 +118,9 @@ export const migrations: readonly Migration[] = [
     marker: 'timer.firing_id',
     name: 'the line of ready work, timers and message identity',
     isAdditive: true,
-    relations: 'timer_(firing|call)|lineage|action|history|history_mark|(inbox|outbox)_failure',
-    functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+    relations:
+      'timer_(firing|call)|lineage|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
+    functions: `citus_(mark|prepare)|timer_(change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
@@ -134,6 +137,8 @@ export const migrations: readonly Migration[] = [
       ...historyTables(names),
       ...timerFunctions(names),
       ...lineageTable(names),
+      ...replayTable(names),
+      ...citusMarker(names),
     ],
   },
 ]
