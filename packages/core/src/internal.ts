@@ -46,7 +46,11 @@ export { appendTimers } from './stores/append-timers.ts'
 export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
 export { timerLimits } from './stores/timer-limits.ts'
 export { refuseMisspelt } from './writers/option-names.ts'
-export { groupWaitingInstruments, stalledInstrument } from './telemetry/instruments.ts'
+export {
+  groupWaitingInstruments,
+  keysRepairedInstrument,
+  stalledInstrument,
+} from './telemetry/instruments.ts'
 export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
 export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
 export { summaryOf } from './stores/message-summary.ts'
@@ -78,4 +82,3 @@ export { NestedTransactions, type Savepoint } from './stores/nested-transactions
 export { alignedClock, coalesce } from './time/shared-polling.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
 export { streamTopic } from './messages/stream-topic.ts'
-export { keysRepairedInstrument } from './telemetry/instruments.ts'

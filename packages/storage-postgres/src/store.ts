@@ -1,5 +1,6 @@
 import { StoreUnavailableError, type MessageStore, type RetentionRequest } from '@litebus/core'
 import {
+  axisInstruments,
   gateSuspects,
   normalizeUuid,
   readMessageQuery,

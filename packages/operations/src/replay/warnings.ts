@@ -1,6 +1,6 @@
 import type { LiveInstance, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import { isServedBy } from '../workers.ts'
+import { isServedBy } from '@litebus/core/internal'
 
 /** What an operator has to know before a replay. */
 export function replayWarnings(
