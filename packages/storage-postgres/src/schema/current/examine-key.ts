@@ -69,6 +69,14 @@ export function examineKey(names: AxisNames): string {
           end if;
           v_anchors[v_slot] := v_anchor;
           v_behind[v_slot] := v_key.running;
+          if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+            -- In a backlog of many keys, each of its later rows would be met by another call.
+            v_locked := array(select q.ctid from ${names.queue} q where q.ctid = any (array(
+                select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit 20))
+              and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
+            v_sleepers := v_sleepers || v_locked;
+            v_steps := v_steps + cardinality(v_locked);
+          end if;
         end if;
         if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
           v_sleepers := v_sleepers || v_row.tid;
@@ -122,21 +130,29 @@ function isSampled(seq: string, runLength: string): string {
   return `hashint8(${seq}) & 31 < ${runLength}`
 }
 
-/** Reads the rows for one run, and one more. Within one snapshot, a failed row is either still leased or a dead letter. */
+/**
+ * Reads the rows for one run, and one more. Within one snapshot, a failed row is either still leased or a dead letter.
+ * A key that cannot run now is met again whenever it gets a row, so only its first rows are read.
+ */
 function readKey(names: AxisNames): string {
   const isBlocked = `p_policy <> 'skip' and exists (${blockingLetters(names, 'v_row.lane')})`
-  return `v_window := least(p_per_key, p_limit - cardinality(v_seqs));
+  const rowsOfKey = `from ${rowsWithMessages(names)}
+              where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')} order by q.lane, q.seq`
+  const withPosition = `from (select) one left join ${names.lane} t on t.lane = v_row.lane`
+  return `select case when ${isBlocked} or (
+              select q.lease_expires_at is null and (not m.is_wanted 
+                or v_source = 'line' and not q.is_asleep and ${place} > v_row.place)
+              ${rowsOfKey} limit 1)
+            then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window ${withPosition};
           select k.*, t.run_to, ${isBlocked} as is_blocked into v_key
-          from (select) one left join ${names.lane} t on t.lane = v_row.lane cross join lateral (
+          ${withPosition} cross join lateral (
             select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
               array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.attempts) as attempts,
               max(r.seq) filter (where r.state in ('leased', 'lost')) as running
             from (
               select q.seq, q.ctid as tid, q.attempts, m.bytes, ${stateOfRow} as state,
                 case when not q.is_asleep then ${place} end as place
-              from ${rowsWithMessages(names)}
-              where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')}
-              order by q.lane, q.seq limit v_window + 1) r) k;
+              ${rowsOfKey} limit v_window + 1) r) k;
           if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
             and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
             -- Rows that were requeued or committed late can hide a run in flight behind them.
