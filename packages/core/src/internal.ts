@@ -63,6 +63,7 @@ export {
   canHandle,
   describePause,
   isServedBy,
+  overdueMs,
   processorsOf,
   readSituation,
   skipsDeadLetters,

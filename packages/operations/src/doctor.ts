@@ -63,7 +63,7 @@ function downFinding({
   }
 }
 
-/** Pauses and missing workers have checks of their own, which also report them before a message waits. */
+/** Pauses and missing workers have checks of their own. */
 async function checkProgress(context: Context): Promise<readonly Finding[]> {
   const { work } = context.store
   const stalls = work === undefined ? [] : await findStalls(work, await readSituation(context))
@@ -79,7 +79,11 @@ async function checkWorkers(
   const findings: Finding[] = []
   for (const axis of axes) {
     const backlogs = await store.backlogs(axis)
-    const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
+    // Without any worker, messages may be waiting at the broker, unseen.
+    const subscriptions =
+      axis === 'inbox' && instances.every(({ groups = [] }) => groups.length === 0)
+        ? ((await storage.subscriptions?.list()) ?? [])
+        : []
     const pauses = axis === 'inbox' ? await control.pauses() : []
     // A paused processor neither leases nor waits for work, so its backlog says nothing about it.
     const waiting = backlogs.filter(({ group, due }) => due > 0 && pauseOf(pauses, group) === undefined)

@@ -1,11 +1,14 @@
-import type { Clock } from '@litebus/core'
+import type { Clock, StoredMessage } from '@litebus/core'
 import type { Axis, LeaseBatch, ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
+import { overdueMs } from '@litebus/core/internal'
 import type { HeldLeases } from './held-work.ts'
 
 /** Keeps what a processor reports to operators. */
 export interface Progress {
   /** Records the result of a lease call. */
   leased(batch: LeaseBatch): void
+  /** Records a message that is released without an attempt, although no handler has asked for that. */
+  readonly deferred: (message: StoredMessage, delayMs: number) => void
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
   report(blockedBy: ProcessorReport['waitsFor']): ProcessorReport
 }
@@ -23,7 +26,12 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   let leasedAt = clock.monotonic()
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
+  const deferred = new Map<string, { readonly id: string; readonly until: number }>()
   return {
+    deferred({ id, contractName, createdAt }, delayMs) {
+      if (clock.now() - createdAt.getTime() > overdueMs && (deferred.size < 20 || deferred.has(contractName)))
+        deferred.set(contractName, { id, until: clock.monotonic() + delayMs + overdueMs })
+    },
     leased({ envelopes, more, limitedBy, withheld }) {
       // A suspect waits until all slots are free.
       limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
@@ -32,6 +40,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
     },
     report(blockedBy) {
       const now = clock.monotonic()
+      for (const [contract, { until }] of deferred) if (until < now) deferred.delete(contract)
       const running = held
         .all()
         .filter(({ stage }) => stage === 'running')
@@ -45,6 +54,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         waitsFor: blockedBy ?? limit,
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
+        deferred: [...deferred.values()].map(({ id }) => id),
         running: running
           .filter(({ startedAt }) => now - startedAt >= 1000)
           .slice(0, 20)

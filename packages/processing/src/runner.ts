@@ -65,6 +65,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onKeptAlive: (messageId: string, failure: Failure) => void
   /** Called when a message is released because only another instance can process it. Returns the delay to apply. */
   readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
+  /** Called when a message is released because its destination is unavailable. */
+  readonly onDeferred: (message: StoredMessage, delayMs: number) => void
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -219,10 +221,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'release') {
-      const delayMs =
-        outcome.kind === 'unavailable' && outcome.needsOtherInstance === true
-          ? options.onNeedsOtherInstance(work.envelope.message, settlement.delayMs)
-          : settlement.delayMs
+      const delayMs = announceRelease(work.envelope.message, outcome, settlement.delayMs)
       giveBack(work, delayMs)
       giveBackRestOfKey(work, delayMs)
       return
@@ -299,6 +298,13 @@ export function createRunner(options: RunnerOptions): Runner {
       if (options.releasesQueued()) releaseQueued()
     }
     pump()
+  }
+  /** Returns the delay to apply. */
+  const announceRelease = (message: StoredMessage, outcome: DispatchOutcome, delayMs: number): number => {
+    if (outcome.kind !== 'unavailable' || outcome.isPostponed === true) return delayMs
+    if (outcome.needsOtherInstance === true) return options.onNeedsOtherInstance(message, delayMs)
+    options.onDeferred(message, delayMs)
+    return delayMs
   }
   const release: Runner['release'] = (works) => {
     for (const work of works) giveBack(work)

@@ -75,6 +75,22 @@ it('reports work that nobody takes in doctor, health and the gauge, and stays re
   expect(gauges.get('unclaimed')?.()).toBe(0)
 })
 
+it('reports a message that the relay keeps putting back, while the broker is up', async () => {
+  using broker = memoryBroker()
+  const resolve = (): never => {
+    throw new Error('no route')
+  }
+  await using service = await inMemory({
+    handlers: [],
+    sends: [job],
+    routing: { resolve },
+    transport: memoryTransport({ broker }),
+  })
+  const { id } = await service.bus.send(job, '')
+  await service.clock.advance(3 * minute)
+  expect(await service.operations.stalls()).toMatchObject([{ cause: 'noBroker', message: { id } }])
+})
+
 it('names the tenant of a limited backlog, which is no stall, and cancels it in portions', async () => {
   await using service = await inMemory({ worker: { rateLimit: { max: 1, perMs: minute } } })
   const { bus, clock, operations, causes } = service

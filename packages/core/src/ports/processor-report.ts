@@ -29,6 +29,8 @@ export interface ProcessorReport {
   readonly progressAgoMs: number
   /** Milliseconds since a lease last left no ready message behind. */
   readonly caughtUpAgoMs?: number | undefined
+  /** For up to 20 contracts, an overdue message that it has lately released because its destination was unavailable. */
+  readonly deferred?: readonly string[]
   /** Its 20 longest dispatches, of those that have run for a second. */
   readonly running: readonly {
     readonly id: string

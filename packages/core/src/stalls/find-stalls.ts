@@ -56,15 +56,17 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
 async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
   const ids = situation.instances
     .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
-    .flatMap(({ running }) => running.filter(({ elapsedMs }) => elapsedMs > standstillMs))
-    .map(({ id }) => id)
+    .flatMap(({ running, deferred = [] }) => [
+      ...running.filter(({ elapsedMs }) => elapsedMs > standstillMs).map(({ id }) => id),
+      ...deferred,
+    ])
     .slice(0, 1000)
-  const running =
-    ids.length === 0 ? [] : await work.browse(axis, { ids, state: 'leased' }, { limit: ids.length })
+  const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })
   const stalls: Stall[] = []
-  for (const item of [...(await work.front(axis)), ...running.map((one) => ({ ...one.item, count: 1 }))]) {
+  for (const item of [...(await work.front(axis)), ...reported.map((one) => ({ ...one.item, count: 1 }))]) {
     const reason = await reasonOf(item, situation)
-    if (reason?.remedy === undefined) continue
+    if (reason?.remedy === undefined || stalls.some(({ message }) => message?.id === item.message.id))
+      continue
     const { message, count } = item
     const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
     stalls.push({

@@ -57,8 +57,13 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     // A run of a key is leased together, but only a batch handler starts it together.
     return predecessor?.state === 'leased' && running.runsOn?.since === undefined ? behind : running
   }
+  // Such a message is hardly ever due, since each turn ends with another delay.
+  const isDeferred = processorsOf(situation.instances, message).some(({ deferred }) =>
+    deferred?.includes(message.id),
+  )
   const isDue = dueAt === undefined || (item.readyMs ?? situation.now - dueAt.getTime()) >= 0
-  const stalled = (reason: WaitReason, remedy: string): WaitReason => (isDue ? { ...reason, remedy } : reason)
+  const stalled = (reason: WaitReason, remedy: string): WaitReason =>
+    isDue || isDeferred ? { ...reason, remedy } : reason
   if (letter !== undefined && !skipsDeadLetters(situation.instances, message))
     return stalled(
       {
@@ -100,6 +105,13 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       'Restore the connection to the broker; the logs of the instances name the error.',
     )
   if (behind !== undefined) return behind
+  if (isDeferred)
+    return {
+      code: 'queued',
+      detail: axis === 'outbox' ? 'noBroker' : 'unclaimed',
+      text: `It keeps being put back, because ${axis === 'outbox' ? 'its destination is missing, full or forbidden, or it cannot be routed' : 'its worker cannot start it'}.`,
+      remedy: 'Check the logs of the instances, which name the cause.',
+    }
   if (isDue) return readyReason(item, able, situation.now)
   return state === 'retryScheduled'
     ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }

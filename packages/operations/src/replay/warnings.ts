@@ -1,6 +1,4 @@
 import type { LiveInstance, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
-import { isServedBy } from '@litebus/core/internal'
 
 /** What an operator has to know before a replay. */
 export function replayWarnings(
@@ -21,7 +19,9 @@ export function replayWarnings(
   warnings.push(
     `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${retained.firstAt.toISOString()}.`,
   )
-  const relays = instances.filter((instance) => isServedBy(instance, 'outbox', defaultGroup))
+  const relays = instances.filter(
+    ({ processors, sends }) => processors?.some(({ axis }) => axis === 'outbox') ?? sends.length > 0,
+  )
   if (relays.length === 0)
     warnings.push('No running instance reports a relay. Nothing is published until one runs.')
   if (relays.some(({ marksReplays }) => marksReplays !== true))
