@@ -251,6 +251,7 @@ export class Instance {
           subscriber,
           group,
           messageId,
+          body: message,
           timeMs,
           storedMs: Number(context.createdAt),
           scope,

@@ -46,6 +46,20 @@ export type Change =
   | { readonly cronSeconds: number }
   | { readonly dropMovedFrom: true }
 
+const actions = [
+  'runNow',
+  'cancel',
+  'skip',
+  'purge',
+  'correct',
+  'moveTimer',
+  'cancelTimer',
+  'runSchedule',
+  'unsubscribe',
+  'replay',
+] as const
+export type OperatorAction = (typeof actions)[number]
+
 /** `on` selects an instance, and thereby its service. */
 export type Command = { readonly on: number } & (
   | { readonly request: readonly Operation[] }
@@ -62,6 +76,8 @@ export type Command = { readonly on: number } & (
   | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' }
   | { readonly togglePause: string }
   | { readonly redrive: true }
+  /** `on` also selects the message or timer. */
+  | { readonly act: OperatorAction }
   /** Starts one instance of a new release beside the old ones. */
   | { readonly deploy: Change }
   | { readonly rollout: 'finish' | 'rollBack' }
@@ -172,6 +188,7 @@ const command = (mix: Mix) =>
     ],
     [2, record({ on: index, togglePause: group })],
     [1, record({ on: index, redrive: yes })],
+    [6, record({ on: index, act: fc.constantFrom(...actions) })],
     [4 * mix.releases, record({ on: index, deploy: change })],
     [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
   )

@@ -46,6 +46,7 @@ export interface Run extends Span {
   readonly subscriber: Subscriber
   readonly group: string
   readonly messageId: string
+  readonly body: string
   readonly timeMs: number
   /** When its message was stored, since the epoch. */
   readonly storedMs: number
@@ -53,11 +54,35 @@ export interface Run extends Span {
   succeeded: boolean
 }
 
+/** An operator's change to one row. It ends when the row is redriven. */
+interface RowAction extends Span {
+  readonly action: 'cancel' | 'skip' | 'purge' | 'correct'
+  readonly id: string
+  readonly messageId: string
+  readonly label: string
+}
+
+/** The state of a service at one step, and what the operations API said about it. */
+export interface Inspection {
+  readonly step: number
+  readonly paused: readonly string[]
+  /** `group/contract` of each running handler. */
+  readonly handled: readonly string[]
+  readonly findings: readonly string[]
+  /** The unfinished rows of the inbox, in the order in which they were stored. */
+  readonly rows: readonly (Record<'id' | 'group' | 'contract' | 'state' | 'lane', string> & {
+    isDue: boolean
+    reason: string | undefined
+  })[]
+}
+
 export class Journal {
   readonly calls: Call[] = []
   readonly runs: Run[] = []
   /** What the workers leased. */
   readonly batches: (Span & { labels: readonly string[] })[] = []
+  readonly actions: RowAction[] = []
+  readonly inspections: Inspection[] = []
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []

@@ -1,12 +1,23 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
-import type { Call, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+import type { Call, Inspection, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
 
 /** Returns one line per broken rule. */
 export function judge(journal: Journal): string[] {
   const facts = factsOf(journal)
-  return [transactions, effects, identity, receipts, order, turns, timers, ticks, limits, progress].flatMap(
-    (rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`),
-  )
+  return [
+    transactions,
+    effects,
+    identity,
+    receipts,
+    order,
+    turns,
+    timers,
+    ticks,
+    limits,
+    changes,
+    reasons,
+    progress,
+  ].flatMap((rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`))
 }
 
 type Facts = ReturnType<typeof factsOf>
@@ -17,7 +28,7 @@ const isBefore = (a: Call, b: Call): boolean =>
   (a.scope && b.scope && rootOf(a.scope) === rootOf(b.scope) ? a.end : visibleAt(a)) < b.start
 const overlap = (a: Span, b: Span): boolean => a.start < b.end && b.start < a.end
 
-function factsOf({ calls, runs, committed, subscribers }: Journal) {
+function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
   const commits = (scope: Scope | undefined): boolean =>
     scope === undefined ||
     (scope.result !== 'rejected' && (scope.parent ? commits(scope.parent) : committed.has(scope.start)))
@@ -28,14 +39,18 @@ function factsOf({ calls, runs, committed, subscribers }: Journal) {
   const effectsByLabel = Map.groupBy(effective, ({ label }) => label)
   const subscribersOf = ({ contract, receivers }: Call): Subscriber[] =>
     subscribers.filter((one) => one.contract === contract && receivers.includes(one.service))
+  const underwent = ({ label }: Call, ...kinds: string[]): boolean =>
+    actions.some((one) => one.label === label && kinds.includes(one.action))
   return {
+    isDisplaced: (call: Call): boolean => underwent(call, 'cancel', 'skip', 'purge'),
     commits,
     byLabel,
     effective,
     subscribersOf,
     /** The first durable call of each label. */
     firsts: durable.filter((call) => byLabel.get(call.label)?.[0] === call),
-    dueTo: (call: Call): Subscriber[] => subscribersOf(call).filter(({ since }) => since < call.start),
+    dueTo: (call: Call): Subscriber[] =>
+      underwent(call, 'purge') ? [] : subscribersOf(call).filter(({ since }) => since < call.start),
     effectsOf: (label: string, subscriber: Subscriber): Run[] =>
       (effectsByLabel.get(label) ?? []).filter((run) => run.subscriber === subscriber),
   }
@@ -72,7 +87,10 @@ function* effects({ runs, isCalm }: Journal, facts: Facts) {
 }
 
 /** `messageId` can serve as an idempotency key: it names one message for one handler. */
-function* identity({ runs }: Journal) {
+function* identity({ runs: all, actions }: Journal) {
+  // After a purge, a repeated request is a new message.
+  const purged = actions.filter(({ action }) => action === 'purge')
+  const runs = all.filter(({ label }) => !purged.some((one) => label.startsWith(one.label)))
   const nameOf = ({ label, subscriber }: Run): string => `${label} in ${subscriber.name}`
   for (const [name, same] of Map.groupBy(runs, nameOf))
     if (new Set(same.map(({ messageId }) => messageId)).size > 1) yield `${name} had several ids`
@@ -93,9 +111,9 @@ function* receipts(_: Journal, { firsts, byLabel, dueTo }: Facts) {
 }
 
 /** Within a key, path and group, a message starts after those before it have succeeded, unless its handler has moved. */
-function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf }: Facts) {
+function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplaced }: Facts) {
   const deliveries = firsts
-    .filter(({ key, answer }) => key !== undefined && answer === 'sent')
+    .filter((call) => call.key !== undefined && call.answer === 'sent' && !isDisplaced(call))
     .flatMap((call) =>
       dueTo(call).flatMap((subscriber) => {
         const [effect] = effectsOf(call.label, subscriber)
@@ -120,11 +138,13 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf }: Facts) 
  * Only a concurrent lease can pass a ready message, so no batch that was leased alone does. Each job of a backlog is ready
  * from its commit on.
  */
-function* turns({ batches }: Journal, { firsts, subscribersOf }: Facts) {
+function* turns({ batches }: Journal, { firsts, subscribersOf, isDisplaced }: Facts) {
   const alone = batches.filter((one) => !batches.some((other) => other !== one && overlap(one, other)))
   const jobs = firsts.filter(
     (call) =>
-      call.label.includes('backlog') && subscribersOf(call).every(({ movedAt }) => movedAt === Infinity),
+      call.label.includes('backlog') &&
+      !isDisplaced(call) &&
+      subscribersOf(call).every(({ movedAt }) => movedAt === Infinity),
   )
   for (const job of jobs) {
     const own = batches.find(({ labels }) => labels.includes(job.label))
@@ -140,12 +160,12 @@ function* turns({ batches }: Journal, { firsts, subscribersOf }: Facts) {
 function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueTo, effectsOf }: Facts) {
   const startOf = (call: Call): number => runs.find(({ label }) => label === call.label)?.start ?? Infinity
   const hasRun = (call: Call): boolean => startOf(call) < Infinity
-  const changes = firsts.filter(({ method }) => method !== 'send')
-  for (const call of changes.filter(hasRun))
+  const timerCalls = firsts.filter(({ method }) => method !== 'send')
+  for (const call of timerCalls.filter(hasRun))
     for (const subscriber of dueTo(call))
       if (effectsOf(call.label, subscriber).length === 0)
         yield `${call.label} started, but ${subscriber.name} never handled it`
-  for (const [name, calls] of Map.groupBy(changes, ({ service, key }) => `${String(key)} of ${service}`)) {
+  for (const [name, calls] of Map.groupBy(timerCalls, ({ service, key }) => `${String(key)} of ${service}`)) {
     const isUncertain = (call: Call): boolean =>
       call.answer === undefined ||
       // If the postponement was lost in a crash, the next run is a retry.
@@ -204,6 +224,52 @@ function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
   for (const { service, group, fromMs, untilMs } of pauses)
     for (const { label, timeMs } of runsOf(service, group))
       if (timeMs > fromMs + 2000 && timeMs < untilMs) yield `${label} started while ${group} was paused`
+}
+
+/** No transaction commits for a cancelled message until it is redriven, and none for the old body of a corrected one. */
+function* changes({ actions }: Journal, { effective }: Facts) {
+  for (const { action, messageId, label, end } of actions) {
+    if (actions.some((other) => other.label === label && other.action === 'purge')) continue
+    for (const run of effective.filter((one) => one.messageId === messageId && one.scope)) {
+      if (action === 'cancel' && run.start < end) yield `${label} took effect although it was cancelled`
+      if (action === 'correct' && run.body !== 'corrected')
+        yield `${label} took effect without its correction`
+    }
+  }
+}
+
+/** Each unfinished message has a true reason. `doctor` is silent exactly if nothing is stalled or paused. */
+function* reasons({ inspections, actions }: Journal) {
+  for (const { step, rows, paused, handled, findings } of inspections) {
+    type Row = Inspection['rows'][number]
+    const blocks = ({ id, state }: Row): boolean =>
+      state === 'parked' &&
+      !actions.some(
+        (one) =>
+          one.id === id && ['cancel', 'skip'].includes(one.action) && one.start < step && step < one.end,
+      )
+    const isFirst = (row: Row): boolean =>
+      rows.find(({ lane, state }) => lane === row.lane && state !== 'parked') === row
+    const truthOf = (row: Row): string => {
+      if (row.state === 'parked') return 'deadLettered'
+      if (row.state === 'leased') return isFirst(row) ? 'running' : 'running or behind'
+      if (rows.some((other) => other.lane === row.lane && blocks(other))) return 'blocked'
+      if (paused.includes(row.group)) return 'paused'
+      if (!handled.includes(`${row.group}/${row.contract}`)) return 'noWorker'
+      if (!isFirst(row)) return 'behind'
+      return row.isDue ? 'queued' : row.state === 'awaiting' ? 'delayed' : 'retry'
+    }
+    for (const row of rows)
+      if (!truthOf(row).includes(String(row.reason)))
+        yield `${row.group}/${row.contract} was ${truthOf(row)}, but its reason was ${String(row.reason)}`
+    const isStalled =
+      paused.length > 0 ||
+      rows.some((row) => row.isDue && isFirst(row) && ['blocked', 'noWorker'].includes(truthOf(row)))
+    if (isStalled !== findings.length > 0)
+      yield isStalled
+        ? 'doctor missed a stall'
+        : `nothing was stalled, but doctor said: ${findings.join(' ')}`
+  }
 }
 
 /** Once the faults end, all work finishes, and only a cause in the history makes an error or a dead letter. */

@@ -7,6 +7,7 @@ import { Instance, type Environment } from './application.ts'
 import type { Command, History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
 import { judge } from './model.ts'
+import { createOperator } from './operator.ts'
 import { createReleases, type Release } from './releases.ts'
 import type { World } from './worlds.ts'
 
@@ -14,6 +15,7 @@ interface Service {
   readonly name: string
   /** The operator's connection. */
   readonly storage: BusStorage<unknown>
+  readonly operator: ReturnType<typeof createOperator>
   readonly releases: ReturnType<typeof createReleases>
   readonly requests: Map<string, readonly Operation[]>
   current: Release
@@ -36,7 +38,9 @@ export async function runHistory(history: History, world: World): Promise<string
     const name = 'ab'.charAt(index)
     const releases = createReleases(name, journal)
     journal.limits.set(name, spec.limit)
-    return { name, releases, storage: world.open(name), requests: new Map(), current: releases.first(spec) }
+    const storage = world.open(name)
+    const operator = createOperator(name, storage, journal, world)
+    return { name, releases, storage, operator, requests: new Map(), current: releases.first(spec) }
   })
   const environment: Environment = {
     world,
@@ -93,24 +97,11 @@ export async function runHistory(history: History, world: World): Promise<string
     service.postponed = undefined
     await rollOut(service)
   }
-  const redrive = async ({ storage: { inbox, outbox } }: Service): Promise<void> => {
-    for (const store of [inbox, outbox])
-      for (const { message, failures } of (await store.query({ states: ['parked'] })).records) {
-        const letter = {
-          label: message.headers?.['label'] ?? message.contractName,
-          code: failures.at(-1)?.code ?? '',
-        }
-        journal.deadLetters.push(letter)
-        await store[letter.code === 'SCRIPTED' ? 'requeue' : 'purge']({ ids: [message.id] })
-      }
-  }
-  const togglePause = async ({ name: service, storage }: Service, group: string): Promise<void> => {
-    const open = journal.pauses.find(
-      (one) => one.service === service && one.group === group && one.untilMs === Infinity,
-    )
-    if (open) open.untilMs = world.clock.monotonic()
-    else journal.pauses.push({ service, group, fromMs: world.clock.monotonic(), untilMs: Infinity })
-    await storage.control?.setDesiredState(group, open ? 'running' : 'paused')
+  const inspect = async (): Promise<void> => {
+    await world.pass(0)
+    const running = [...instances].map(({ release }) => release)
+    for (const { name, operator } of services)
+      await operator.inspect(running.filter(({ service }) => service === name))
   }
 
   const execute = async (command: Command, label: string): Promise<void> => {
@@ -134,8 +125,13 @@ export async function runHistory(history: History, world: World): Promise<string
       await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
-    else if ('redrive' in command) await redrive(service)
-    else if ('togglePause' in command) await togglePause(service, command.togglePause)
+    else if ('redrive' in command) await service.operator.redrive()
+    else if ('act' in command)
+      await complete(
+        label,
+        service.operator.act(command.act, command.on, label, service.postponed?.handlers.at(-1)),
+      )
+    else if ('togglePause' in command) await service.operator.togglePause(command.togglePause)
     else if ('broker' in command) {
       if (command.broker === 'loseAck') broker.faults.failNextSettlement({ result: 'unknown' })
       else if (command.broker === 'loseConfirm')
@@ -176,6 +172,7 @@ export async function runHistory(history: History, world: World): Promise<string
     for (const [index, command] of history.commands.entries()) {
       await execute(command, `#${String(index)}`)
       await replaceCrashed()
+      if (journal.isCalm) await inspect()
     }
     await world.pass(2000)
     for (const { process } of instances) {
@@ -188,13 +185,13 @@ export async function runHistory(history: History, world: World): Promise<string
       for (const { group } of journal.pauses.filter(
         (one) => one.service === service.name && one.untilMs === Infinity,
       ))
-        await togglePause(service, group)
+        await service.operator.togglePause(group)
     }
     const endMs = world.clock.now()
     // A message can pass from one place to the next between two reads, so it takes several quiet rounds.
     for (let waited = 0, quiet = 0; quiet < 3 && waited < patienceMs; waited += 2000) {
       await world.pass(2000)
-      for (const service of services) await redrive(service)
+      for (const service of services) await service.operator.redrive()
       journal.unfinished = (
         await Promise.all(services.map((service) => workOf(service, broker, endMs)))
       ).flat()

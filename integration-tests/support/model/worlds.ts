@@ -22,7 +22,7 @@ export interface World extends AsyncDisposable {
   jump(ms: number): Promise<void>
 }
 
-/** The memory storage on virtual time. Application rows are outbox messages of a group that no relay leases. */
+/** The memory storage on virtual time. Application rows are outbox messages that are never due. */
 export function memoryWorld(): World {
   let now = 0
   const timers = new Set<{ at: number; callback: () => void }>()
@@ -58,6 +58,7 @@ export function memoryWorld(): World {
             contractName: 'row',
             contractVersion: row,
             body: new Uint8Array(),
+            visibility: { at: new Date(Date.UTC(2027, 0)) },
           },
         ],
         { transaction: transaction as MemoryTransaction },

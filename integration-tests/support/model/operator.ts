@@ -1,0 +1,155 @@
+/* What an operator does to a service, and what the operations API tells them. */
+import type { BusStorage } from '@litebus/bus'
+import { isLiteBusError, silentLogger } from '@litebus/core'
+import { createServiceOperations, type Action } from '@litebus/operations'
+import type { OperatorAction } from './history.ts'
+import type { Journal } from './journal.ts'
+import type { Release } from './releases.ts'
+import type { World } from './worlds.ts'
+
+const by = { actor: 'on-call', reason: 'history' }
+const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
+
+export function createOperator(
+  service: string,
+  storage: BusStorage<unknown>,
+  journal: Journal,
+  { clock }: World,
+) {
+  const operations = createServiceOperations({
+    storage,
+    clock,
+    logger: silentLogger,
+    principal: 'on-call',
+    credentials: { application: ['app'] },
+  })
+  const unfinished = async () => (await storage.inbox.query({ states, limit: 1000 })).records
+  /** Returns the count, or undefined if the object has gone meanwhile or a frozen transaction holds it. */
+  const attempt = (action: Action): Promise<number | undefined> =>
+    operations.act(action, by).then(
+      ({ count }) => count,
+      (error: unknown) => {
+        if (isLiteBusError(error, 'INVALID_OPERATION') || /lock|55P03/u.test(String(error))) return undefined
+        throw error
+      },
+    )
+
+  const changeMessage = async (
+    action: 'cancel' | 'skip' | 'purge' | 'correct',
+    index: number,
+  ): Promise<void> => {
+    const records = (await unfinished()).filter(
+      ({ message, state }) =>
+        !['timer', 'tick'].includes(message.contractName) && (action !== 'skip' || state === 'parked'),
+    )
+    const record = records[index % records.length]
+    if (record === undefined) return
+    const { id, originalId = id, headers } = record.message
+    if (action === 'cancel' && record.state === 'leased') journal.isCalm = false
+    if (await attempt(action === 'correct' ? { action, id, body: '"corrected"' } : { action, ids: [id] }))
+      journal.actions.push({
+        ...journal.begin(),
+        action,
+        id,
+        messageId: originalId,
+        label: String(headers?.['label']),
+      })
+  }
+  const changeTimer = async (
+    action: 'moveTimer' | 'cancelTimer',
+    key: string,
+    label: string,
+  ): Promise<void> => {
+    const timer = { contract: 'timer', key }
+    const start = journal.step()
+    if (action === 'moveTimer') await attempt({ action, ...timer, to: new Date(clock.now() + 4000) })
+    else if (await attempt({ action, ...timer }))
+      journal.calls.push({
+        ...timer,
+        start,
+        end: journal.step(),
+        endMs: clock.monotonic(),
+        label,
+        method: 'cancel',
+        service,
+        receivers: [service],
+        scope: undefined,
+        answer: 'cancelled',
+      })
+  }
+
+  return {
+    /** `orphan` is a handler that was rolled back. */
+    async act(
+      action: OperatorAction,
+      index: number,
+      label: string,
+      orphan?: Release['handlers'][number],
+    ): Promise<void> {
+      if (action === 'runNow') await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
+      else if (action === 'moveTimer' || action === 'cancelTimer')
+        await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
+      else if (action === 'replay') await operations.replay({ ...by, idleTimeoutMs: 2000 })
+      else if (action === 'runSchedule') {
+        // On a whole second, its message would have the label of a tick.
+        if (clock.now() % 1000 > 0) await attempt({ action, name: 'tick' })
+      } else if (action !== 'unsubscribe') await changeMessage(action, index)
+      else if (orphan) {
+        const { subscriber, group } = orphan
+        if ((await attempt({ action, contract: subscriber.contract, group })) === undefined) return
+        subscriber.since = Infinity
+        journal.isCalm = false
+      }
+    },
+
+    /** Requeues the dead letters that the history explains, and purges the others. */
+    async redrive(): Promise<void> {
+      for (const store of [storage.inbox, storage.outbox])
+        for (const { message, failures } of (await store.query({ states: ['parked'] })).records) {
+          const code = failures.at(-1)?.code ?? ''
+          const isCancelled = code === 'CANCELLED_BY_OPERATOR'
+          if (!isCancelled)
+            journal.deadLetters.push({ label: message.headers?.['label'] ?? message.contractName, code })
+          for (const action of journal.actions)
+            if (action.id === message.id) action.end = Math.min(action.end, journal.step())
+          await store[isCancelled || code === 'SCRIPTED' ? 'requeue' : 'purge']({ ids: [message.id] })
+        }
+    },
+
+    async togglePause(group: string): Promise<void> {
+      const open = journal.pauses.find(
+        (one) => one.service === service && one.group === group && one.untilMs === Infinity,
+      )
+      if (open) open.untilMs = clock.monotonic()
+      else journal.pauses.push({ service, group, fromMs: clock.monotonic(), untilMs: Infinity })
+      await storage.control?.setDesiredState(group, open ? 'running' : 'paused')
+    },
+
+    /** Records the explanations together with the facts. Nothing may run meanwhile. */
+    async inspect(running: readonly Release[]): Promise<void> {
+      const ids = (await unfinished()).map(({ message }) => message.id)
+      const { items } = await operations.messages({ ids, limit: 1000 })
+      journal.inspections.push({
+        step: journal.step(),
+        paused: journal.pauses
+          .filter((one) => one.service === service && one.untilMs === Infinity)
+          .map(({ group }) => group),
+        handled: running.flatMap(({ handlers }) =>
+          handlers.map(({ group, subscriber }) => `${group}/${subscriber.contract}`),
+        ),
+        findings: (await operations.doctor()).map(({ problem }) => problem),
+        rows: items.map(
+          ({ message: { id, group, contractName, state, dueAt, tenantId, orderingKey = id }, reason }) => ({
+            id,
+            group,
+            contract: contractName.replace(/-.*/u, ''),
+            state,
+            lane: [group, tenantId, orderingKey].join(),
+            isDue: Number(dueAt ?? 0) <= clock.now(),
+            reason: reason?.code,
+          }),
+        ),
+      })
+    },
+  }
+}
