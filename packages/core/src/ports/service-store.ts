@@ -1,3 +1,5 @@
+import type { StreamNotes } from './stream-notes.ts'
+
 /** A handler group gets the messages of a contract. */
 export interface GroupSubscription {
   /** Name of the contract. */
@@ -20,6 +22,8 @@ export interface SubscriptionSnapshot {
 
 /** The subscriptions of all releases of a service. They stay until they are removed, also while no instance runs. */
 export interface SubscriptionStore {
+  /** What the service has seen of its streams. @defaultValue the events of a lost stream are not held */
+  readonly streams?: StreamNotes
   /** All subscriptions, with the milliseconds since each was added. */
   list(): Promise<readonly (GroupSubscription & { readonly ageMs: number })[]>
   /**
