@@ -6,6 +6,7 @@ import type { Ingress } from '@litebus/ingress'
 import type { Worker } from './engines.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
+import type { TopologyWatch } from './streams/topology-watch.ts'
 import { subscriptionsOf } from './subscriptions.ts'
 
 const noNotifications: Finding = {
@@ -22,7 +23,12 @@ export function describeInstance<TTransaction>(
   {
     workers,
     ingresses,
-  }: { readonly workers: readonly Worker[]; readonly ingresses: ReadonlyMap<string, Ingress> },
+    watch,
+  }: {
+    readonly workers: readonly Worker[]
+    readonly ingresses: ReadonlyMap<string, Ingress>
+    readonly watch: TopologyWatch | undefined
+  },
 ): () => ServiceInstance {
   const { service, version, transport, publishes, sendOnly, worker, relay, clock } = plan.options
   const ofGroups = groupsWithOwnRetention(plan).map(({ options: { retention } }) =>
@@ -56,6 +62,7 @@ export function describeInstance<TTransaction>(
     findings: [
       ...(plan.storage.inbox.isWorkSignalDegraded() ? [noNotifications] : []),
       ...[...ingresses.values()].flatMap((ingress) => ingress.findings?.() ?? []),
+      ...(watch?.findings() ?? []),
     ],
   })
 }

@@ -306,8 +306,10 @@ export {
   type ServiceDescription,
   type ServiceRoute,
   type ServiceTopology,
+  type StreamState,
   type TopologyResource,
 } from './ports/service-topology.ts'
+export { type StreamNote, type StreamNotes } from './ports/stream-notes.ts'
 export { type GroupsOf } from './messages/group-copy.ts'
 export {
   type GroupSubscription,

@@ -4,13 +4,14 @@
  */
 import './node-version.ts'
 
-export { inFreshContext } from './handlers/fresh-context.ts'
+export { canClearContext, inFreshContext } from './handlers/fresh-context.ts'
 export { maxBufferedBytes } from './deliveries/delivery-ledger.ts'
 export {
   missingPermission,
   missingResource,
   serviceLayout,
   serviceNames,
+  unsafeResource,
   type ServiceLayout,
   type ServiceNames,
 } from './deliveries/service-layout.ts'
@@ -46,7 +47,8 @@ export { appendTimers } from './stores/append-timers.ts'
 export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
 export { timerLimits } from './stores/timer-limits.ts'
 export { refuseMisspelt } from './writers/option-names.ts'
-export { groupWaitingInstruments } from './telemetry/instruments.ts'
+export { defaultMaxMessageBytes } from './writers/message-writer.ts'
+export { groupWaitingInstruments, unroutedInstrument } from './telemetry/instruments.ts'
 export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
 export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
 export { summaryOf } from './stores/message-summary.ts'

@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
+import { createMemoryStreamNotes } from './stream-notes.ts'
 
 /** Creates an empty list of subscriptions. */
 export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
@@ -11,6 +12,7 @@ export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
     return [...rows.values()].map(({ addedAt, ...row }) => ({ ...row, ageMs: now - addedAt }))
   }
   return {
+    streams: createMemoryStreamNotes(clock),
     list: () => Promise.resolve(list()),
     read: () => Promise.resolve({ subscriptions: list(), lineages: [...lineages.values()] }),
     add(subscriptions) {

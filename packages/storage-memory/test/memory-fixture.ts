@@ -109,6 +109,7 @@ export const memoryBusBinding: BusStorageBinding = {
     instances: true,
     subscriptions: true,
     lineages: true,
+    streamNotes: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

@@ -211,6 +211,7 @@ export const postgresBusBinding: BusStorageBinding = {
     instances: true,
     subscriptions: true,
     lineages: true,
+    streamNotes: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

@@ -68,6 +68,8 @@ export interface BusStorageCapabilities {
   readonly subscriptions?: boolean
   /** Its subscriptions have `read`, which returns lineages. @defaultValue false */
   readonly lineages?: boolean
+  /** Its subscriptions have `streams`. @defaultValue false */
+  readonly streamNotes?: boolean
   /** It has `timers`. @defaultValue false */
   readonly timers?: boolean
   /** Its timers apply `FireOptions`, and the inbox has `startTimers`. @defaultValue false */

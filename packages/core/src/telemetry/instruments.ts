@@ -156,6 +156,12 @@ export interface TransportInstruments {
   readonly processDuration: Instrument
 }
 
+/** The counter of events without a subscriber. */
+export const unroutedInstrument: Instrument = define(transport, 'counter', 'litebus.messages.unrouted', {
+  description: 'Events that RabbitMQ accepted although their stream had no subscriber.',
+  attributes: [destination],
+})
+
 /** Instruments of the components that use a broker. */
 export const transportInstruments: TransportInstruments = Object.freeze({
   ackFailedAfterAccept: define('LiteBus.Inbox', 'counter', 'ingress.ack_failed_after_accept', {
@@ -236,5 +242,6 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     ...Object.values<Instrument>({ ...axisInstruments.outbox }),
     ...Object.values(groupWaitingInstruments),
     ...Object.values<Instrument>({ ...transportInstruments }),
+    unroutedInstrument,
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
 )

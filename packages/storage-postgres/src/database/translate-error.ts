@@ -21,7 +21,10 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['25P03', 'the transaction was idle too long'],
   ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
   ['40', 'the transaction was rolled back because of a conflict'],
-  ['42501', 'the role lacks a privilege: check its grants, for example with `litebus doctor`'],
+  [
+    '42501',
+    'the role lacks a privilege: check its grants, for example with `litebus doctor`; the first migration needs `grant create on database`',
+  ],
   ['42P01', `a table of the schema is missing: check the name of the schema, or ${migrateFirst}`],
   ['42703', `a column of the schema is missing: ${migrateFirst}`],
   ['42883', `a function of the schema is missing: ${migrateFirst}`],

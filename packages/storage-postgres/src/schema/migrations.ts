@@ -1,6 +1,7 @@
 import { currentFunctions, lineFunctions } from './current/functions.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
+import { streamNoteTable } from './current/stream-note-table.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
@@ -114,7 +115,7 @@ export const migrations: readonly Migration[] = [
     marker: 'timer.firing_id',
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    relations: 'timer_(firing|call)|lineage',
+    relations: 'timer_(firing|call)|lineage|stream_note',
     functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -129,6 +130,7 @@ export const migrations: readonly Migration[] = [
       ...timerRecords(names),
       ...timerFunctions(names),
       ...lineageTable(names),
+      ...streamNoteTable(names),
     ],
   },
 ]

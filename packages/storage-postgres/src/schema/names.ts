@@ -60,6 +60,8 @@ export interface Names {
   readonly subscription: string
   /** The lineage of each subscription that there has been. */
   readonly lineage: string
+  /** What the service has seen of its streams. */
+  readonly streamNote: string
   /** Running buses. */
   readonly instance: string
   /** Pauses and resumes. */
@@ -142,6 +144,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     service: qualify('service'),
     subscription: qualify('subscription'),
     lineage: qualify('lineage'),
+    streamNote: qualify('stream_note'),
     instance: qualify('instance'),
     control: qualify('control'),
     groupLimit: qualify('group_limit'),

@@ -5,11 +5,12 @@ import type { Database, Run } from '../database/database.ts'
 import { LentTransactionOver } from '../database/lent-transaction.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { Names } from '../schema/names.ts'
+import { createStreamNotes } from './stream-notes.ts'
 
 /** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */
 export function createSubscriptionStore(
   database: Database,
-  { subscription: table, lineage: lineageTable }: Names,
+  { subscription: table, lineage: lineageTable, streamNote }: Names,
   ready: (run?: Run) => Promise<void>,
 ): SubscriptionStore {
   const given =
@@ -52,6 +53,7 @@ export function createSubscriptionStore(
     }
   }
   return {
+    streams: createStreamNotes(database, streamNote),
     list: async () => (await read()).subscriptions,
     async read(transaction) {
       if (transaction === undefined) return read()

@@ -73,4 +73,27 @@ export const subscriptionCases: readonly BusCase[] = [
       deepStrictEqual(await leaseAll(inbox), [])
     },
   },
+  {
+    concern,
+    needs: allOf('streamNotes'),
+    title: 'keep one note per stream and fact, whose age counts from the last write',
+    async run(fixture) {
+      const { streams } = having(having(fixture.storage, 'subscriptions').subscriptions, 'streams')
+      const note = { stream: 'a', fact: 'count', value: 2 }
+      await streams.add(note)
+      await streams.set({ ...note, stream: 'b' })
+      await streams.set({ ...note, fact: 'other', value: 7 })
+      await fixture.pass(20)
+      await streams.set({ ...note, value: 1 })
+      await Promise.all([streams.add(note), streams.add(note)])
+      const rows = await streams.list()
+      deepStrictEqual(rows.map(({ stream, fact, value }) => `${stream} ${fact} ${String(value)}`).sort(), [
+        'a count 5',
+        'a other 7',
+        'b count 2',
+      ])
+      const ageOf = (value: number) => only(rows.filter((row) => row.value === value)).ageMs
+      ok(ageOf(5) < ageOf(7), 'expected a write to reset the age of its note')
+    },
+  },
 ]
