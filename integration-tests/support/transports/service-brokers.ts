@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import type { Logger, Transport } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { connect } from 'amqplib'
 import { describeWithServices, type Provided, type ServiceName } from '../services/describe-with-services.ts'
-import { brokersOf, startServiceBus, startSqsProxy } from '../services/index.ts'
+import { brokersOf, startServiceBus, startSqsProxy, withKafkaAdmin } from '../services/index.ts'
 import { removeAll } from '../services/kafka/kafka-topics.ts'
+import { askSns } from '../services/sqs/sns-rules.ts'
 import { startFauxqs } from '../services/sqs/start-fauxqs.ts'
 import { connectTo, type ServiceBrokerAddress } from './service-transport.ts'
 
@@ -14,15 +16,19 @@ export interface ServiceBroker extends AsyncDisposable {
   /** Undefined if other processes cannot reach it. */
   readonly address?: ServiceBrokerAddress
   connect(logger: Logger): Promise<Transport>
+  /** Deletes the topic or exchange of a stream. In memory, only its bindings. */
+  deleteStream(stream: string): Promise<unknown>
 }
 
 type Open = (services: Provided<ServiceName>, prefix: string) => Promise<Omit<ServiceBroker, 'prefix'>>
 
 const remote = (
   address: ServiceBrokerAddress,
+  deleteStream: ServiceBroker['deleteStream'],
   ...owned: readonly AsyncDisposable[]
 ): Omit<ServiceBroker, 'prefix'> => ({
   address,
+  deleteStream,
   connect: (logger) => connectTo(address, logger),
   async [Symbol.asyncDispose]() {
     for (const resource of owned) await resource[Symbol.asyncDispose]()
@@ -37,6 +43,10 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
       const broker = memoryBroker()
       return Promise.resolve({
         connect: (logger) => Promise.resolve(memoryTransport({ broker, logger })),
+        deleteStream(stream) {
+          broker.declareExchange({ name: `${stream}.events`, bindings: [], dropUnrouted: true })
+          return Promise.resolve()
+        },
         [Symbol.asyncDispose]() {
           broker[Symbol.dispose]()
           return Promise.resolve()
@@ -49,7 +59,12 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
     ['rabbitmq'],
     async ({ rabbitmq }) => {
       const vhost = await rabbitmq.createVhost()
-      return remote({ system: 'rabbitmq', url: vhost.url }, vhost)
+      const deleteStream = async (stream: string): Promise<void> => {
+        const connection = await connect(vhost.url)
+        await (await connection.createChannel()).deleteExchange(`${stream}.events`)
+        await connection.close()
+      }
+      return remote({ system: 'rabbitmq', url: vhost.url }, deleteStream, vhost)
     },
   ],
   [
@@ -59,6 +74,7 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
       Promise.resolve(
         remote(
           { system: 'kafka', url: brokersOf(url).join() },
+          (stream) => withKafkaAdmin(url, (admin) => admin.deleteTopics({ topics: [`${stream}.events`] })),
           { [Symbol.asyncDispose]: () => removeAll(url, prefix) },
         ),
       ),
@@ -69,7 +85,11 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
     async () => {
       const server = await startFauxqs()
       const proxy = await startSqsProxy(server.url)
-      return remote({ system: 'aws_sqs', url: proxy.url }, proxy, server)
+      const deleteStream = (stream: string): Promise<unknown> => {
+        const TopicArn = `arn:aws:sns:us-east-1:000000000000:${stream}_events.fifo`
+        return askSns(server.url, new URLSearchParams({ Action: 'DeleteTopic', TopicArn }))
+      }
+      return remote({ system: 'aws_sqs', url: proxy.url }, deleteStream, proxy, server)
     },
   ],
   [
@@ -77,7 +97,11 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
     [],
     async () => {
       const server = await startServiceBus()
-      return remote({ system: 'servicebus', url: server.connectionString() }, server)
+      const deleteStream = (stream: string): Promise<void> => {
+        server.remove(`${stream}.events`)
+        return Promise.resolve()
+      }
+      return remote({ system: 'servicebus', url: server.connectionString() }, deleteStream, server)
     },
   ],
 ]

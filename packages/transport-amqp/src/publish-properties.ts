@@ -37,8 +37,7 @@ export function publishProperties(
   const all = {
     ...properties,
     ...(expirationMs === undefined || !mayExpire(message) ? {} : { expiration: String(expirationMs) }),
-    // An event may have no subscribers.
-    mandatory: message.routingKey === undefined || !options.services.streams.has(message.destination),
+    mandatory: true,
     persistent,
     messageId: message.messageId,
     contentType: message.contentType ?? defaultContentType,

@@ -83,7 +83,9 @@ export function createAmqpPublisher(
         const refused = refusal(message, target)
         if (refused !== undefined) answer(refused)
         else {
-          const publish = new OutstandingPublish(message, answer, {
+          const isEvent =
+            message.routingKey !== undefined && options.services.streams.has(message.destination)
+          const publish = new OutstandingPublish(message, isEvent ? allowingUnrouted(answer) : answer, {
             target: target ?? message.destination,
             within,
           })
@@ -91,6 +93,14 @@ export function createAmqpPublisher(
         }
       })
     },
+  }
+}
+
+/** An event may have no subscribers. */
+function allowingUnrouted(answer: (outcome: PublishOutcome) => void): typeof answer {
+  return (outcome) => {
+    const isReturned = outcome.status === 'rejected' && outcome.failure === publishFailures.unroutable
+    answer(isReturned ? { status: 'confirmed', unrouted: true } : outcome)
   }
 }
 

@@ -2,6 +2,7 @@ import { ServiceBusAdministrationClient } from '@azure/service-bus'
 import { OptionsError, TopologyMismatchError } from '@litebus/core'
 import {
   sleep,
+  type Finding,
   type ServiceDescription,
   type ServiceTopology,
   type TopologyResource,
@@ -14,20 +15,14 @@ import {
   withTimeout,
   type ServiceLayout,
 } from '@litebus/core/internal'
+import { entityFindings, type Properties } from './entity-findings.ts'
 import { codeOf, unusable } from './errors.ts'
 import type { ResolvedServiceBusOptions, ServiceBusEntity } from './options.ts'
 
-/** The properties of an entity that the transport depends on. */
-interface Properties {
-  readonly requiresSession?: boolean
-  readonly maxDeliveryCount?: number
-  readonly enablePartitioning?: boolean
-}
-
-type Request = (
+type Request<T = Properties> = (
   admin: ServiceBusAdministrationClient,
   how: { abortSignal: AbortSignal },
-) => Promise<Properties>
+) => Promise<T>
 
 interface ManagedEntity extends TopologyResource {
   readonly get: Request
@@ -44,6 +39,9 @@ const sourceSettings = Object.freeze({
   deadLetteringOnMessageExpiration: true,
 })
 
+/** The most that Microsoft's emulator accepts. */
+const emulatorDeliveryCount = 10
+
 /** Service Bus answers 409 while another instance is creating the entity. */
 const conflictRetries = { attempts: 20, intervalMs: 250 }
 
@@ -57,7 +55,7 @@ export function serviceBusServiceTopology(
     ...serviceNames,
     subscription: (service, stream) => `${serviceNames.stream(stream)}/Subscriptions/${service}`,
   })
-  const entities = entitiesOf(description.service, layout)
+  const entities = entitiesOf(description.service, layout, options)
   const declared = new Set<string>()
   const declareAs = (kind: string, name: string, found: Properties = {}): void => {
     const { maxDeliveryCount = sourceSettings.maxDeliveryCount, enablePartitioning = false } = found
@@ -77,16 +75,18 @@ export function serviceBusServiceTopology(
   }
   for (const { kind, name } of entities) declareAs(kind, name)
 
+  const findings = new Map<string, readonly Finding[]>()
+  let admin: ServiceBusAdministrationClient | undefined
+  const namespace = (): Namespace => ({ admin: (admin ??= administrationClientOf(options)), options })
   const run = async (creates: boolean): Promise<void> => {
-    if (entities.length === 0) return
-    const admin = administrationClientOf(options)
     for (const entity of entities) {
-      const found = await ensure(entity, { admin, options, creates })
+      const found = await ensure(entity, namespace(), creates)
       if (found.requiresSession === false)
         throw new TopologyMismatchError(
           `expected the ${entity.kind} ${entity.name} to require sessions, found that it does not, so keys would lose their order; empty it, and recreate it as bus.topology() lists it`,
         )
       declareAs(entity.kind, entity.name, found)
+      findings.set(entity.name, entityFindings(entity, found))
     }
   }
   return {
@@ -96,13 +96,27 @@ export function serviceBusServiceTopology(
     commandRoute: (service) => routeTo('queue', serviceNames.commands(service)),
     apply: () => run(true),
     verify: () => run(false),
+    findings: () => [...findings.values()].flat(),
+    async inspect(stream) {
+      const name = serviceNames.stream(stream)
+      const found = await ask({ kind: 'topic', name }, namespace(), (client, how) =>
+        client.getTopicRuntimeProperties(name, how),
+      )
+      return { exists: found !== undefined, subscribers: found === undefined ? 0 : found.subscriptionCount }
+    },
   }
 }
 
 function entitiesOf(
   service: string,
   { streams, subscriptions, commandQueues }: ServiceLayout,
+  { connectionString = '' }: ResolvedServiceBusOptions,
 ): ManagedEntity[] {
+  const createSource = (create: (settings: Properties) => Promise<Properties>): Promise<Properties> =>
+    create(sourceSettings).catch((error: unknown) => {
+      if (!/UseDevelopmentEmulator=true/iu.test(connectionString)) throw error
+      return create({ ...sourceSettings, maxDeliveryCount: emulatorDeliveryCount })
+    })
   return [
     ...streams.map((name): ManagedEntity => ({
       kind: 'topic',
@@ -116,14 +130,15 @@ function entitiesOf(
       name,
       settings: sourceSettings,
       get: (admin, how) => admin.getSubscription(stream, service, how),
-      create: (admin, how) => admin.createSubscription(stream, service, { ...sourceSettings, ...how }),
+      create: (admin, how) =>
+        createSource((settings) => admin.createSubscription(stream, service, { ...settings, ...how })),
     })),
     ...commandQueues.map((name): ManagedEntity => ({
       kind: 'queue',
       name,
       settings: sourceSettings,
       get: (admin, how) => admin.getQueue(name, how),
-      create: (admin, how) => admin.createQueue(name, { ...sourceSettings, ...how }),
+      create: (admin, how) => createSource((settings) => admin.createQueue(name, { ...settings, ...how })),
     })),
   ]
 }
@@ -131,41 +146,51 @@ function entitiesOf(
 interface Namespace {
   readonly admin: ServiceBusAdministrationClient
   readonly options: ResolvedServiceBusOptions
-  /** Whether a missing entity is created, or is an error. */
-  readonly creates: boolean
 }
 
-async function ensure(entity: ManagedEntity, { admin, options, creates }: Namespace): Promise<Properties> {
+type Named = Pick<TopologyResource, 'kind' | 'name'>
+
+/** Undefined if the entity is missing, or another request is creating it. */
+async function ask<T>(
+  entity: Named,
+  { admin, options }: Namespace,
+  request: Request<T>,
+): Promise<T | undefined> {
   const { clock, answerTimeoutMs: limitMs } = options
-  /** Undefined if the entity is missing, or another request is creating it. */
-  const ask = async (request: Request): Promise<Properties | undefined> => {
-    const abort = new AbortController()
-    try {
-      return await withTimeout(request(admin, { abortSignal: abort.signal }), { clock, limitMs })
-    } catch (error) {
-      abort.abort()
-      const { statusCode } = error as { readonly statusCode?: number }
-      if (statusCode === 404 || statusCode === 409 || codeOf(error) === 'MessageEntityNotFoundError')
-        return undefined
-      throw explain(entity, statusCode) ?? unusable(entity.name, error)
-    }
+  const abort = new AbortController()
+  try {
+    return await withTimeout(request(admin, { abortSignal: abort.signal }), { clock, limitMs })
+  } catch (error) {
+    abort.abort()
+    const { statusCode, message = '' } = error as { readonly statusCode?: number; readonly message?: string }
+    if (statusCode === 404 || statusCode === 409 || codeOf(error) === 'MessageEntityNotFoundError')
+      return undefined
+    throw explain(entity, statusCode, message) ?? unusable(entity.name, error)
   }
+}
+
+async function ensure(entity: ManagedEntity, namespace: Namespace, creates: boolean): Promise<Properties> {
   for (let attempt = 0; attempt < conflictRetries.attempts; attempt += 1) {
-    const found = (await ask(entity.get)) ?? (creates ? await ask(entity.create) : undefined)
+    const found =
+      (await ask(entity, namespace, entity.get)) ??
+      (creates ? await ask(entity, namespace, entity.create) : undefined)
     if (found !== undefined) return found
     if (!creates) throw missingResource(entity)
-    await sleep(clock, conflictRetries.intervalMs)
+    await sleep(namespace.options.clock, conflictRetries.intervalMs)
   }
   throw unusable(entity.name, { code: 'a conflicting operation' })
 }
 
 /** Omits the SDK's error, which holds the request with its token. */
-function explain({ kind, name }: ManagedEntity, status: number | undefined): Error | undefined {
+function explain({ kind, name }: Named, status: number | undefined, reason: string): Error | undefined {
   if (status === 401)
-    return missingPermission("Manage (the role Azure Service Bus Data Owner; 'verify' needs it too)", name)
+    return missingPermission(
+      "Manage (the role Azure Service Bus Data Owner; 'verify' needs it too)",
+      `${name} (a wrong key and the firewall of the namespace cause the same answer)`,
+    )
   if (status === undefined || ![200, 400, 403].includes(status)) return undefined
   return new TopologyMismatchError(
-    `expected Service Bus to provide the ${kind} ${name}, found an error with HTTP status ${String(status)}; check that the namespace is Standard or Premium, is within its quotas, and has no other kind of entity with this name`,
+    `expected Service Bus to provide the ${kind} ${name}, found an error with HTTP status ${String(status)} (${reason.slice(0, 300)}); check that the namespace is Standard or Premium, is within its quotas, and has no other kind of entity with this name`,
   )
 }
 

@@ -56,6 +56,8 @@ export interface DescribedPartition {
   readonly leader: number
   /** Replicas that are in sync; undefined if the client does not report it. */
   readonly inSync?: number | undefined
+  /** All replicas; undefined if the client does not report them. */
+  readonly replicas?: number | undefined
 }
 
 /** What a group has committed for a partition. */
@@ -166,8 +168,8 @@ export interface KafkaDriver {
   openProducer(): Promise<KafkaDriverProducer>
   /** Joins a group; partitions without a committed offset start at the first record. Resolves once joined. */
   join(request: GroupTopic, events: MembershipEvents, options?: JoinOptions): Promise<KafkaMembership>
-  /** Creates a topic with the broker's default replication factor, unless it exists. */
-  createTopic(topic: string, partitions: number): Promise<void>
+  /** Creates a topic, unless it exists. */
+  createTopic(topic: string, settings: NewTopic): Promise<void>
   /** The protocol's name for an error, if it is a known response of the broker. */
   protocolErrorOf(error: unknown): string | undefined
   /** Partitions of a topic; undefined where it does not exist. */
@@ -177,16 +179,25 @@ export interface KafkaDriver {
    * client or broker does not report ids.
    */
   topicId(topic: string): Promise<string | undefined>
-  /** In-sync replicas required for a write; undefined if the setting cannot be read. */
-  replicasNeeded(topic: string): Promise<number | undefined>
+  /** A setting of a topic; undefined if the client cannot read it. */
+  topicSetting(topic: string, name: string): Promise<string | undefined>
+  /** The number of members of a group; undefined if the client cannot read it. */
+  countMembers(group: string): Promise<number | undefined>
   /** What a group has committed, by partition. */
   committedOffsets(request: GroupTopic): Promise<ReadonlyMap<number, CommittedOffset>>
   /** Offset range of each partition of a topic. */
   offsetBounds(topic: string): Promise<ReadonlyMap<number, OffsetBounds>>
   /** The broker's refusal in a write error, if it guarantees that nothing was stored. */
   refusalOf(error: unknown): BrokerRefusal | undefined
-  /** Resolves when a broker answers. */
-  ping(): Promise<void>
+  /** Resolves when a broker answers, with the number of brokers if the client reports it. */
+  ping(): Promise<number | undefined>
   /** Closes the driver's own connections. */
   close(): Promise<void>
+}
+
+/** The settings of a new topic, as both clients take them. The broker's defaults apply to the rest. */
+export interface NewTopic {
+  readonly numPartitions: number
+  readonly replicationFactor?: number
+  readonly configEntries?: { name: string; value: string }[]
 }

@@ -2,23 +2,31 @@ import { isLiteBusError, OptionsError, TopologyMismatchError } from '@litebus/co
 import {
   brokerUnavailable,
   sleep,
+  type Finding,
   type ServiceDescription,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { missingPermission, missingResource, serviceLayout } from '@litebus/core/internal'
-import type { KafkaDriver } from './driver.ts'
+import { missingPermission, missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
+import type { DescribedPartition, KafkaDriver, NewTopic } from './driver.ts'
 import { safeText } from './errors.ts'
 import type { ResolvedKafkaOptions } from './options.ts'
+import { topicFindings } from './topic-findings.ts'
 
 interface ServiceTopologySetup {
   readonly options: ResolvedKafkaOptions
-  readonly driver: Pick<KafkaDriver, 'createTopic' | 'describeTopic' | 'protocolErrorOf'>
+  readonly driver: KafkaDriver
   /** The transport's consumer groups by topic, to which those of the service are added. */
   readonly groups: Map<string, string>
 }
 
 /** Partitions of a new topic. The broker's default is one, and adding partitions later reorders keys. */
 const partitions = 6
+
+/** The first that the cluster accepts is used, else its default, which in Apache Kafka is one replica. */
+const replications = [
+  { replicationFactor: 3, configEntries: [{ name: 'min.insync.replicas', value: '2' }] },
+  { replicationFactor: 2 },
+] satisfies Partial<NewTopic>[]
 
 /** Brokers learn of a new topic after the controller has confirmed it. */
 const newTopicPolls = { attempts: 100, intervalMs: 100 }
@@ -44,6 +52,7 @@ export function kafkaServiceTopology(
     groups.set(topic, group)
   }
 
+  const findings = new Map<string, readonly Finding[]>()
   const explain =
     (permission: string, topic: string) =>
     (error: unknown): never => {
@@ -56,10 +65,23 @@ export function kafkaServiceTopology(
         )
       throw brokerUnavailable('Kafka does not answer', safeText(error, options), error)
     }
-  const exists = async (topic: string): Promise<boolean> =>
-    (await driver.describeTopic(topic).catch(explain('Describe', topic))) !== undefined
-  const create = async (topic: string): Promise<void> => {
-    await driver.createTopic(topic, partitions).catch(explain('Create', topic))
+  const describe = (topic: string): Promise<readonly DescribedPartition[] | undefined> =>
+    driver.describeTopic(topic).catch(explain('Describe', topic))
+  const createReplicated = async (topic: string): Promise<void> => {
+    const brokers = (await driver.ping().catch(() => undefined)) ?? Number.POSITIVE_INFINITY
+    for (const replication of replications.filter(({ replicationFactor }) => replicationFactor <= brokers)) {
+      try {
+        await driver.createTopic(topic, { numPartitions: partitions, ...replication })
+        return
+      } catch (error) {
+        if (!refusedSettings.test(driver.protocolErrorOf(error) ?? '')) throw error
+      }
+    }
+    await driver.createTopic(topic, { numPartitions: partitions })
+  }
+  const create = async (topic: string): Promise<readonly DescribedPartition[]> => {
+    findings.delete(topic)
+    await createReplicated(topic).catch(explain('Create', topic))
     for (let attempt = 0; attempt < newTopicPolls.attempts; attempt += 1) {
       const found = await driver
         .describeTopic(topic)
@@ -68,24 +90,38 @@ export function kafkaServiceTopology(
             ? undefined
             : explain('Describe', topic)(error),
         )
-      if (found?.every(({ leader }) => leader >= 0) === true) return
+      if (found?.every(({ leader }) => leader >= 0) === true) return found
       await sleep(options.clock, newTopicPolls.intervalMs)
     }
     throw brokerUnavailable(`the new topic ${topic} is not writable`, 'a partition has no leader')
+  }
+  const run = async (creates: boolean): Promise<void> => {
+    for (const name of topics) {
+      const found = (await describe(name)) ?? (creates ? await create(name) : undefined)
+      if (found === undefined) throw missingResource({ kind: 'topic', name })
+      // Read again only to clear a finding: without the permission, the broker logs each attempt.
+      if (findings.get(name)?.length !== 0) findings.set(name, await topicFindings(driver, name, found))
+    }
   }
 
   return {
     ...paths,
     eventSources: subscriptions.map(({ stream }) => stream),
     resources: [
-      ...topics.map((name) => ({ kind: 'topic', name, settings: { partitions } })),
+      ...topics.map((name) => ({
+        kind: 'topic',
+        name,
+        settings: { partitions, replicationFactor: 3, 'min.insync.replicas': 2 },
+      })),
       ...[...own].map(([topic, name]) => ({ kind: 'group', name, settings: { topic } })),
     ],
-    async apply() {
-      for (const topic of topics) if (!(await exists(topic))) await create(topic)
-    },
-    async verify() {
-      for (const name of topics) if (!(await exists(name))) throw missingResource({ kind: 'topic', name })
-    },
+    apply: () => run(true),
+    verify: () => run(false),
+    findings: () => [...findings.values()].flat(),
+    inspect: async (stream) => ({
+      exists: (await describe(serviceNames.stream(stream))) !== undefined,
+      keepsEvents: true,
+    }),
+    countReaders: (source) => driver.countMembers(own.get(source) ?? source),
   }
 }

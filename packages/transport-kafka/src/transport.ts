@@ -9,6 +9,7 @@ import { createConfluentDriver } from './confluent/confluent-driver.ts'
 import { isConfluentClient } from './confluent/confluent-client.ts'
 import type { DescribedPartition, KafkaDriver } from './driver.ts'
 import { createKafkaJsDriver } from './kafkajs/kafkajs-driver.ts'
+import { loadKafkaJs } from './kafkajs/load-kafkajs.ts'
 import { resolveKafkaOptions, type KafkaTransportOptions, type ResolvedKafkaOptions } from './options.ts'
 import { createKafkaPublisher } from './publishing/publisher.ts'
 import { createTopics } from './publishing/topics.ts'
@@ -54,8 +55,12 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
 
   /** An existing topic may still refuse writes: checks its leaders and in-sync replicas. */
   const expectWritable = async (topic: string, partitions: readonly DescribedPartition[]): Promise<void> => {
-    const needed = (await asking.replicasNeeded(topic).catch(() => undefined)) ?? 1
-    for (const { partition, leader, inSync = needed } of partitions) {
+    const minimum = Number(
+      (await asking.topicSetting(topic, 'min.insync.replicas').catch(() => undefined)) ?? 1,
+    )
+    for (const { partition, leader, replicas = minimum, inSync = replicas } of partitions) {
+      // Kafka caps the minimum at the number of replicas.
+      const needed = Math.min(minimum, replicas)
       const where = `partition ${String(partition)} of ${topic} is not writable`
       if (leader < 0) throw brokerUnavailable(where, 'it has no leader')
       if (inSync < needed)
@@ -84,6 +89,9 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     capabilitiesOf: () => kafkaCapabilities(options),
     readerOf: (topic) => JSON.stringify(['kafka', groupOf(topic) ?? null, topic]),
     topologyOf: (service) => kafkaServiceTopology(service, { options, driver: asking, groups }),
+    async loadClient() {
+      if (options.client === undefined) await loadKafkaJs()
+    },
     publisher,
     consumer,
     scanner: consumer.scanner,

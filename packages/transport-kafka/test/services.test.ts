@@ -11,12 +11,13 @@ const createTopicsResponse = createRequire(import.meta.url)(
 }
 
 /** A cluster without topics, whose response to a creation is parsed by KafkaJS. */
-function answering(errorCode: number) {
+function answering(errorCode: number, more: object = {}) {
   const admin = {
     connect: () => Promise.resolve(),
     disconnect: () => Promise.resolve(),
     fetchTopicMetadata: () => Promise.resolve({ topics: [] }),
     createTopics: () => createTopicsResponse.parse({ topicErrors: [{ topic: 'orders.events', errorCode }] }),
+    ...more,
   }
   const client = { admin: () => admin, producer: () => ({}), consumer: () => ({}) }
   return kafkaTransport({ client: client as unknown as KafkaJsClient })
@@ -33,6 +34,42 @@ describe('the topology of a service on Kafka', () => {
       code,
       message: expect.stringMatching(message),
     })
+  })
+
+  test('asks for three replicas, and for fewer if the cluster refuses', async () => {
+    const asked: unknown[] = []
+    await using transport = answering(0, {
+      createTopics({ topics }: { topics: { replicationFactor?: number }[] }) {
+        asked.push(topics[0]?.replicationFactor)
+        return createTopicsResponse.parse({ topicErrors: [{ topic: 'orders.events', errorCode: 38 }] })
+      },
+    })
+    await expect(topologyOf(transport, subscriber).apply()).rejects.toThrow('INVALID_REPLICATION_FACTOR')
+    expect(asked).toEqual([3, 2, undefined])
+  })
+
+  test('reports the unsafe settings of an existing topic, which is writable with its only replica', async () => {
+    const settings = {
+      'cleanup.policy': 'compact',
+      'unclean.leader.election.enable': 'true',
+      'min.insync.replicas': '2',
+    }
+    const partitions = [{ partitionId: 0, leader: 1, isr: [1], replicas: [1] }]
+    await using transport = answering(0, {
+      describeCluster: () => Promise.resolve({ brokers: [1, 2, 3] }),
+      fetchTopicMetadata: () => Promise.resolve({ topics: [{ name: 'orders.events', partitions }] }),
+      describeConfigs: ({ resources }: { resources: [{ configNames: [keyof typeof settings] }] }) =>
+        Promise.resolve({
+          resources: [{ configEntries: [{ configValue: settings[resources[0].configNames[0]] }] }],
+        }),
+    })
+    const topology = topologyOf(transport, subscriber)
+    await topology.verify()
+    expect(JSON.stringify(topology.findings?.())).toMatch(/one replica.*compacted.*unclean/u)
+    await transport.probe('orders.events')
+    settings['cleanup.policy'] = 'delete'
+    await topology.verify()
+    expect(topology.findings?.()).toHaveLength(2)
   })
 
   test('refuses two subscribers of a stream on one transport', async () => {

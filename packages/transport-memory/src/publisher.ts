@@ -21,6 +21,7 @@ type Admission =
   | { readonly refused: PublishOutcome }
 
 const confirmed: PublishOutcome = Object.freeze({ status: 'confirmed' })
+const unrouted: PublishOutcome = Object.freeze({ status: 'confirmed', unrouted: true })
 
 function failed(status: 'rejected' | 'ambiguous' | 'unavailable', failure: Failure): PublishOutcome {
   return { status, failure }
@@ -61,6 +62,7 @@ export function createMemoryPublisher(
     publish.state = 'sent'
     const fault = internals.publishFaults.next()
     if (fault === undefined || fault.stored === true) internals.store(publish.message, admission.queues)
+    if (fault === undefined && admission.queues.length === 0) return Promise.resolve(unrouted)
     if (fault === undefined) return confirm(admission.lost, signal)
     const failure =
       fault.status === 'rejected' ? publishFailures.brokerRefused : publishFailures.connectionLost

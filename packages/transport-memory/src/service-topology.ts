@@ -36,6 +36,12 @@ export function memoryServiceTopology(
     ...paths,
     resources,
     eventRoute: (stream, routingKey) => ({ destination: serviceNames.stream(stream), routingKey }),
+    async inspect(stream) {
+      await probe()
+      const queues = internals.route({ destination: serviceNames.stream(stream), routingKey: '#' })
+      return { exists: queues !== undefined, subscribers: queues?.length ?? 0 }
+    },
+    countReaders: (source) => Promise.resolve(internals.queue(source)?.countReaders?.()),
     async apply() {
       if (resources.length > 0) await probe()
       for (const queue of queues) broker.declareQueue(queue)

@@ -31,6 +31,10 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     topologyOf: (service) => memoryServiceTopology(service, options.broker, () => transport.probe()),
     publisher: createMemoryPublisher(options, connection),
     consumer,
+    depthOf(name) {
+      const queue = options.broker.internals.queue(name)
+      return Promise.resolve(queue && { ready: queue.count().ready, consumers: queue.countReaders?.() ?? 0 })
+    },
     async probe(destination) {
       await Promise.resolve()
       if (connection.closed) throw transportClosed('memory')

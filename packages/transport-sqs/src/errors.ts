@@ -163,3 +163,8 @@ export function explained(code: string): string {
   const hint = hints.find(([codes]) => codes.test(code))?.[1]
   return hint === undefined ? code : `${code} (${hint})`
 }
+
+/** Whether SQS or SNS refused a request for lack of a permission. */
+export function isDenied({ code }: RequestFault): boolean {
+  return /^(?:AccessDenied|AuthorizationError)/u.test(code)
+}

@@ -1,10 +1,11 @@
 import type * as Sns from '@aws-sdk/client-sns'
 import type { SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs'
 import { OptionsError } from '@litebus/core'
-import { transportClosed } from '@litebus/core/adapter'
+import { backoffDelayMs, sleep, transportClosed } from '@litebus/core/adapter'
 import { abortableRequest } from './abortable-request.ts'
 import type { BatchAnswer } from './batch-answer.ts'
 import { setBounded } from './bounded-map.ts'
+import { isDenied, isMissingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 
 /** Marks a destination as an SNS topic. No queue name contains a colon. */
@@ -23,6 +24,10 @@ export const topicLimits = {
   maxAttributes: 7,
 }
 
+/** An account may list topics, or their subscriptions, 30 times a second. */
+const pageAttempts = 6
+const pageBackoff = { initialDelayMs: 250, multiplier: 2, maxDelayMs: 4000, jitter: 'full' } as const
+
 type Attributes = Readonly<Record<string, string>>
 
 /** The transport's SNS requests. The first one loads the SDK. */
@@ -31,8 +36,8 @@ export interface SnsCalls {
   arnOf(name: string): Promise<string | undefined>
   /** Creates a topic and returns its ARN. */
   createTopic(name: string, attributes: Attributes): Promise<string>
-  /** The ARN of a queue's subscription to a topic, if it has one. */
-  subscriptionOf(topicArn: string, queueArn: string): Promise<string | undefined>
+  /** The active subscriptions of a topic; undefined if it does not exist. */
+  subscriptionsOf(topicArn: string): Promise<readonly Sns.Subscription[] | undefined>
   subscriptionAttributes(arn: string): Promise<Attributes>
   subscribe(topicArn: string, queueArn: string, attributes: Attributes): Promise<unknown>
   publish(topicArn: string, entries: SendMessageBatchRequestEntry[]): Promise<BatchAnswer>
@@ -57,30 +62,65 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       limitMs: options.requestTimeoutMs,
     })
   }
+  const unthrottled = async <T>(read: () => Promise<T>): Promise<T> => {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await read()
+      } catch (error) {
+        if (attempt === pageAttempts || readFault(error).kind !== 'throttled') throw error
+        await sleep(options.clock, backoffDelayMs(attempt, pageBackoff, options.random))
+      }
+    }
+  }
   async function* pages<Page extends { NextToken?: string | undefined }>(
     read: (token: string | undefined) => Promise<Page>,
   ): AsyncGenerator<Page> {
     let token: string | undefined
     do {
-      const page = await read(token)
+      const page = await unthrottled(() => read(token))
       yield page
       token = page.NextToken
     } while (token !== undefined && token !== '')
+  }
+  const subscriptionsOf: SnsCalls['subscriptionsOf'] = async (TopicArn) => {
+    const found: Sns.Subscription[] = []
+    try {
+      for await (const { Subscriptions = [] } of pages((NextToken) =>
+        ask((sns, how) => sns.listSubscriptionsByTopic({ TopicArn, NextToken }, how)),
+      ))
+        found.push(...Subscriptions)
+    } catch (error) {
+      if (!isMissingQueue(readFault(error))) throw error
+      arns.delete(nameOf(TopicArn))
+      return undefined
+    }
+    // Inactive subscriptions are listed with their state in place of an ARN.
+    return found.filter(({ SubscriptionArn = '' }) => SubscriptionArn.startsWith('arn:'))
   }
 
   return {
     async arnOf(name) {
       if (arns.has(name)) return arns.get(name)
-      // SNS has no lookup by name, and the SDK does not always know the account id.
-      for await (const { Topics = [] } of pages((NextToken) =>
+      let mayDerive = true
+      // SNS has no lookup by name, and the SDK does not always know the account id. Any other topic shows it.
+      for await (const { Topics = [], NextToken: more = '' } of pages((NextToken) =>
         ask((sns, how) => sns.listTopics({ NextToken }, how)),
       )) {
-        const arn = Topics.find(({ TopicArn = '' }) => TopicArn.endsWith(`:${name}`))?.TopicArn
-        if (arn === undefined) continue
-        setBounded(arns, name, arn)
-        return arn
+        for (const { TopicArn = '' } of Topics)
+          if (nameOf(TopicArn) === name || TopicArn.endsWith('_events.fifo'))
+            setBounded(arns, nameOf(TopicArn), TopicArn)
+        if (arns.has(name)) break
+        const derived = Topics[0]?.TopicArn?.replace(/[^:]+$/u, () => name)
+        if (!mayDerive || derived === undefined || more === '') continue
+        try {
+          if ((await subscriptionsOf(derived)) !== undefined) setBounded(arns, name, derived)
+          break
+        } catch (error) {
+          if (!isDenied(readFault(error))) throw error
+          mayDerive = false
+        }
       }
-      return undefined
+      return arns.get(name)
     },
     async createTopic(Name, Attributes) {
       const { TopicArn } = await ask((sns, how) => sns.createTopic({ Name, Attributes }, how))
@@ -88,18 +128,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       setBounded(arns, Name, TopicArn)
       return TopicArn
     },
-    async subscriptionOf(TopicArn, queueArn) {
-      for await (const { Subscriptions = [] } of pages((NextToken) =>
-        ask((sns, how) => sns.listSubscriptionsByTopic({ TopicArn, NextToken }, how)),
-      )) {
-        // Inactive subscriptions are listed with their state in place of an ARN.
-        const found = Subscriptions.find(
-          ({ Endpoint, SubscriptionArn = '' }) => Endpoint === queueArn && SubscriptionArn.startsWith('arn:'),
-        )
-        if (found !== undefined) return found.SubscriptionArn
-      }
-      return undefined
-    },
+    subscriptionsOf,
     subscriptionAttributes: async (SubscriptionArn) =>
       (await ask((sns, how) => sns.getSubscriptionAttributes({ SubscriptionArn }, how))).Attributes ?? {},
     subscribe: (TopicArn, Endpoint, Attributes) =>
@@ -109,13 +138,22 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
         ...entry,
         Message: MessageBody,
       }))
-      return ask((sns, how) => sns.publishBatch({ TopicArn, PublishBatchRequestEntries }, how))
+      return ask((sns, how) => sns.publishBatch({ TopicArn, PublishBatchRequestEntries }, how)).catch(
+        (error: unknown) => {
+          if (isMissingQueue(readFault(error))) arns.delete(nameOf(TopicArn))
+          throw error
+        },
+      )
     },
     close() {
       isClosed = true
       client?.destroy()
     },
   }
+}
+
+function nameOf(arn: string): string {
+  return arn.slice(arn.lastIndexOf(':') + 1)
 }
 
 /** The settings of the SNS client: those of SQS, unless `snsClientOptions` overrides them. */

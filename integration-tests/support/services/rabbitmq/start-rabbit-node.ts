@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
 import { connect } from 'amqplib'
@@ -11,6 +12,8 @@ import { findRabbitmqBinaries, type RabbitmqBinaries } from './rabbitmq-binaries
 export interface RabbitNodeOptions {
   /** Lines of `rabbitmq.conf` by key, such as `{ heartbeat: '2' }`. @defaultValue none */
   readonly settings?: Readonly<Record<string, string>>
+  /** What the nodes of a cluster share. The first one runs the port mapper. @defaultValue nothing */
+  readonly cluster?: { readonly epmdPort: number; readonly cookie: string; readonly isFirst?: boolean }
 }
 
 const maxStarts = 3
@@ -20,7 +23,7 @@ const portConflict = /eaddrinuse|dist_port_already_used|address already in use/i
  * Starts a RabbitMQ node of the caller's own: own name, ports, data folder, cookie and port mapper, so that neither an
  * installed service nor another node notices it. `ctl` is `rabbitmqctl -n <node>`.
  */
-export async function startRabbitNode({ settings = {} }: RabbitNodeOptions = {}): Promise<ServiceNode> {
+export async function startRabbitNode(options: RabbitNodeOptions = {}): Promise<ServiceNode> {
   const binaries = findRabbitmqBinaries()
   if (binaries === undefined) {
     throw new Error('expected the programs of RabbitMQ, found none: install Debian rabbitmq-server')
@@ -28,7 +31,7 @@ export async function startRabbitNode({ settings = {} }: RabbitNodeOptions = {})
   for (let attempt = 1; ; attempt++) {
     const home = await createOwnedHome('litebus-rabbitmq-')
     try {
-      return await startNode(home, binaries, settings)
+      return await startNode(home, binaries, options)
     } catch (error) {
       await home[Symbol.asyncDispose]()
       // RabbitMQ binds its ports seconds after they were chosen, and another process can take one in between.
@@ -37,21 +40,51 @@ export async function startRabbitNode({ settings = {} }: RabbitNodeOptions = {})
   }
 }
 
+/** Starts nodes that form one cluster. They share a port mapper and a cookie with each other only. */
+export async function startRabbitCluster(
+  size: number,
+): Promise<AsyncDisposable & { readonly nodes: readonly ServiceNode[] }> {
+  const nodes: ServiceNode[] = []
+  const dispose = async (): Promise<void> => {
+    for (const node of nodes.toReversed()) await node[Symbol.asyncDispose]()
+  }
+  const cluster = { epmdPort: await freePort(), cookie: randomUUID() }
+  try {
+    const first = await startRabbitNode({ cluster: { ...cluster, isFirst: true } })
+    nodes.push(first)
+    while (nodes.length < size) {
+      const node = await startRabbitNode({ cluster })
+      nodes.push(node)
+      for (const command of [['stop_app'], ['join_cluster', nodeName(first.port)], ['start_app']])
+        await node.ctl(command)
+    }
+  } catch (error) {
+    await dispose()
+    throw error
+  }
+  return { nodes, [Symbol.asyncDispose]: dispose }
+}
+
+function nodeName(port: number): string {
+  return `litebus-${String(port)}@localhost`
+}
+
 async function startNode(
   home: OwnedHome,
   binaries: RabbitmqBinaries,
-  settings: Readonly<Record<string, string>>,
+  options: RabbitNodeOptions,
 ): Promise<ServiceNode> {
   const port = await freePort()
   const url = `amqp://guest:guest@127.0.0.1:${String(port)}`
-  const { node, epmdPort, env } = await describeNode(home, binaries, port, settings)
-  await home.spawn({
-    name: 'epmd',
-    command: binaries.epmd,
-    args: ['-address', '127.0.0.1', '-port', String(epmdPort)],
-    env,
-    stopSignal: 'SIGTERM',
-  })
+  const { node, epmdPort, env } = await describeNode(home, binaries, port, options)
+  if (options.cluster === undefined || options.cluster.isFirst === true)
+    await home.spawn({
+      name: 'epmd',
+      command: binaries.epmd,
+      args: ['-address', '127.0.0.1', '-port', String(epmdPort)],
+      env,
+      stopSignal: 'SIGTERM',
+    })
   const server = await startOwnedServer({
     launch: () =>
       home.spawn({ name: 'rabbitmq', command: binaries.server, args: [], env, stopSignal: 'SIGTERM' }),
@@ -78,7 +111,7 @@ async function describeNode(
   home: OwnedHome,
   binaries: RabbitmqBinaries,
   port: number,
-  settings: Readonly<Record<string, string>>,
+  { settings, cluster }: RabbitNodeOptions,
 ): Promise<NodeDescription> {
   const file = (name: string): string => join(home.path, name)
   const lines = {
@@ -96,8 +129,9 @@ async function describeNode(
       .join(''),
   )
   await writeFile(file('enabled_plugins'), '[].\n')
-  const epmdPort = await freePort()
-  const node = `litebus-${String(port)}@localhost`
+  if (cluster !== undefined) await writeFile(file('.erlang.cookie'), cluster.cookie, { mode: 0o400 })
+  const epmdPort = cluster?.epmdPort ?? (await freePort())
+  const node = nodeName(port)
   return {
     node,
     epmdPort,

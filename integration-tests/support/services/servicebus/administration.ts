@@ -22,6 +22,9 @@ const fixedProperties = {
   DeadLetteringOnMessageExpiration: false,
   DeadLetteringOnFilterEvaluationExceptions: true,
   Status: 'Active',
+  CreatedAt: '2026-01-01T00:00:00Z',
+  UpdatedAt: '2026-01-01T00:00:00Z',
+  AccessedAt: '2026-01-01T00:00:00Z',
   EntityAvailabilityStatus: 'Available',
 }
 
@@ -99,9 +102,10 @@ function entryOf(namespace: Namespace, path: string): string {
     MaxDeliveryCount: options.maxDeliveryCount,
     LockDuration: `PT${String(options.lockDurationMs / 1000)}S`,
   }
-  const properties = Object.entries({ ...fixedProperties, ...own }).map(
-    ([name, value]) => `<${name}>${String(value)}</${name}>`,
-  )
+  const properties = Object.entries({
+    ...fixedProperties,
+    ...(own ?? { SubscriptionCount: namespace.countSubscriptions(path) }),
+  }).map(([name, value]) => `<${name}>${String(value)}</${name}>`)
   return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}</${kind}Description></content></entry>`
 }
 

@@ -31,6 +31,7 @@ export interface Namespace {
   /** A queue, a subscription, or the sub-queue of its dead letters. */
   source(path: string): Entity | undefined
   target(path: string): SendTarget | undefined
+  countSubscriptions(topic: string): number
   close(): void
 }
 
@@ -53,6 +54,7 @@ export function createNamespace(): Namespace {
   }
   return {
     createSubscription,
+    countSubscriptions: (topic) => topics.get(keyOf(topic))?.subscriptions.length ?? 0,
     createQueue(name, options) {
       const queue = createEntity(name, options)
       entities.set(keyOf(name), queue)

@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals'
 import { silentLogger, type Transport } from '@litebus/core'
 import type { ServiceRoute } from '@litebus/core/adapter'
+import { eventually } from '../../../support/services/index.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
 import { receiveMessages, topologyOf } from '../../../support/transports/service-topology.ts'
 
 async function publish({ publisher }: Transport, route: ServiceRoute, messageId: string): Promise<void> {
   const message = { ...route, messageId, orderingKey: 'key', body: Buffer.from('{}'), headers: {} }
-  expect(await publisher.publish([message])).toEqual([{ status: 'confirmed' }])
+  expect(await publisher.publish([message])).toMatchObject([{ status: 'confirmed' }])
 }
 
 await describeServiceBrokers('the topology of a service', [], (open) => {
@@ -51,6 +52,51 @@ await describeServiceBrokers('the topology of a service', [], (open) => {
     expect(await receiveMessages(receiver, receiving.commandSource ?? '', 1)).toMatchObject([
       { messageId: 'command' },
     ])
+  }, 90_000)
+
+  test('shows a publisher that its stream was deleted, even after one subscriber has restored it', async () => {
+    await using broker = await open()
+    await using first = await broker.connect(silentLogger)
+    await using second = await broker.connect(silentLogger)
+    const stream = `${broker.prefix}orders`
+    const subscribes = [{ stream, contracts: ['a'] }]
+    const publishing = topologyOf(first, { service: stream, publishes: [stream], subscribes })
+    const subscribing = topologyOf(second, { service: `${broker.prefix}mail`, subscribes })
+    const inspect = async () => publishing.inspect?.(stream, { marks: true })
+    expect(await inspect()).toMatchObject({ exists: false })
+    await publishing.apply()
+    await subscribing.apply()
+    await publishing.mark?.(stream)
+    const before = await inspect()
+    expect(subscribing.findings?.() ?? []).toEqual([])
+
+    await broker.deleteStream(stream)
+    await eventually(
+      () => expect(subscribing.verify()).rejects.toMatchObject({ code: 'TOPOLOGY_MISMATCH' }),
+      { expectation: 'the loss to show' },
+    )
+    await subscribing.apply()
+    const signs: Record<string, Record<string, unknown>[]> = {
+      rabbitmq: [{ isMarked: true }, { isMarked: false }],
+      kafka: [{ keepsEvents: true }, { keepsEvents: true }],
+    }
+    expect([before, await inspect()]).toMatchObject(
+      signs[first.system] ?? [{ subscribers: 2 }, { subscribers: 1 }],
+    )
+  }, 90_000)
+
+  test('counts the readers of a source, including idle ones, unless the broker hides them', async () => {
+    await using broker = await open()
+    await using first = await broker.connect(silentLogger)
+    await using second = await broker.connect(silentLogger)
+    const description = { service: `${broker.prefix}orders`, receivesCommands: true }
+    const topology = topologyOf(first, description)
+    const { commandSource: source = '' } = topologyOf(second, description)
+    await topology.apply()
+    const isHidden = ['aws_sqs', 'servicebus'].includes(first.system)
+    for (const { consumer } of isHidden ? [] : [first, second])
+      await consumer.subscribe({ source, maxInFlight: 1 }, () => undefined)
+    expect(await topology.countReaders?.(source)).toBe(isHidden ? undefined : 2)
   }, 90_000)
 
   test('needs no connection without streams or commands', async () => {

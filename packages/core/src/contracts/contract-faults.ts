@@ -19,6 +19,7 @@ const shape: OptionShape<Contract> = {
     )
   }),
   stream: 'text?',
+  movedFrom: 'text?',
   receiver: 'text?',
   schema: optional.checked(
     optional.any(undefined),

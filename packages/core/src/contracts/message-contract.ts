@@ -23,6 +23,8 @@ export interface MessageContract<T> {
   readonly version: number
   /** For an event: the stream on which it is published. Events of one stream and ordering key keep their order. */
   readonly stream?: string
+  /** For an event that moves to another stream: its previous one. Subscribers receive from both. */
+  readonly movedFrom?: string
   /** For a command: the service that handles it. */
   readonly receiver?: string
   /** Standard Schema of the message: checked before a write and before a handler. */

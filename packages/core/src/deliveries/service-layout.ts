@@ -1,4 +1,5 @@
 import { TopologyMismatchError } from '../errors/errors.ts'
+import type { Finding } from '../ports/instance-registry.ts'
 import type { ServiceDescription, ServiceTopology, TopologyResource } from '../ports/service-topology.ts'
 
 /** How a broker names the objects of services. Deployed systems depend on these names, so they never change. */
@@ -70,4 +71,13 @@ export function missingPermission(permission: string, name: string): TopologyMis
     `expected the permission ${permission} for ${name}, found that the broker denies access; grant it, or create the ` +
       "objects that bus.topology() lists and set the bus option topology: 'verify' (reads only) or 'assume' (no check)",
   )
+}
+
+/** An existing object has a setting that can lose or reorder messages. */
+export function unsafeResource(
+  { kind, name }: Pick<TopologyResource, 'kind' | 'name'>,
+  fault: string,
+  remedy: string,
+): Finding {
+  return { check: 'queues', severity: 'error', problem: `The ${kind} ${name} ${fault}.`, remedy }
 }

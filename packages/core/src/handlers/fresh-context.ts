@@ -1,4 +1,4 @@
-import { AsyncResource } from 'node:async_hooks'
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 
 const resourceType = 'LiteBusHandler'
 
@@ -17,6 +17,14 @@ function createRoot(): AsyncResource {
 }
 
 const root = createRoot()
+
+/** Whether this runtime lets {@link inFreshContext} leave the context of the import. */
+export function canClearContext(): boolean {
+  const storage = new AsyncLocalStorage<true>()
+  const inherited = storage.run(true, createRoot).runInAsyncScope(() => storage.getStore())
+  storage.disable()
+  return inherited === undefined
+}
 
 /** Runs `work` with every `AsyncLocalStorage` empty. A value that it enters reaches neither its caller nor other calls. */
 export function inFreshContext<T>(work: () => T): T {

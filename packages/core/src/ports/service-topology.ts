@@ -1,3 +1,5 @@
+import type { Finding } from './instance-registry.ts'
+
 /** What a service needs from a broker. */
 export interface ServiceDescription {
   /** Name of the service. */
@@ -30,6 +32,18 @@ export interface TopologyResource {
   readonly settings: Readonly<Record<string, unknown>>
 }
 
+/** What a broker shows of a stream. */
+export interface StreamState {
+  /** Whether its topic or exchange exists. */
+  readonly exists: boolean
+  /** The number of its subscriptions, if the broker tells. */
+  readonly subscribers?: number | undefined
+  /** Whether it has the mark of this service; see {@link ServiceTopology.mark}. */
+  readonly isMarked?: boolean | undefined
+  /** A subscriber also gets the events that were published before it subscribed. @defaultValue false */
+  readonly keepsEvents?: boolean
+}
+
 /** The streams, subscriptions and dead-letter queues of one service. Messages of one ordering key keep their order. */
 export interface ServiceTopology {
   /** The sources of its events. They may also deliver contracts that it has not subscribed to, which are skipped. */
@@ -51,4 +65,19 @@ export interface ServiceTopology {
   apply(): Promise<void>
   /** Like `apply`, but changes nothing: a missing object is a `TopologyMismatchError`. */
   verify(): Promise<void>
+  /** The settings that can lose or reorder messages, as of the last `apply` or `verify`. */
+  findings?(): readonly Finding[]
+  /** Reads the state of a stream, and with `marks` its mark. Undefined without permission. Throws like `verify`. */
+  inspect?(stream: string, options?: { readonly marks?: boolean }): Promise<StreamState | undefined>
+  /**
+   * For a broker that does not count subscriptions: leaves a mark that disappears with the stream, so that the service
+   * notices if another one has recreated it. False if that is not possible.
+   */
+  mark?(stream: string): Promise<boolean>
+  /** Restores the subscriptions that `verify` cannot see. */
+  rebind?(): Promise<void>
+  /** A value that changes with each new connection for publishing. Streams are then inspected before the next event. */
+  connection?(): unknown
+  /** The number of clients that are subscribed to one of its sources, if the broker tells. */
+  countReaders?(source: string): Promise<number | undefined>
 }

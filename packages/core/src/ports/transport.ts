@@ -78,10 +78,19 @@ export interface TransportCapabilities {
  * again. `ambiguous`: it may or may not have been taken. An unavailable broker is `unavailable`: nothing was sent.
  */
 export type PublishOutcome =
-  | { readonly status: 'confirmed' }
+  | {
+      readonly status: 'confirmed'
+      /** The broker reports that the stream of this event has no subscriber. */
+      readonly unrouted?: true
+    }
   | { readonly status: 'rejected'; readonly failure: Failure }
   | { readonly status: 'ambiguous'; readonly failure: Failure }
-  | { readonly status: 'unavailable'; readonly failure: Failure }
+  | {
+      readonly status: 'unavailable'
+      readonly failure: Failure
+      /** The broker is not at fault, and the message should wait this many milliseconds. */
+      readonly retryAfterMs?: number
+    }
 
 /** Publishes with confirmation. */
 export interface TransportPublisher {
@@ -200,6 +209,12 @@ export interface Transport extends AsyncDisposable {
    * @throws OptionsError for a name that the broker cannot carry.
    */
   topologyOf?(service: ServiceDescription): ServiceTopology
+  /**
+   * Loads a client library that is an optional dependency, without connecting. A bus calls it at start.
+   *
+   * @throws OptionsError if it is not installed.
+   */
+  loadClient?(): Promise<void>
   /** Publishes with confirmation. */
   readonly publisher: TransportPublisher
   /** Consumes with settlement. */

@@ -65,8 +65,11 @@ export interface WriterOptions<TTransaction> {
   readonly logger?: Logger
 }
 
+/** The default of `maxMessageBytes`. */
+export const defaultMaxMessageBytes: number = 4 * 1024 * 1024
+
 /** The rule of `maxMessageBytes`, shared by the writers and the ingress that feeds an inbox. */
-export const maxMessageBytesRule: DefaultedRule = optional.integer(4 * 1024 * 1024)
+export const maxMessageBytesRule: DefaultedRule = optional.integer(defaultMaxMessageBytes)
 
 const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   store: storeRule(axis, { members: ['axis', 'append'] }),

@@ -14,11 +14,14 @@ import {
   type ServiceLayout,
 } from '@litebus/core/internal'
 import type { AmqpConnection } from '../connection.ts'
+import type { AmqpDriverConnection } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedAmqpOptions } from '../options.ts'
+import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
 import { secretsOf } from '../socket.ts'
 import { applyTopology } from './apply-topology.ts'
+import { streamMarks } from './stream-marks.ts'
 import type { TopologyState } from './topology-state.ts'
 import { queueArguments, unreachedLimit, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
@@ -46,27 +49,46 @@ export function amqpServiceTopology(
     ])
   for (const queue of declarations.queues) options.services.queues.set(queue.name, queue)
 
-  const run = async (mode: 'assert' | 'verify'): Promise<void> => {
-    if (resources.length === 0) return
+  const ofOthers = layout.commandQueues
+    .filter((name) => name !== layout.paths.commandSource)
+    .flatMap((name) => [name, `${name}.dead`])
+  // The bus restores the rest, after it has recorded the loss.
+  const ofSources = {
+    exchanges: layout.subscriptions.map(({ stream }) => ({ name: stream })),
+    queues: declarations.queues.filter(({ name }) => !ofOthers.includes(name)),
+    bindings: declarations.bindings,
+  }
+
+  const onBroker = async <T>(work: (driver: AmqpDriverConnection) => Promise<T>): Promise<T> => {
     const { driver } = await connection.ready()
-    const applying = applyTopology(
-      driver,
-      { ...declarations, mode },
-      {
-        without: new Map(),
-        withoutExclusive: false,
-        onRefusedByLoss(_name, problem) {
-          throw problem
-        },
-      },
-    )
+    if (connection.blocked) throw brokerUnavailable('the broker does not answer', 'the connection is blocked')
     const limits = { clock: options.clock, limitMs: options.connectTimeoutMs * resources.length }
-    const [problem] = await withTimeout(applying, limits).catch((error: unknown) => {
+    return withTimeout(work(driver), limits).catch((error: unknown) => {
       if (isLiteBusError(error)) throw error
       throw brokerUnavailable('the broker does not answer', safeText(error, secretsOf(options)), error)
     })
+  }
+  const run = async (mode: 'assert' | 'verify', objects: AmqpTopology = declarations): Promise<void> => {
+    if (resources.length === 0) return
+    const problems = await onBroker((driver) =>
+      applyTopology(
+        driver,
+        { ...objects, mode },
+        {
+          without: new Map(),
+          withoutExclusive: false,
+          onRefusedByLoss(_name, problem) {
+            throw problem
+          },
+        },
+      ),
+    )
+    // The settings of a command queue are up to its receiver.
+    const problem = [...problems].find(
+      ([name, { cause }]) => !(ofOthers.includes(name) && readServerClose(cause).inequivalent),
+    )
     if (problem !== undefined) throw explain(...problem, mode)
-    if (mode === 'assert') state.keep(declarations)
+    if (mode === 'assert') state.keep(ofSources)
   }
   return {
     ...layout.paths,
@@ -79,6 +101,13 @@ export function amqpServiceTopology(
     },
     apply: () => run('assert'),
     verify: () => run('verify'),
+    ...streamMarks(description.service, onBroker),
+    rebind: () => run('assert', { bindings: declarations.bindings }),
+    connection: () => connection.current ?? Symbol('disconnected'),
+    countReaders: (source) =>
+      onBroker((driver) =>
+        onScratchChannel(driver, async (channel) => (await channel.checkQueue(source)).consumerCount),
+      ),
   }
 }
 

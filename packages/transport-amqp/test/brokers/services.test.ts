@@ -10,10 +10,10 @@ import {
   topologyOf,
 } from '../../../../integration-tests/support/transports/service-topology.ts'
 
-const publish = (transport: Transport, messageId: string) =>
+const publish = (transport: Transport, messageId: string, stream = 'orders') =>
   transport.publisher.publish([
     {
-      ...topologyOf(transport, {}).eventRoute('orders', 'placed'),
+      ...topologyOf(transport, {}).eventRoute(stream, 'placed'),
       messageId,
       body: Buffer.from('{}'),
       headers: {},
@@ -43,6 +43,7 @@ await describeWithServices(
       )
       await topologyOf(owner, subscriber).apply()
       await topology.verify()
+      expect(await topology.mark?.('orders')).toBe(false)
       await publish(app, 'discarded')
       await app.consumer.subscribe(
         { source: 'billing.from.orders', maxInFlight: 1 },
@@ -73,7 +74,19 @@ await describeWithServices(
       )
     }, 60_000)
 
-    test('refuses a conflicting queue and a reserved name', async () => {
+    test('reports an unrouted event, and restores a deleted binding', async () => {
+      await using transport = amqpTransport({ url: node.url, logger: silentLogger })
+      const topology = topologyOf(transport, { subscribes: [{ stream: 'stock', contracts: [] }] })
+      await topology.apply()
+      const connection = await connect(node.url)
+      await (await connection.createChannel()).unbindQueue('billing.from.stock', 'stock.events', '#')
+      await connection.close()
+      expect(await publish(transport, 'a', 'stock')).toEqual([{ status: 'confirmed', unrouted: true }])
+      await topology.rebind?.()
+      expect(await publish(transport, 'b', 'stock')).toEqual([{ status: 'confirmed' }])
+    }, 60_000)
+
+    test('refuses a conflicting queue of its own, and a reserved name', async () => {
       await using other = amqpTransport({
         url: node.url,
         topology: { queues: [{ name: 'billing.commands' }] },
@@ -83,6 +96,7 @@ await describeWithServices(
       await expect(topologyOf(transport, { receivesCommands: true }).apply()).rejects.toThrow(
         'expected queue billing.commands to have',
       )
+      await topologyOf(transport, { service: 'orders', sendsTo: ['billing'] }).apply()
       expect(() => topologyOf(transport, { publishes: ['amq'] })).toThrow('rename it')
     }, 60_000)
   },

@@ -1,5 +1,5 @@
 import { ServiceBusAdministrationClient, ServiceBusClient } from '@azure/service-bus'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { startServiceBus } from '../../../../integration-tests/support/services/index.ts'
 import { subscriber, topologyOf } from '../../../../integration-tests/support/transports/service-topology.ts'
@@ -34,6 +34,25 @@ describe('the topology of a service on Service Bus', () => {
     await using transport = azureServiceBusTransport({ createClient, administrationClient })
     await topologyOf(transport, subscriber).apply()
     expect(await administrationClient.subscriptionExists('orders.events', 'billing')).toBe(true)
+  })
+
+  test('reports a topic without ordering, and keeps to the delivery limit of the emulator', async () => {
+    await using server = await startServiceBus()
+    const connectionString = server.connectionString()
+    const administrationClient = new ServiceBusAdministrationClient(connectionString)
+    const topic = await administrationClient.createTopic('orders.events')
+    jest.spyOn(administrationClient, 'getTopic').mockResolvedValue({ ...topic, supportOrdering: false })
+    const refusal = Object.assign(new Error('MaxDeliveryCount is too high'), { statusCode: 400 })
+    jest.spyOn(administrationClient, 'createSubscription').mockRejectedValueOnce(refusal)
+    jest.spyOn(administrationClient, 'createQueue').mockRejectedValue(refusal)
+    await using transport = azureServiceBusTransport({ connectionString, administrationClient })
+    const topology = topologyOf(transport, subscriber)
+    await topology.apply()
+    expect(topology.findings?.()).toMatchObject([
+      { problem: expect.stringContaining('does not support ordering') },
+    ])
+    expect(transport.capabilitiesOf('orders.events/Subscriptions/billing').deliveryLimit).toBe(9)
+    await expect(topologyOf(transport, { receivesCommands: true }).apply()).rejects.toThrow(refusal.message)
   })
 
   test('reports an outage as one', async () => {

@@ -81,6 +81,11 @@ export interface ConfluentAdmin {
     topics: { topic: string; numPartitions: number }[]
     timeout?: number
   }): Promise<boolean>
+  /** The members of groups. @defaultValue they are not known */
+  describeGroups?(
+    groups: string[],
+    options?: { timeout?: number },
+  ): Promise<{ readonly groups: readonly { readonly members: readonly unknown[] }[] }>
   /** Names of all topics. */
   listTopics(options?: { timeout?: number }): Promise<string[]>
   /** Partitions of topics. */
@@ -88,7 +93,11 @@ export interface ConfluentAdmin {
     {
       readonly name: string
       readonly topicId?: { readonly base64?: string }
-      readonly partitions: { readonly partitionId: number; readonly leader: number }[]
+      readonly partitions: {
+        readonly partitionId: number
+        readonly leader: number
+        readonly replicas?: readonly unknown[]
+      }[]
     }[]
   >
   /** Low and high offsets of each partition. */

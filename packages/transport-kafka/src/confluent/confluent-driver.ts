@@ -40,8 +40,8 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
             },
           }),
       }),
-    async createTopic(topic, numPartitions) {
-      const request = { topics: [{ topic, numPartitions }], timeout }
+    async createTopic(topic, settings) {
+      const request = { topics: [{ topic, ...settings }], timeout }
       await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
     },
     protocolErrorOf,
@@ -49,14 +49,20 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
       try {
         const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))
         const found = topics.find(({ name }) => name === topic)
-        return found?.partitions.map(({ partitionId, leader }) => ({ partition: partitionId, leader }))
+        return found?.partitions.map(({ partitionId, leader, replicas }) => ({
+          partition: partitionId,
+          leader,
+          replicas: replicas?.length,
+        }))
       } catch (error) {
         if (isMissingTopic(error)) return undefined
         throw error
       }
     },
     // This client has no API for reading topic configuration.
-    replicasNeeded: () => Promise.resolve(undefined),
+    topicSetting: () => Promise.resolve(undefined),
+    countMembers: (group) =>
+      admin.call(async (to) => (await to.describeGroups?.([group], { timeout }))?.groups[0]?.members.length),
     async topicId(topic) {
       const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))
       return topics.find(({ name }) => name === topic)?.topicId?.base64
@@ -80,6 +86,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     refusalOf,
     async ping() {
       await admin.call((to) => to.listTopics({ timeout }))
+      return undefined
     },
     close: () => admin.close(),
   }

@@ -162,6 +162,7 @@ export interface KafkaJsAdmin {
         readonly partitionId: number
         readonly leader: number
         readonly isr?: readonly number[]
+        readonly replicas?: readonly number[]
       }[]
     }[]
   }>

@@ -41,7 +41,8 @@ export function createKafkaJsDriver(
     createTopic: async (...args) => (await loaded()).createTopic(...args),
     protocolErrorOf,
     describeTopic: async (topic) => (await loaded()).describeTopic(topic),
-    replicasNeeded: async (topic) => (await loaded()).replicasNeeded(topic),
+    topicSetting: async (...args) => (await loaded()).topicSetting(...args),
+    countMembers: async (group) => (await loaded()).countMembers(group),
     topicId: async (topic) => (await loaded()).topicId(topic),
     committedOffsets: async (request) => (await loaded()).committedOffsets(request),
     offsetBounds: async (topic) => (await loaded()).offsetBounds(topic),
@@ -119,8 +120,8 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
         throw error
       }
     },
-    async createTopic(topic, numPartitions) {
-      const request = { topics: [{ topic, numPartitions }], waitForLeaders: false }
+    async createTopic(topic, settings) {
+      const request = { topics: [{ topic, ...settings }], waitForLeaders: false }
       await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
     },
     protocolErrorOf,
@@ -128,23 +129,28 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
       try {
         const { topics } = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic] }))
         const found = topics.find(({ name }) => name === topic)
-        return found?.partitions.map(({ partitionId, leader, isr }) => ({
+        return found?.partitions.map(({ partitionId, leader, isr, replicas }) => ({
           partition: partitionId,
           leader,
           inSync: isr?.length,
+          replicas: replicas?.length,
         }))
       } catch (error) {
         if (missingTopicErrors.has(protocolErrorOf(error) ?? '')) return undefined
         throw error
       }
     },
-    async replicasNeeded(topic) {
-      const [name, type] = ['min.insync.replicas', topicResource]
-      const asked = { resources: [{ type, name: topic, configNames: [name] }], includeSynonyms: false }
+    countMembers: (group) =>
+      admin.call(async (to) => (await to.describeGroups?.([group]))?.groups[0]?.members.length),
+    async topicSetting(topic, name) {
+      const asked = {
+        resources: [{ type: topicResource, name: topic, configNames: [name] }],
+        includeSynonyms: false,
+      }
       const { resources } = await admin.call(
         (to) => to.describeConfigs?.(asked) ?? Promise.resolve({ resources: [] }),
       )
-      return Number(resources[0]?.configEntries[0]?.configValue ?? 1)
+      return resources[0]?.configEntries[0]?.configValue
     },
     topicId: (topic) => logs.call((to) => to.topicId(topic)),
     async committedOffsets({ group, topic }) {
@@ -162,7 +168,7 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
     offsetBounds,
     refusalOf,
     async ping() {
-      await admin.call((to) => to.describeCluster())
+      return (await admin.call((to) => to.describeCluster())).brokers.length
     },
     async close() {
       await withTimeoutOr(Promise.all([admin.close(), logs.close()]), { clock, limitMs }, undefined)

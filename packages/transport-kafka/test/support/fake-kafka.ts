@@ -118,12 +118,13 @@ export function fakeKafka(): FakeKafka {
       answer(fake.exists ? [...bounds.keys()].map((partition) => ({ partition, leader: 1 })) : undefined),
     createTopic: () => Promise.reject(new Error('this Kafka creates no topics')),
     protocolErrorOf: () => undefined,
-    replicasNeeded: () => Promise.resolve(1),
+    topicSetting: () => Promise.resolve(undefined),
+    countMembers: () => Promise.resolve(undefined),
     topicId: () => (fake.log instanceof Error ? Promise.reject(fake.log) : Promise.resolve(fake.log)),
     committedOffsets: () => answer(new Map(committed)),
     offsetBounds: () => Promise.resolve(new Map(bounds)),
     refusalOf: () => undefined,
-    ping: () => Promise.resolve(),
+    ping: () => Promise.resolve(1),
     close: () => Promise.resolve(),
   }
   return fake

@@ -25,6 +25,8 @@ export interface MemoryQueue {
   put(stored: StoredMessage, delayMs?: number): void
   /** Registers a reader. Returns a function that removes it. */
   attach(reader: QueueReader): () => void
+  /** The number of readers. */
+  countReaders?(): number
   /** Ends all readers. */
   cancelReaders(): void
   /** Offers ready messages to readers that want one. */
@@ -126,6 +128,7 @@ export function createMemoryQueue(
         offer()
       }
     },
+    countReaders: () => readers.length,
     cancelReaders() {
       for (const reader of readers.splice(0)) reader.cancelled()
     },

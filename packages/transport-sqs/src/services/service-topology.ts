@@ -2,13 +2,14 @@ import { isLiteBusError, OptionsError, TopologyMismatchError, type Clock } from 
 import {
   brokerUnavailable,
   sleep,
+  type Finding,
   type ServiceDescription,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { missingPermission, missingResource, serviceLayout } from '@litebus/core/internal'
+import { missingPermission, missingResource, serviceLayout, unsafeResource } from '@litebus/core/internal'
 import type { SqsCalls } from '../calls.ts'
 import { newQueuePolls } from '../declare-queues.ts'
-import { isMissingQueue, readFault, unavailable } from '../errors.ts'
+import { isDenied, isMissingQueue, readFault, unavailable } from '../errors.ts'
 import { topicPrefix } from '../sns-calls.ts'
 import { mayAllowTopic } from './queue-policy.ts'
 import {
@@ -46,10 +47,13 @@ export function sqsServiceTopology(
     )
   if (faults.length > 0) throw new OptionsError('sqsTransport', faults)
 
+  const findings = new Map<string, readonly Finding[]>()
+  /** Topics whose subscriptions this service may not list. */
+  const denied = new Set<string>()
   const run = async (account: Account): Promise<void> => {
     for (const stream of layout.streams) await ensureTopic(account, stream)
     for (const { name, stream } of layout.subscriptions)
-      await ensureSubscription(account, name, await ensureTopic(account, stream))
+      findings.set(name, await ensureSubscription(account, name, await ensureTopic(account, stream)))
     for (const name of layout.commandQueues) {
       // A sender needs no access to the attributes or dead letters of an existing queue.
       if (name !== layout.paths.commandSource && (await urlOf(account, name)) !== undefined) continue
@@ -64,29 +68,48 @@ export function sqsServiceTopology(
     eventRoute: (stream) => ({ destination: topicPrefix + awsNames.stream(stream) }),
     apply: () => run({ calls, clock, creates: true }),
     verify: () => run({ calls, clock, creates: false }),
+    findings: () => [...findings.values()].flat(),
+    async inspect(stream) {
+      const arn = await arnOf(calls, awsNames.stream(stream))
+      if (arn === undefined) return { exists: false, subscribers: 0 }
+      if (denied.has(arn)) return { exists: true }
+      try {
+        const found = await calls.sns.subscriptionsOf(arn)
+        return { exists: found !== undefined, subscribers: found?.length ?? 0 }
+      } catch (error) {
+        if (!isDenied(readFault(error))) explain('sns:ListSubscriptionsByTopic', arn)(error)
+        denied.add(arn)
+        return { exists: true }
+      }
+    },
   }
 }
 
-async function ensureTopic({ calls: { sns }, creates }: Account, name: string): Promise<string> {
-  const arn = await sns.arnOf(name).catch(explain('sns:ListTopics (publishers need it in every mode)', name))
-  if (arn !== undefined) return arn
-  if (!creates) throw missingResource({ kind: 'topic', name })
-  return sns.createTopic(name, topicAttributes).catch(explain('sns:CreateTopic', name))
+function arnOf({ sns }: SqsCalls, name: string): Promise<string | undefined> {
+  return sns.arnOf(name).catch(explain('sns:ListTopics (publishers need it in every mode)', name))
 }
 
-async function ensureSubscription(account: Account, name: string, topicArn: string): Promise<void> {
+async function ensureTopic({ calls, creates }: Account, name: string): Promise<string> {
+  const arn = await arnOf(calls, name)
+  if (arn !== undefined) return arn
+  if (!creates) throw missingResource({ kind: 'topic', name })
+  return calls.sns.createTopic(name, topicAttributes).catch(explain('sns:CreateTopic', name))
+}
+
+/** Returns the faults of an existing subscription. */
+async function ensureSubscription(account: Account, name: string, topicArn: string): Promise<Finding[]> {
   const { sns } = account.calls
   const deadLetterArn = await ensureQueue(account, deadLetterQueueOf(name), { topicArn })
   const queueArn = await ensureQueue(account, name, { topicArn, deadLetterArn })
-  const arn = await sns
-    .subscriptionOf(topicArn, queueArn)
-    .catch(explain('sns:ListSubscriptionsByTopic', topicArn))
+  const subscription = { kind: 'subscription', name }
+  const all = await sns.subscriptionsOf(topicArn).catch(explain('sns:ListSubscriptionsByTopic', topicArn))
+  const arn = all?.find(({ Endpoint }) => Endpoint === queueArn)?.SubscriptionArn
   if (arn === undefined) {
-    if (!account.creates) throw missingResource({ kind: 'subscription', name })
+    if (!account.creates) throw missingResource(subscription)
     await sns
       .subscribe(topicArn, queueArn, subscriptionAttributes(deadLetterArn))
       .catch(explain('sns:Subscribe', topicArn))
-    return
+    return []
   }
   const found = await sns
     .subscriptionAttributes(arn)
@@ -95,6 +118,25 @@ async function ensureSubscription(account: Account, name: string, topicArn: stri
     throw new TopologyMismatchError(
       `expected raw message delivery to ${name}, found it disabled; set RawMessageDelivery to true on ${arn}`,
     )
+  const has = (policy: string): boolean => found[policy]?.includes('"') === true
+  const findings: Finding[] = []
+  if (has('FilterPolicy'))
+    findings.push(
+      unsafeResource(
+        subscription,
+        'has a filter policy, so SNS drops the events that do not match it',
+        'Remove its FilterPolicy.',
+      ),
+    )
+  if (!has('RedrivePolicy'))
+    findings.push(
+      unsafeResource(
+        subscription,
+        'has no dead-letter queue, so SNS drops the events that it cannot deliver',
+        'Set the RedrivePolicy that bus.topology() lists.',
+      ),
+    )
+  return findings
 }
 
 /** Returns the ARN of the queue. */
@@ -136,7 +178,7 @@ function explain(action: string, name: string): (error: unknown) => never {
   return (error) => {
     if (isLiteBusError(error)) throw error
     const fault = readFault(error)
-    if (/^(?:AccessDenied|AuthorizationError)/u.test(fault.code)) throw missingPermission(action, name)
+    if (isDenied(fault)) throw missingPermission(action, name)
     if (/^(?:Invalid(?:Parameter|Attribute)|(?:Topic|Subscription)LimitExceeded)/u.test(fault.code))
       throw new TopologyMismatchError(
         `expected ${action} to succeed for ${name}, found ${fault.code}; compare the account's objects and quotas with bus.topology()`,

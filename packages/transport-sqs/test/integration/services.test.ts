@@ -180,6 +180,41 @@ describe('the topology of a service on AWS', () => {
     expect(mayAllowTopic(JSON.stringify({ Statement }), TopicArn)).toBe(allows)
   })
 
+  test.each([
+    ['FilterPolicy', '{"a":["b"]}', 'has a filter policy'],
+    ['RedrivePolicy', '', 'has no dead-letter queue'],
+  ])('reports a subscription whose %s drops events', async (AttributeName, AttributeValue, problem) => {
+    await using aws = await arrange()
+    await aws.topology.apply()
+    await aws.sns.setSubscriptionAttributes({
+      SubscriptionArn: await aws.subscriptionArn(),
+      AttributeName,
+      AttributeValue,
+    })
+    await aws.topology.verify()
+    expect(aws.topology.findings?.()).toMatchObject([{ problem: expect.stringContaining(problem) }])
+  })
+
+  test('finds a topic after one page of others, and repeats a throttled request', async () => {
+    await using aws = await arrange()
+    for (let n = 0; n < 101; n++) await aws.sns.createTopic({ Name: `alarm${String(n)}` })
+    await aws.sns.createTopic({ Name: 'orders_events.fifo', Attributes: { FifoTopic: 'true' } })
+    aws.proxy.meet('ListTopics', { kind: 'refuse', status: 400, code: 'Throttling' })
+    expect(await aws.topology.inspect?.('orders')).toEqual({ exists: true, subscribers: 0 })
+    expect(aws.proxy.requests.filter(({ action }) => action === 'ListTopics')).toHaveLength(2)
+  })
+
+  test('shows a deleted topic to a publisher that may not list subscriptions', async () => {
+    await using aws = await arrange()
+    aws.proxy.always('ListSubscriptionsByTopic', { kind: 'refuse', status: 403, code: 'AuthorizationError' })
+    const topology = topologyOf(aws.transport, { publishes: ['orders'] })
+    await topology.apply()
+    expect(await topology.inspect?.('orders')).toEqual({ exists: true })
+    await aws.sns.deleteTopic({ TopicArn })
+    await aws.publish({})
+    expect(await topology.inspect?.('orders')).toMatchObject({ exists: false })
+  })
+
   test('refuses names that are too long for a queue', async () => {
     await using aws = await arrange()
     const subscribes = [{ stream: 's'.repeat(25), contracts: [] }]

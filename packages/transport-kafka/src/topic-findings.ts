@@ -1,0 +1,42 @@
+import type { Finding } from '@litebus/core/adapter'
+import { unsafeResource } from '@litebus/core/internal'
+import type { DescribedPartition, KafkaDriver } from './driver.ts'
+
+/** The settings of a topic that can lose records, as far as the client can read them. */
+export async function topicFindings(
+  driver: Pick<KafkaDriver, 'topicSetting' | 'ping'>,
+  name: string,
+  partitions: readonly DescribedPartition[],
+): Promise<Finding[]> {
+  const topic = { kind: 'topic', name }
+  const setting = (key: string): Promise<string | undefined> =>
+    driver.topicSetting(name, key).catch(() => undefined)
+  const leaders = new Set(partitions.map(({ leader }) => leader).filter((leader) => leader >= 0))
+  const brokers = (await driver.ping().catch(() => undefined)) ?? leaders.size
+  const findings: Finding[] = []
+  if (brokers > 1 && partitions.some(({ replicas }) => replicas === 1))
+    findings.push(
+      unsafeResource(
+        topic,
+        'has one replica, so its messages stop or are lost with one broker',
+        'Add replicas with kafka-reassign-partitions.',
+      ),
+    )
+  if ((await setting('cleanup.policy'))?.includes('compact') === true)
+    findings.push(
+      unsafeResource(
+        topic,
+        'is compacted, so a late subscriber gets only the last message of each key',
+        'Set cleanup.policy to delete.',
+      ),
+    )
+  if (brokers > 1 && (await setting('unclean.leader.election.enable')) === 'true')
+    findings.push(
+      unsafeResource(
+        topic,
+        'can elect a leader that lacks confirmed messages',
+        'Set unclean.leader.election.enable to false.',
+      ),
+    )
+  return findings
+}
