@@ -50,6 +50,8 @@ export interface StoreOutageOptions {
   readonly store?: object
   /** Resolves when the store can be used. */
   readonly probe?: (() => Promise<void>) | undefined
+  /** Returns how long an outage may last before a failed probe ends the subscription. @defaultValue no limit */
+  readonly handOverMs?: (() => number) | undefined
   /** Aborts as soon as a stop is asked for. */
   readonly stopping: AbortSignal
   /** Queue, topic or subscription. */
@@ -66,6 +68,7 @@ const shape: OptionShape<StoreOutageOptions> = {
   intake: { members: ['pause', 'resume', 'suspend'] },
   store: 'any?',
   probe: 'function?',
+  handOverMs: 'function?',
   stopping: 'object',
   source: 'text',
   logger: { ...portRules.logger, optional: false },
@@ -73,8 +76,8 @@ const shape: OptionShape<StoreOutageOptions> = {
   random: 'function',
 }
 
-/** How long a start waits for the first probe of the store. */
-const firstProbeMs = 5000
+/** How long a start or a hand-over waits for a probe of the store. */
+const probeMs = 5000
 const waits = { initialDelayMs: 100, multiplier: 2, maxDelayMs: 5000, jitter: 'equal' } as const
 
 /** Creates the outage state of one source; the store is assumed to be available. */
@@ -83,26 +86,45 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
   const { intake, probe, stopping, source, clock, random } = options
   const logger = isolateLogger(options.logger)
   const absence = absenceOf(options.store ?? {}, { logger, clock })
-  let active = false
+  /** Present during an outage, and aborted at its end. */
+  let active: AbortController | undefined
   const givingUp = createGivingUp(intake)
 
   const untilUsable = async (signal: AbortSignal): Promise<void> => {
     if (await untilProbed({ probe: () => probe?.(), waits, clock, random }, signal)) ended()
   }
   const ended = (): void => {
-    if (!active) return
-    active = false
+    if (active === undefined) return
+    active.abort()
+    active = undefined
     absence.end()
     intake.resume('store')
     logger.info('store is available again: intake resumes', { source })
+  }
+  /** While the probe succeeds, the instance would subscribe again at once, and use up the deliveries of its messages. */
+  const handOver = async (signal: AbortSignal): Promise<void> => {
+    const afterMs = options.handOverMs?.() ?? Number.POSITIVE_INFINITY
+    if (probe === undefined || !Number.isFinite(afterMs)) return
+    try {
+      for (;;) {
+        await sleep(clock, afterMs, signal)
+        signal.throwIfAborted()
+        await withTimeout(probe(), { clock, limitMs: probeMs, signal })
+      }
+    } catch {
+      if (signal.aborted) return
+      logger.warn('store is still unavailable: the subscription is left to other instances', { source })
+      givingUp.giveUp(untilUsable)
+    }
   }
   return {
     get givenUp() {
       return givingUp.signal
     },
     began() {
-      if (active) return
-      active = true
+      if (active !== undefined) return
+      active = new AbortController()
+      void handOver(AbortSignal.any([active.signal, stopping, givingUp.signal]))
       intake.pause('store')
       const level = absence.isReported() ? 'info' : 'error'
       logger[level]('store is unavailable: intake is paused, deliveries are held', { source })
@@ -111,7 +133,7 @@ export function createStoreOutage(given: StoreOutageOptions): StoreOutage {
     async suspendUnlessAvailable() {
       if (probe === undefined) return
       try {
-        await withTimeout(probe(), { clock, limitMs: firstProbeMs, signal: stopping })
+        await withTimeout(probe(), { clock, limitMs: probeMs, signal: stopping })
       } catch (error) {
         if (stopping.aborted) return
         const level = !absence.isReported() && absence.isNews(error) ? 'error' : 'info'

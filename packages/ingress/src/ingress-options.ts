@@ -131,6 +131,12 @@ export interface IngressOptions {
    * @defaultValue `maxHoldMs` of the source's capabilities (20 minutes on RabbitMQ, no limit on Kafka), else 20 minutes
    */
   readonly holdLimitMs?: number
+  /**
+   * How long the store may be unavailable before a failed `probe` ends the subscription, so that other instances take
+   * over, in milliseconds. It does not apply to a source that may have a delivery limit below 100.
+   * @defaultValue Infinity
+   */
+  readonly handOverMs?: number
   /** Delay before a requeued delivery is redelivered. */
   readonly requeueBackoff?: BackoffOptions
   /** How long one write to the inbox may take, in milliseconds. @defaultValue 30 000 */
@@ -235,6 +241,7 @@ const shape: OptionShape<IngressOptions> = {
     optional.duration(undefined, { or: Number.POSITIVE_INFINITY }),
     ({ transport, source }: IngressOptions) => transport.capabilitiesOf(source).maxHoldMs ?? defaultHoldMs,
   ),
+  handOverMs: optional.duration(Number.POSITIVE_INFINITY, { min: 1, or: Number.POSITIVE_INFINITY }),
   requeueBackoff: backoffRule(),
   executionBudgetMs: optional.duration(30_000, { min: 1 }),
   settlementBudgetMs: optional.duration(5000, { min: 1 }),

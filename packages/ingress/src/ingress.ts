@@ -27,6 +27,9 @@ import { lossFindings, warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
 import { createWriteAhead } from './write-ahead.ts'
 
+/** If the store is down for all instances, each of them uses up one delivery of the first messages. */
+const minLimitForHandOver = 100
+
 /** Takes broker deliveries into an inbox. */
 export interface Ingress extends AsyncDisposable {
   /** State of its subscription. */
@@ -104,6 +107,11 @@ export function createIngress(given: IngressOptions): Ingress {
     lines,
   }
   const map = createDeliveryMapping(createContractRegistry(options.contracts), waiting)
+  const handOverMs = (): number => {
+    const { deliveryLimit, undeclaredDeliveryLimit } = options.transport.capabilitiesOf(options.source)
+    const limit = deliveryLimit ?? undeclaredDeliveryLimit ?? Number.POSITIVE_INFINITY
+    return limit < minLimitForHandOver ? Number.POSITIVE_INFINITY : options.handOverMs
+  }
   const context: IngestContext = {
     options,
     map,
@@ -113,7 +121,14 @@ export function createIngress(given: IngressOptions): Ingress {
     deployment: createDeploymentWait({ ...waiting, maxInFlight: options.maxInFlightMessages }),
     end: createQueueEnd(waiting),
     requeues: createRequeueLog(waiting),
-    outage: createStoreOutage({ ...options, store: options.inbox, probe: options.probe, intake, stopping }),
+    outage: createStoreOutage({
+      ...options,
+      store: options.inbox,
+      probe: options.probe,
+      handOverMs,
+      intake,
+      stopping,
+    }),
     stopping,
     budget,
     lines,
