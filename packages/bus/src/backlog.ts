@@ -8,6 +8,8 @@ export interface Backlog {
   readonly unpublished: number
   /** Messages in the inbox. */
   readonly unhandled: number
+  /** Only after a `drain` that ended before its sources were idle: the messages on the broker, or 1 if it does not tell. */
+  readonly unreceived?: number
 }
 
 /** Counts the backlog. */

@@ -12,7 +12,7 @@ import {
   type TransactionalWriteOptions,
 } from '@litebus/core'
 import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
 import { countBacklog, drainAll, type Backlog } from './backlog.ts'
 import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
@@ -20,12 +20,14 @@ import { describeInstance } from './describe-instance.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { createIngresses, createRelays, createWorkers } from './engines.ts'
 import { groupRetentionPart } from './group-retention.ts'
+import { untilSourcesIdle } from './idle-sources.ts'
 import { planBus, type BusPlan } from './plan.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
 import { createWrite, sendersOf, type Write } from './sending.ts'
 import { createServicePart, type ServicePart } from './service-part.ts'
 import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
+import { createTopologyWatch, type TopologyWatch } from './streams/topology-watch.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions.ts'
 import type { TransactionOptions } from './transactions.ts'
 
@@ -65,8 +67,9 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
    */
   transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
   /**
-   * Starts the bus if necessary, handles and publishes all stored messages that are due, and returns what is left. It
-   * does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and serverless functions.
+   * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
+   * and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and
+   * serverless functions.
    */
   drain(timeoutMs?: number): Promise<Backlog>
   /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
@@ -116,7 +119,11 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     }
   }
   const timersOf = createTimers(plan)
-  const relays = createRelays(plan)
+  const watch = createTopologyWatch(plan, {
+    findPeers: storage.instances && (async () => (await service?.findPeers()) ?? []),
+    logger,
+  })
+  const relays = createRelays(plan, watch?.publisher)
   const ingresses = createIngresses(plan, subscriptions)
   const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
   const workers = createWorkers(plan, {
@@ -125,16 +132,21 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     findPeers: () => service?.findPeers(),
     extend: (context) => ({ ...sendersOf(write, context), ...timersOf(context) }),
   })
+  if (workers.length > 0 && !canClearContext())
+    logger.warn(
+      'on this runtime, handlers inherit the AsyncLocalStorage values of the code that first imported LiteBus: import it at startup, not in a request',
+    )
   const service: ServicePart | undefined =
     storage.instances &&
     createServicePart(storage.instances, plan, {
       subscriptions,
-      current: describeInstance(plan, { workers, ingresses }),
+      current: describeInstance(plan, { workers, ingresses, watch }),
       logger,
     })
-  const { schema, topology } = startSteps(plan, { subscriptions, service, logger })
+  const { schema, topology } = startSteps(plan, { subscriptions, service, watch, logger })
 
   const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+    await watch?.flush(Math.min(1000, budgetMs / 3))
     if (state.writes > 0)
       state.left = await withTimeoutOr(
         countBacklog(storage),
@@ -159,7 +171,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
     },
   })
-  const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger }
+  const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger, clock }
   const onBroker = { ...onStorage, after: topology ?? onStorage.after }
   const handling = [
     ...enginePart('worker', workers, onStorage),
@@ -175,11 +187,21 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     schema?.part,
     service?.part,
     groupRetentionPart(plan, logger),
-    transport && { name: 'transport', stop: () => transport.close(), probe: () => transport.probe() },
+    transport && {
+      name: 'transport',
+      start: () => transport.loadClient?.(),
+      stop: () => transport.close(),
+      async probe() {
+        await transport.probe()
+        return watch?.findings().some(({ severity }) => severity === 'error') === true
+          ? 'degraded'
+          : undefined
+      },
+    },
     topology?.part,
     ...enginePart('relay', relays, onBroker).map(withLastFlush),
     scheduler &&
-      deferredPart(onStorage.after, logger, {
+      deferredPart(onStorage, {
         name: 'scheduler',
         start: () => scheduler.start(),
         stop: (budget) => scheduler.stop(budget),
@@ -226,11 +248,15 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       const processors = [...workers, ...relays].map(({ engine }) => engine)
       // One at a time: the end of a drain would interrupt another.
       const drained = draining.then(() =>
-        drainAll(processors, { clock, deadline, writes: () => state.writes }),
+        untilSourcesIdle(() => drainAll(processors, { clock, deadline, writes: () => state.writes }), {
+          transport,
+          ingresses,
+          leftMs: deadline - clock.monotonic(),
+        }),
       )
       draining = drained.catch(() => undefined)
-      await drained
-      return countBacklog(storage)
+      const unreceived = await drained
+      return { ...(await countBacklog(storage)), ...(unreceived > 0 && { unreceived }) }
     },
     prepare: () => preparation.start(),
     async stopHandlers() {
@@ -252,15 +278,17 @@ function startSteps<TTransaction>(
   {
     subscriptions,
     service,
+    watch,
     logger,
   }: {
     readonly subscriptions: Subscriptions
     readonly service: ServicePart | undefined
+    readonly watch: TopologyWatch | undefined
     readonly logger: Logger
   },
 ): Partial<Record<'schema' | 'topology', StartStep>> {
-  const { storage, topology, sharesSubscriptions } = plan
-  const { clock, transport, migrate, topology: mode } = plan.options
+  const { storage, sharesSubscriptions } = plan
+  const { clock, transport, migrate } = plan.options
   if (!sharesSubscriptions && !(migrate && storage.schema !== undefined)) return {}
   const schema = createStartStep({
     name: 'schema',
@@ -276,8 +304,8 @@ function startSteps<TTransaction>(
     logger,
     clock,
   })
-  if (topology === undefined || transport === undefined || mode === 'assume') return { schema }
-  const work = (): Promise<void> => (mode === 'create' ? topology.apply() : topology.verify())
+  if (watch === undefined || transport === undefined) return { schema }
+  const work = watch.start
   return {
     schema,
     topology: createStartStep({ name: 'topology', resource: transport, work, after: schema, logger, clock }),

@@ -1,4 +1,4 @@
-import type { Logger } from '@litebus/core'
+import type { Clock, Logger } from '@litebus/core'
 import type { HostedPart, StopBudget } from '@litebus/host'
 import { partDefaults } from './bus-options.ts'
 import { deferredPart, type StartStep } from './start-step.ts'
@@ -32,31 +32,46 @@ interface PartOptions {
   readonly after: StartStep | undefined
   readonly shutdownBudgetMs: number
   readonly logger: Logger
+  readonly clock: Clock
 }
 
 /** Wraps the engines of one kind as one part, so that they stop concurrently. Returns no part for no engines. */
 export function enginePart(
   name: 'relay' | 'worker' | 'ingress',
   members: readonly Member[],
-  { after, shutdownBudgetMs, logger }: PartOptions,
+  { after, shutdownBudgetMs, logger, clock }: PartOptions,
 ): HostedPart[] {
   if (members.length === 0) return []
-  const part = deferredPart(after, logger, {
-    name,
-    start: () => Promise.all(members.map(({ engine }) => Promise.resolve(engine.start()))),
-    async probe() {
-      after?.probe()
-      await Promise.all(members.map(({ engine }) => engine.probe()))
+  // A start can be repeated: each engine is started again only after its own start has failed.
+  const starts = new Map<Member['engine'], unknown>()
+  const start = async ({ engine }: Member): Promise<void> => {
+    try {
+      if (!starts.has(engine)) starts.set(engine, engine.start())
+      await starts.get(engine)
+    } catch (error) {
+      starts.delete(engine)
+      throw error
+    }
+  }
+  const part = deferredPart(
+    { after, logger, clock },
+    {
+      name,
+      start: () => Promise.all(members.map(start)),
+      async probe() {
+        after?.probe()
+        await Promise.all(members.map(({ engine }) => engine.probe()))
+      },
+      async stop(budget) {
+        const reports = await Promise.all(
+          members.map(({ engine, graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
+            engine.stop(graceMs === undefined ? budget : { ...budget, graceMs, abortWaitMs }),
+          ),
+        )
+        return reports.length === 1 ? reports[0] : merge(reports)
+      },
     },
-    async stop(budget) {
-      const reports = await Promise.all(
-        members.map(({ engine, graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
-          engine.stop(graceMs === undefined ? budget : { ...budget, graceMs, abortWaitMs }),
-        ),
-      )
-      return reports.length === 1 ? reports[0] : merge(reports)
-    },
-  })
+  )
   if (name === 'ingress') return [part]
   if (members.every(({ graceMs }) => graceMs === undefined)) return [{ ...part, stopShare: stopShares[name] }]
   const budgets = members.map(({ graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>

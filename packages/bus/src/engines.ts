@@ -4,8 +4,15 @@ import {
   type BusContext,
   type HandlerContext,
   type StoredMessage,
+  type Transport,
 } from '@litebus/core'
-import { isolateLogger, type ContractSelector, type ServiceInstance } from '@litebus/core/adapter'
+import {
+  isolateLogger,
+  shareAbsence,
+  type ContractSelector,
+  type ServiceInstance,
+  type TransportPublisher,
+} from '@litebus/core/adapter'
 import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
@@ -13,7 +20,7 @@ import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { handledIn, replacementOf, wasJustForwarded } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
-import { valuesOf, type BusPlan } from './plan.ts'
+import type { BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -33,13 +40,11 @@ export interface Worker extends ConfiguredProcessor {
   readonly handles: readonly ContractSelector[]
 }
 
-/** Creates the relay of `routing`, and that of events and commands, as far as the bus needs them. */
-export function createRelays<TTransaction>({
-  options,
-  storage,
-  routed,
-  topology,
-}: BusPlan<TTransaction>): ConfiguredProcessor[] {
+/** Creates the relay of `routing`, and that of events and commands with its `publisher`, as far as the bus needs them. */
+export function createRelays<TTransaction>(
+  { options, storage, routed, topology }: BusPlan<TTransaction>,
+  publisher?: TransportPublisher,
+): ConfiguredProcessor[] {
   const { transport, relay: more } = options
   if (transport === undefined) return []
   const common = {
@@ -60,11 +65,27 @@ export function createRelays<TTransaction>({
         name: `${more?.name ?? 'outbox'}-${serviceGroup}`,
         retention: false,
         group: serviceGroup,
+        transport: withPublisher(transport, publisher),
         routing: { resolve: (message) => serviceRouteOf(message, topology) },
       }),
     )
   }
   return engines.map((engine) => ({ engine, graceMs: more?.graceMs, abortWaitMs: more?.abortWaitMs }))
+}
+
+/** Delegates each method, since a transport can be an instance of a class. */
+function withPublisher(transport: Transport, publisher = transport.publisher): Transport {
+  const view: Transport = {
+    system: transport.system,
+    publisher,
+    consumer: transport.consumer,
+    capabilitiesOf: (destination) => transport.capabilitiesOf(destination),
+    probe: (...given) => transport.probe(...given),
+    close: () => transport.close(),
+    [Symbol.asyncDispose]: () => transport.close(),
+  }
+  shareAbsence(transport, [view])
+  return view
 }
 
 /** Creates one ingress per source. */
@@ -97,7 +118,7 @@ export function createIngresses<TTransaction>(
       )
     return false
   }
-  const streams = valuesOf(contracts, 'stream').map((stream) => topology?.eventRoute(stream, '').destination)
+  const streams = plan.subscribed.map((stream) => topology?.eventRoute(stream, '').destination)
   /** Whether other services can read it under the same name. */
   const isShared = (source: string): boolean =>
     derived.includes(source) ? streams.includes(source) : transport.system === 'kafka'
@@ -107,6 +128,7 @@ export function createIngresses<TTransaction>(
       identity: 'message',
       probe: () => storage.inbox.probe(),
       trustTenant: derived.includes(source),
+      ...(more?.holdLimitMs === undefined && { handOverMs: 10_000 }),
       ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
       ...(isShared(source) && pick(options, 'service')),
       ...more,

@@ -18,6 +18,8 @@ export interface BusPlan<TTransaction> {
   readonly sources: readonly string[]
   /** Contracts of the handlers. */
   readonly handled: Contracts
+  /** The streams of these contracts, including those that they have moved from. */
+  readonly subscribed: readonly string[]
   /** Contracts that `send` writes to the service's own inbox. */
   readonly jobs: Contracts
   /** Contracts that `send` delivers to their `receiver`. */
@@ -42,7 +44,10 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
   createContractRegistry(sends)
   createContractRegistry(publishes)
   const sources = [...new Set([options.source ?? []].flat())]
-  const handled = distinct(handlers.map(({ contract }: AnyMessageHandler<TTransaction>) => contract))
+  // Handlers in different groups can take one contract from different streams.
+  const received = handlers.map(({ contract }: AnyMessageHandler<TTransaction>) => contract)
+  const handled = distinct(received)
+  const subscribed = [...new Set([...valuesOf(received, 'stream'), ...valuesOf(received, 'movedFrom')])]
   const remote =
     transport === undefined
       ? []
@@ -61,7 +66,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
   if (faults.length > 0) throw new OptionsError('bus', faults)
 
   const routed = remote.filter((contract) => !commands.includes(contract))
-  const plan = { options, groups, sources, handled, jobs, commands, routed, sharesSubscriptions }
+  const plan = { options, groups, sources, handled, subscribed, jobs, commands, routed, sharesSubscriptions }
   const on = (storage: BusPlan<TTransaction>['storage']) => {
     const transactions = createTransactions(storage, options)
     const sendMiddleware = [...options.sendMiddleware, transactions.guard]
@@ -71,10 +76,10 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
   const topology = transport?.topologyOf?.({
     service,
     publishes: valuesOf(publishes, 'stream'),
-    subscribes: valuesOf(handled, 'stream').map((stream) => ({
+    subscribes: subscribed.map((stream) => ({
       stream,
       contracts: valuesOf(
-        handled.filter((contract) => contract.stream === stream),
+        received.filter((contract) => contract.stream === stream || contract.movedFrom === stream),
         'name',
       ),
     })),
@@ -122,7 +127,8 @@ function serviceFaults<TTransaction>(
   const faults = nameFaults('service', service)
   if (transport === undefined) return faults
   const all = distinct([...handled, ...sends, ...publishes])
-  for (const { name, stream, receiver } of all) {
+  for (const { name, stream, movedFrom, receiver } of all) {
+    if (movedFrom !== undefined) faults.push(...nameFaults(`movedFrom of ${name}`, movedFrom))
     if (stream !== undefined) faults.push(...nameFaults(`the stream of ${name}`, stream))
     if (receiver !== undefined) faults.push(...nameFaults(`the receiver of ${name}`, receiver))
   }
@@ -153,6 +159,9 @@ export function distinct(contracts: Contracts): Contracts {
 }
 
 /** The distinct values of one field of the contracts. */
-export function valuesOf(contracts: Contracts, field: 'name' | 'stream' | 'receiver'): string[] {
+export function valuesOf(
+  contracts: Contracts,
+  field: 'name' | 'stream' | 'movedFrom' | 'receiver',
+): string[] {
   return [...new Set(contracts.flatMap((contract) => contract[field] ?? []))]
 }

@@ -18,7 +18,7 @@ import {
   type ServiceRoute,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, defaultMaxMessageBytes } from '@litebus/core/internal'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
@@ -30,12 +30,21 @@ const receiverTopic = 'service:'
 
 /** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
 export function serviceRouteOf(
-  { topic = '', contractName }: StoredMessage,
+  { topic = '', contractName }: Pick<StoredMessage, 'topic' | 'contractName'>,
   topology: ServiceTopology,
 ): ServiceRoute {
   return topic.startsWith(streamTopic)
     ? topology.eventRoute(topic.slice(streamTopic.length), contractName)
     : topology.commandRoute(topic.slice(receiverTopic.length))
+}
+
+/** The largest body for a topic, or 0 for no limit. One that the broker refuses would block its key as a dead letter. */
+function maxBytesOf<TTransaction>(topic: string, { options, topology }: BusPlan<TTransaction>): number {
+  const { transport, maxMessageBytes = defaultMaxMessageBytes } = options
+  const route = topology && serviceRouteOf({ topic, contractName: '' }, topology)
+  const ofBroker = route && transport?.capabilitiesOf(route.destination).maxMessageBytes
+  if (ofBroker === undefined || !Number.isSafeInteger(ofBroker)) return maxMessageBytes
+  return maxMessageBytes === 0 ? ofBroker : Math.min(maxMessageBytes, ofBroker)
 }
 
 /** Stores an outgoing message. */
@@ -100,10 +109,13 @@ function createRoutedWrite<TTransaction>(
     lineageOf,
     refresh,
   })
-  const outbox = (contracts: typeof jobs, group?: { readonly group: string }): MessageWriter<TTransaction> =>
+  const outbox = (
+    contracts: typeof jobs,
+    more?: { readonly group: string; readonly maxMessageBytes: number },
+  ): MessageWriter<TTransaction> =>
     createMessageWriter('outbox', {
       ...settings,
-      ...group,
+      ...more,
       store: storage.outbox,
       contracts: distinct(contracts),
     })
@@ -139,16 +151,21 @@ function createRoutedWrite<TTransaction>(
   if (transport === undefined) for (const { name } of [...jobs, ...publishes]) writes.publish.set(name, local)
   else {
     const plain = outbox(routed)
-    const named = outbox([...commands, ...publishes], { group: serviceGroup })
-    const to =
-      (topic: string): Write<TTransaction> =>
-      async (outgoing) => {
+    const writers = new Map<number, MessageWriter<TTransaction>>()
+    const to = (topic: string): Write<TTransaction> => {
+      const maxMessageBytes = maxBytesOf(topic, plan)
+      const named =
+        writers.get(maxMessageBytes) ??
+        outbox([...commands, ...publishes], { group: serviceGroup, maxMessageBytes })
+      writers.set(maxMessageBytes, named)
+      return async (outgoing) => {
         if ('topic' in outgoing.options)
           throw new ArgumentError(
             `expected no topic for ${outgoing.contract.name}, found one; its contract says where it goes`,
           )
         return store(named, { ...outgoing, options: { ...outgoing.options, topic } })
       }
+    }
     for (const { name } of routed) writes.send.set(name, (outgoing) => store(plain, outgoing))
     for (const { name, receiver = '' } of commands) writes.send.set(name, to(receiverTopic + receiver))
     for (const { name, stream = '' } of publishes) writes.publish.set(name, to(streamTopic + stream))

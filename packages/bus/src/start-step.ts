@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@litebus/core'
-import { absenceOf, errorFields, untilAborted } from '@litebus/core/adapter'
+import { absenceOf, errorFields, sleep, untilAborted } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 
 /** Work that a bus does once at start, even if its database or broker becomes available only later. */
@@ -7,9 +8,9 @@ export interface StartStep {
   /** Its `start` resolves when the work is done, or if the resource is unavailable; it then retries in the background. */
   readonly part: HostedPart
   readonly isDone: boolean
-  /** Resolves when the work is done; never, if it fails. */
+  /** Resolves when the work is done. */
   readonly done: Promise<undefined>
-  /** Throws the error that has ended the retries, if there is one. */
+  /** Throws the last refusal, until the work is done. */
   probe(): void
 }
 
@@ -31,7 +32,7 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
   const { signal } = stopping
   const done = Promise.withResolvers<undefined>()
   const deferred = Promise.withResolvers<undefined>()
-  const state: { isDone: boolean; isLate: boolean; failure?: { readonly error: unknown } } = {
+  const state: { isDone: boolean; isLate: boolean; failure?: { readonly error: unknown } | undefined } = {
     isDone: false,
     isLate: false,
   }
@@ -54,15 +55,20 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     })
     if (state.isLate) logger.info(`the ${name} is up to date`)
     state.isDone = true
+    state.failure = undefined
     done.resolve(undefined)
   }
   const start = async (): Promise<void> => {
-    const running = run()
-    const ended = running.catch((error: unknown) => {
-      state.failure = { error }
-      if (state.isLate && !signal.aborted)
-        logger.error(`the ${name} cannot be brought up to date`, errorFields(error))
-    })
+    const attempt = (): Promise<void> =>
+      run().catch((error: unknown) => {
+        state.failure = { error }
+        throw error
+      })
+    const running = attempt()
+    const message = `the ${name} cannot be brought up to date`
+    const ended = running.catch((error: unknown) =>
+      state.isLate ? keepTrying(attempt, error, { message, part: name, signal, logger, clock }) : undefined,
+    )
     await Promise.race([running, deferred.promise])
     retrying = ended
   }
@@ -87,21 +93,53 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
 }
 
 /** Wraps a part so that it starts only when a step is done, in the background if necessary. */
-export function deferredPart(after: StartStep | undefined, logger: Logger, part: HostedPart): HostedPart {
-  let isStopped = false
-  const start = (): unknown => (isStopped ? undefined : part.start?.())
+export function deferredPart(
+  { after, logger, clock }: Pick<StartStepOptions, 'after' | 'logger' | 'clock'>,
+  part: HostedPart,
+): HostedPart {
+  const stopping = new AbortController()
+  const { signal } = stopping
+  const start = (): unknown => (signal.aborted ? undefined : part.start?.())
   return {
     ...part,
     start() {
       if (after?.isDone !== false) return start()
-      after.done.then(start).catch((error: unknown) => {
-        logger.error('a part failed to start', { part: part.name, ...errorFields(error) })
-      })
+      const retrying = { message: 'a part failed to start', part: part.name, signal, logger, clock }
+      void after.done.then(start).catch((error: unknown) => keepTrying(start, error, retrying))
       return undefined
     },
     stop(budget) {
-      isStopped = true
+      stopping.abort()
       return part.stop?.(budget)
     },
+  }
+}
+
+interface Retrying extends Pick<StartStepOptions, 'logger' | 'clock'> {
+  readonly message: string
+  readonly part: string
+  readonly signal: AbortSignal
+}
+
+const retryMs = 10_000
+const remindMs = 60_000
+
+/** After `start()` has resolved, no caller is left to get an error. Its cause, such as a missing permission, can pass. */
+async function keepTrying(
+  attempt: () => unknown,
+  firstError: unknown,
+  { message, part, signal, logger, clock }: Retrying,
+): Promise<void> {
+  const throttle = createLogThrottle(clock, remindMs)
+  for (let error = firstError; !signal.aborted;) {
+    if (throttle(part) > 0) logger.error(message, { part, retryMs, ...errorFields(error) })
+    await sleep(clock, retryMs, signal)
+    try {
+      signal.throwIfAborted()
+      await attempt()
+      return
+    } catch (next) {
+      error = next
+    }
   }
 }

@@ -5,6 +5,7 @@ import {
   createGivenUpLog,
   defaultContentType,
   deploymentDelayMs,
+  errorFields,
   isContractUnknownHere,
   nonRetryableCategories,
   publishFailures,
@@ -18,6 +19,7 @@ import {
   type OutboundMessage,
   type PublishOutcome,
 } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import { createBrokerWatch } from './broker-watch.ts'
@@ -60,12 +62,16 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
   const probe = async (destination?: string): Promise<void> =>
     unrecorded(options.telemetry, () => transport.probe(destination))
   let checkBroker: (() => void) | undefined
+  const throttle = createLogThrottle(clock, 60_000)
   const breakers = createDestinationBreakers({
     ...options.breaker,
     system: transport.system,
     probe: (destination) =>
       probe(destination).catch((error: unknown) => {
         if (breakers.of(destination).open) checkBroker?.()
+        // The first failure is logged when the breaker opens.
+        if (throttle(destination) > 1 && !absence.isReported())
+          logger.warn('destination is still unavailable', { destination, ...errorFields(error) })
         throw error
       }),
     clock,
@@ -145,7 +151,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
             place: 'outbox',
           })
         }
-        const delayMs = delaysOfOurs[outcome.failure.code]
+        const delayMs = outcome.retryAfterMs ?? delaysOfOurs[outcome.failure.code]
         return delayMs === undefined ? unavailable(sent) : { kind: 'unavailable', delayMs }
       }
       case 'ambiguous':

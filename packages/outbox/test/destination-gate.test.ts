@@ -40,8 +40,10 @@ describe('a destination that cannot be reached', () => {
     await clock.advance(16_000)
     expect(waiting('orders')).toHaveLength(50)
     expect(new Set(await Promise.all(ids.map(stands)))).toEqual(new Set(['succeeded 1']))
-    expect(logged.map(({ message }) => message)).toEqual([
+    expect(logged.length).toBeLessThan(18)
+    expect([...new Set(logged.map(({ message }) => message))]).toEqual([
       'destination is unavailable: its messages wait',
+      'destination is still unavailable',
       'destination is available again',
     ])
     await subject.stop()

@@ -1,0 +1,35 @@
+import type { Finding, ServiceInstance, ServiceTopology } from '@litebus/core/adapter'
+
+/** A broker counts a dead connection until its heartbeat or session expires, which can span three checks. */
+const checksToConfirm = 4
+
+/**
+ * Returns a check for sources with more readers than the database has instances. Call it first before this instance
+ * subscribes.
+ */
+export function createReaderCheck(
+  topology: ServiceTopology,
+  findPeers: () => Promise<readonly ServiceInstance[]>,
+): () => Promise<Finding[]> {
+  const streaks = new Map<string, number>()
+  return async () => {
+    const findings: Finding[] = []
+    for (const source of topology.eventSources.concat(topology.commandSource ?? [])) {
+      const readers = (await topology.countReaders?.(source)) ?? 0
+      const isFirst = !streaks.has(source)
+      const others = isFirst ? readers : readers - 1
+      const peers = others > 0 ? (await findPeers()).filter(({ groups }) => groups?.length !== 0).length : 0
+      const streak = others > peers ? (streaks.get(source) ?? 0) + 1 : 0
+      streaks.set(source, streak)
+      if (streak >= checksToConfirm || (isFirst && streak > 0 && peers === 0))
+        findings.push({
+          check: 'queues',
+          severity: isFirst ? 'warning' : 'error',
+          problem: `${source} has a reader that is not registered in this database. If it uses another database, each gets only some of the messages.`,
+          remedy:
+            'Connect all instances of the service to one database, or give each database its own service name.',
+        })
+    }
+    return findings
+  }
+}

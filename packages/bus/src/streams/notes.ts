@@ -1,0 +1,28 @@
+import type { StreamNotes } from '@litebus/core/adapter'
+
+/**
+ * - `subscribers`: their last number, or 0 if the broker does not tell. The note itself says that the stream has existed.
+ * - `marked`: 1 if the service has marked the stream.
+ * - `routed`: 1 if an event has reached a subscriber since the last loss, and 0 if only before it.
+ * - `lost`: written at a loss, with the number of subscribers before it.
+ * - `unrouted`: the events since the last loss that reached no subscriber.
+ * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
+ */
+export type Fact = 'subscribers' | 'marked' | 'routed' | 'lost' | 'unrouted' | 'subscribed'
+
+/** The notes on one stream. */
+export type Facts = Partial<Record<Fact, { readonly value: number; readonly ageMs: number }>>
+
+/** How often an instance checks the broker. */
+export const checkMs = 20_000
+
+/** How long a problem is reported if the bus cannot see that it was resolved. */
+export const reportMs = 24 * 3_600_000
+
+/** Reads the notes, by stream. */
+export async function readFacts(notes: StreamNotes): Promise<ReadonlyMap<string, Facts>> {
+  const facts = new Map<string, Facts>()
+  for (const { stream, fact, ...note } of await notes.list())
+    facts.set(stream, { ...facts.get(stream), [fact]: note })
+  return facts
+}

@@ -1,0 +1,180 @@
+import { isLiteBusError, noTelemetry, type Logger } from '@litebus/core'
+import {
+  errorFields,
+  isolateTelemetry,
+  sleep,
+  unrecorded,
+  type Finding,
+  type ServiceInstance,
+  type TransportPublisher,
+} from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
+import { valuesOf, type BusPlan } from '../plan.ts'
+import { findAbandonedStreams } from './abandoned-streams.ts'
+import { createReaderCheck } from './foreign-readers.ts'
+import { guardedPublisher } from './guarded-publisher.ts'
+import { checkMs, readFacts } from './notes.ts'
+import { PublishedStream, recountMs } from './published-stream.ts'
+
+/** Keeps the objects of a service on its broker, and reports what the broker has lost. */
+export interface TopologyWatch {
+  /** Creates or verifies the objects, and then repeats the checks in the background until the signal aborts. */
+  readonly start: (signal: AbortSignal) => Promise<void>
+  /** Stores the counts of unrouted events, within a time limit. */
+  flush(limitMs: number): Promise<void>
+  /** The publisher for events and commands. */
+  readonly publisher: TransportPublisher
+  /** The current problems. */
+  findings(): readonly Finding[]
+}
+
+interface WatchParts {
+  readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
+  readonly logger: Logger
+}
+
+/** Creates the watch of a named service with a transport. */
+export function createTopologyWatch<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  { findPeers, logger }: WatchParts,
+): TopologyWatch | undefined {
+  const { topology, options } = plan
+  const { transport, clock, topology: mode } = options
+  if (topology === undefined || transport === undefined) return undefined
+  const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
+  const notes = plan.storage.subscriptions?.streams
+  const streams = notes
+    ? valuesOf(options.publishes, 'stream').map((name) => new PublishedStream(name, notes, clock))
+    : []
+  const mayLook = mode !== 'assume'
+  const checkReaders =
+    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers) : undefined
+  const found: Record<'objects' | 'abandoned' | 'readers', readonly Finding[]> = {
+    objects: [],
+    abandoned: [],
+    readers: [],
+  }
+  let logged = new Set<string>()
+  let inspectedOn: unknown
+  let inspecting: Promise<void> | undefined
+  let mismatches = 0
+
+  const findings = (): Finding[] => [
+    ...streams.flatMap((stream) => stream.findings()),
+    ...(topology.findings?.() ?? []),
+    ...Object.values(found).flat(),
+  ]
+  const logFindings = (): void => {
+    const current = findings()
+    // A count that grows is not a new problem.
+    const keyOf = ({ severity, problem }: Finding): string => severity + problem.replaceAll(/: \d+/gu, '')
+    for (const { severity, problem, remedy } of current.filter((finding) => !logged.has(keyOf(finding))))
+      logger[severity === 'error' ? 'error' : 'warn'](problem, { remedy })
+    logged = new Set(current.map(keyOf))
+  }
+  const skip = (error: unknown): void => {
+    // The relay and the ingress report outages.
+    logger.debug('the topology could not be checked', errorFields(error))
+  }
+
+  /** A loss is recorded before it is repaired, and the notes are read last: each instance sees the loss or its note. */
+  const compareStreams = async (): Promise<void> => {
+    if (notes === undefined || streams.length === 0) return
+    const connection = topology.connection?.()
+    const known = await readFacts(notes)
+    for (const stream of streams) {
+      const state = mayLook ? await topology.inspect?.(stream.name, { marks: mode === 'create' }) : undefined
+      await stream.flush()
+      await stream.compare(state, known.get(stream.name))
+      const needsMark = state?.exists === true && state.isMarked === false
+      if (needsMark && (await topology.mark?.(stream.name)) === true) await stream.note('marked', 1)
+    }
+    const facts = await readFacts(notes)
+    for (const stream of streams) stream.load(facts.get(stream.name))
+    inspectedOn = connection
+    logFindings()
+  }
+  const inspect = (): Promise<void> =>
+    (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
+  const hasReconnected = (): boolean =>
+    mayLook && streams.length > 0 && inspectedOn !== topology.connection?.()
+  const lacksStream = (): boolean => streams.some(({ state }) => state?.exists === false)
+
+  /** A subscriber leaves a missing stream alone for two checks, so that every running publisher notices the loss. */
+  const mayRepair = async (): Promise<boolean> => {
+    if (mismatches > 2 || lacksStream()) return true
+    for (const stream of plan.subscribed) {
+      const state = await topology.inspect?.(stream)
+      if (state?.exists === false && state.keepsEvents !== true) return false
+    }
+    return true
+  }
+  const checkObjects = async (): Promise<void> => {
+    try {
+      await topology.verify()
+      if (mode === 'create') await topology.rebind?.()
+    } catch (error) {
+      if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) throw error
+      mismatches += 1
+      found.objects = [changedObject(error.message, mode === 'create')]
+      logFindings()
+      if (mode !== 'create') return
+      await inspect()
+      if (!(await mayRepair())) return
+      await topology.apply()
+      logger.info('the topology is restored')
+      await inspect()
+    }
+    mismatches = 0
+    found.objects = []
+  }
+  const checkSubscriptions = async (): Promise<void> => {
+    if (notes !== undefined && plan.handled.length > 0)
+      found.abandoned = await findAbandonedStreams(plan, notes, logger)
+    found.readers = (await checkReaders?.()) ?? []
+  }
+  const run = async (signal: AbortSignal): Promise<void> => {
+    for (let dueAt = clock.monotonic() + checkMs; ;) {
+      await sleep(clock, recountMs, signal)
+      if (signal.aborted) return
+      const isDue = clock.monotonic() >= dueAt
+      if (isDue) dueAt = clock.monotonic() + checkMs
+      if (isDue || hasReconnected() || streams.some(({ waitMs }) => waitMs > 0)) await inspect().catch(skip)
+      if (mayLook && (isDue || lacksStream())) await checkObjects().catch(skip)
+      if (isDue) await checkSubscriptions().catch(skip)
+      logFindings()
+    }
+  }
+
+  return {
+    async start(signal) {
+      await inspect()
+      if (mayLook) await (mode === 'create' ? topology.apply() : topology.verify())
+      if (lacksStream()) await inspect()
+      await checkSubscriptions().catch(skip)
+      logFindings()
+      void unrecorded(telemetry, () => run(signal))
+    },
+    async flush(limitMs) {
+      await withTimeoutOr(Promise.all(streams.map((stream) => stream.flush())), { clock, limitMs }, undefined)
+    },
+    publisher: guardedPublisher(transport.publisher, {
+      streams: new Map(streams.map((stream) => [topology.eventRoute(stream.name, '').destination, stream])),
+      inspect,
+      hasReconnected,
+      clock,
+      logger,
+      telemetry,
+    }),
+    findings,
+  }
+}
+
+function changedObject(mismatch: string, creates: boolean): Finding {
+  return {
+    check: 'queues',
+    severity: 'error',
+    problem: `An object on the broker has changed since the start: ${mismatch.replace(/;.*/su, '')}.`,
+    remedy: `${creates ? 'The bus recreates a missing object if it is permitted to. Otherwise restore' : 'Restore'} it as bus.topology() lists it. Then run litebus replay for the services that send to it.`,
+  }
+}
