@@ -2,6 +2,7 @@ import { currentFunctions, lineFunctions } from './current/functions.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { streamNoteTable } from './current/stream-note-table.ts'
+import { replayTable } from './current/replay-table.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
@@ -115,7 +116,7 @@ export const migrations: readonly Migration[] = [
     marker: 'timer.firing_id',
     name: 'timers, schedules and message identity',
     isAdditive: true,
-    relations: 'timer_(firing|call)|lineage|stream_note',
+    relations: 'timer_(firing|call)|lineage|stream_note|replay',
     functions: `timer_(change|serialize|start)|(inbox|outbox)_(wake_key|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -131,6 +132,7 @@ export const migrations: readonly Migration[] = [
       ...timerFunctions(names),
       ...lineageTable(names),
       ...streamNoteTable(names),
+      ...replayTable(names),
     ],
   },
 ]
