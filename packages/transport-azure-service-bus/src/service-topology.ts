@@ -100,7 +100,15 @@ export function serviceBusServiceTopology(
     async inspect(stream) {
       const name = serviceNames.stream(stream)
       const found = await ask({ kind: 'topic', name }, namespace(), (client, how) =>
-        client.getTopicRuntimeProperties(name, how),
+        client.getTopicRuntimeProperties(name, how).catch((error: unknown) => {
+          // The SDK cannot parse an answer that lacks the counts.
+          if (
+            (error as { readonly statusCode?: number }).statusCode !== 200 ||
+            codeOf(error) === 'MessageEntityNotFoundError'
+          )
+            throw error
+          return { subscriptionCount: undefined }
+        }),
       )
       return { exists: found !== undefined, subscribers: found === undefined ? 0 : found.subscriptionCount }
     },

@@ -82,6 +82,12 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       token = page.NextToken
     } while (token !== undefined && token !== '')
   }
+  const forgetIfMissing =
+    (arn: string) =>
+    (error: unknown): never => {
+      if (isMissingQueue(readFault(error))) arns.delete(nameOf(arn))
+      throw error
+    }
   const subscriptionsOf: SnsCalls['subscriptionsOf'] = async (TopicArn) => {
     const found: Sns.Subscription[] = []
     try {
@@ -113,9 +119,11 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
         const derived = Topics[0]?.TopicArn?.replace(/[^:]+$/u, () => name)
         if (!mayDerive || derived === undefined || more === '') continue
         try {
-          if ((await subscriptionsOf(derived)) !== undefined) setBounded(arns, name, derived)
+          await ask((sns, how) => sns.getTopicAttributes({ TopicArn: derived }, how))
+          setBounded(arns, name, derived)
           break
         } catch (error) {
+          if (isMissingQueue(readFault(error))) break
           if (!isDenied(readFault(error))) throw error
           mayDerive = false
         }
@@ -132,17 +140,16 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
     subscriptionAttributes: async (SubscriptionArn) =>
       (await ask((sns, how) => sns.getSubscriptionAttributes({ SubscriptionArn }, how))).Attributes ?? {},
     subscribe: (TopicArn, Endpoint, Attributes) =>
-      ask((sns, how) => sns.subscribe({ TopicArn, Protocol: 'sqs', Endpoint, Attributes }, how)),
+      ask((sns, how) => sns.subscribe({ TopicArn, Protocol: 'sqs', Endpoint, Attributes }, how)).catch(
+        forgetIfMissing(TopicArn),
+      ),
     publish(TopicArn, entries) {
       const PublishBatchRequestEntries = entries.map(({ MessageBody, ...entry }) => ({
         ...entry,
         Message: MessageBody,
       }))
       return ask((sns, how) => sns.publishBatch({ TopicArn, PublishBatchRequestEntries }, how)).catch(
-        (error: unknown) => {
-          if (isMissingQueue(readFault(error))) arns.delete(nameOf(TopicArn))
-          throw error
-        },
+        forgetIfMissing(TopicArn),
       )
     },
     close() {

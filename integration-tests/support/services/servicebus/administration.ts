@@ -6,6 +6,8 @@ import type { Namespace } from './namespace.ts'
 
 type Answer = readonly [status: number, xml: string]
 
+const countDetails =
+  '<CountDetails xmlns:d="urn:counts"><d:ActiveMessageCount>0</d:ActiveMessageCount></CountDetails>'
 const forever = 'P10675199DT2H48M5.4775807S'
 
 /** Properties that the SDK requires in a response, and that the stand-in does not implement. */
@@ -106,7 +108,7 @@ function entryOf(namespace: Namespace, path: string): string {
     ...fixedProperties,
     ...(own ?? { SubscriptionCount: namespace.countSubscriptions(path) }),
   }).map(([name, value]) => `<${name}>${String(value)}</${name}>`)
-  return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}</${kind}Description></content></entry>`
+  return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}${countDetails}</${kind}Description></content></entry>`
 }
 
 function failure(status: number, detail: string): Answer {

@@ -25,6 +25,14 @@ export function refuseSns(code: string, status = 400): SnsAnswer {
 export async function askSns(target: string, request: URLSearchParams): Promise<SnsAnswer> {
   const action = request.get('Action')
   if (action === 'PublishBatch') return publishBatch(target, request)
+  // fauxqs answers with an empty list where SNS reports a missing topic.
+  if (action === 'ListSubscriptionsByTopic') {
+    const topic = await passOn(
+      target,
+      new URLSearchParams({ Action: 'GetTopicAttributes', TopicArn: request.get('TopicArn') ?? '' }),
+    )
+    if (topic.status === 404) return topic
+  }
   // SNS accepts such a subscription, and then delivers nothing to it.
   if (action === 'Subscribe' && !(await isAllowed(target, request))) {
     request.set('Attributes.entry.99.key', 'FilterPolicy')

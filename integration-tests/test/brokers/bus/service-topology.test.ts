@@ -91,8 +91,11 @@ await describeServiceBrokers('the topology of a service', [], (open) => {
     await using second = await broker.connect(silentLogger)
     const description = { service: `${broker.prefix}orders`, receivesCommands: true }
     const topology = topologyOf(first, description)
-    const { commandSource: source = '' } = topologyOf(second, description)
-    await topology.apply()
+    const { commandSource: source = '' } = topology
+    for (const each of [topology, topologyOf(second, description)]) {
+      await each.apply()
+      await each.countReaders?.(source)
+    }
     const isHidden = ['aws_sqs', 'servicebus'].includes(first.system)
     for (const { consumer } of isHidden ? [] : [first, second])
       await consumer.subscribe({ source, maxInFlight: 1 }, () => undefined)

@@ -12,11 +12,13 @@ export function createReaderCheck(
   findPeers: () => Promise<readonly ServiceInstance[]>,
 ): () => Promise<Finding[]> {
   const streaks = new Map<string, number>()
+  let checks = 0
   return async () => {
+    checks += 1
+    const isFirst = checks === 1
     const findings: Finding[] = []
     for (const source of topology.eventSources.concat(topology.commandSource ?? [])) {
       const readers = (await topology.countReaders?.(source)) ?? 0
-      const isFirst = !streaks.has(source)
       const others = isFirst ? readers : readers - 1
       const peers = others > 0 ? (await findPeers()).filter(({ groups }) => groups?.length !== 0).length : 0
       const streak = others > peers ? (streaks.get(source) ?? 0) + 1 : 0

@@ -78,6 +78,6 @@ export interface ServiceTopology {
   rebind?(): Promise<void>
   /** A value that changes with each new connection for publishing. Streams are then inspected before the next event. */
   connection?(): unknown
-  /** The number of clients that are subscribed to one of its sources, if the broker tells. */
+  /** The number of readers of one of its sources, if the broker tells. Each calls it before it subscribes, and then periodically. */
   countReaders?(source: string): Promise<number | undefined>
 }

@@ -17,10 +17,10 @@ import type { AmqpConnection } from '../connection.ts'
 import type { AmqpDriverConnection } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedAmqpOptions } from '../options.ts'
-import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
 import { secretsOf } from '../socket.ts'
 import { applyTopology } from './apply-topology.ts'
+import { createReaderCount } from './reader-count.ts'
 import { streamMarks } from './stream-marks.ts'
 import type { TopologyState } from './topology-state.ts'
 import { queueArguments, unreachedLimit, type AmqpQueue, type AmqpTopology } from './topology.ts'
@@ -59,6 +59,9 @@ export function amqpServiceTopology(
     bindings: declarations.bindings,
   }
 
+  const countReaders = createReaderCount()
+  let wasApplied = false
+
   const onBroker = async <T>(work: (driver: AmqpDriverConnection) => Promise<T>): Promise<T> => {
     const { driver } = await connection.ready()
     if (connection.blocked) throw brokerUnavailable('the broker does not answer', 'the connection is blocked')
@@ -88,7 +91,9 @@ export function amqpServiceTopology(
       ([name, { cause }]) => !(ofOthers.includes(name) && readServerClose(cause).inequivalent),
     )
     if (problem !== undefined) throw explain(...problem, mode)
-    if (mode === 'assert') state.keep(ofSources)
+    if (mode === 'verify') return
+    wasApplied = true
+    state.keep(ofSources)
   }
   return {
     ...layout.paths,
@@ -104,10 +109,7 @@ export function amqpServiceTopology(
     ...streamMarks(description.service, onBroker),
     rebind: () => run('assert', { bindings: declarations.bindings }),
     connection: () => connection.current ?? Symbol('disconnected'),
-    countReaders: (source) =>
-      onBroker((driver) =>
-        onScratchChannel(driver, async (channel) => (await channel.checkQueue(source)).consumerCount),
-      ),
+    countReaders: (source) => onBroker((driver) => countReaders(driver, source, wasApplied)),
   }
 }
 
