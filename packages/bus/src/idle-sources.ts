@@ -38,8 +38,11 @@ export async function untilSourcesIdle(
 
   const countLeft = async ([source, ingress]: readonly [string, Ingress]): Promise<number> => {
     if (ingress.state === 'stopped') return 0
-    const exact = await ask(transport?.depthOf?.(source))
-    if (exact !== undefined) return exact.ready + ingress.counts().inFlight
+    const ready =
+      transport?.system === 'inmemory'
+        ? await transport.estimateDepth?.(source)
+        : (await ask(transport?.depthOf?.(source)))?.ready
+    if (ready !== undefined) return ready + ingress.counts().inFlight
     if (clock.monotonic() < Math.min(quietAt, deadline)) return 1
     const isQuiet = ingress.state === 'consuming' && clock.monotonic() >= quietAt
     return Math.max(

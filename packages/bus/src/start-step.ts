@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@litebus/core'
+import { StoreUnavailableError, TransportUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf, errorFields, sleep, untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
@@ -10,7 +10,7 @@ export interface StartStep {
   readonly isDone: boolean
   /** Resolves when the work is done. */
   readonly done: Promise<undefined>
-  /** Throws the last refusal, until the work is done. */
+  /** Throws while the work is overdue: the last refusal, if there was one. */
   probe(): void
 }
 
@@ -80,6 +80,11 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     probe() {
       if (state.failure !== undefined) throw state.failure.error
       after?.probe()
+      if (state.isDone || !state.isLate) return
+      const Unavailable = name === 'schema' ? StoreUnavailableError : TransportUnavailableError
+      throw new Unavailable(
+        `expected the ${name} to be up to date, found the bus still trying; its log has the cause`,
+      )
     },
     part: {
       name,

@@ -4,6 +4,7 @@ import {
   defineHandler,
   StoreUnavailableError,
   TopologyMismatchError,
+  TransportUnavailableError,
   uuidV7,
   type Transport,
 } from '@litebus/core'
@@ -148,6 +149,13 @@ describe('a stream', () => {
     expect(world.logged).toHaveLength(1)
   })
 
+  test('that cannot be created yet keeps its publisher unready', async () => {
+    await using world = arrange()
+    const apply = () => Promise.reject(new TransportUnavailableError('no answer'))
+    const orders = await world.publisher({ transport: world.altered(() => ({ apply })) })
+    expect(await orders.health()).toMatchObject({ status: 'down' })
+  })
+
   test('refuses an event that is too large for the broker', async () => {
     await using world = arrange()
     const orders = await world.publisher({
@@ -252,9 +260,9 @@ describe('a subscriber', () => {
 
   test('reports what a drain leaves on the broker', async () => {
     await using world = arrange()
-    const depthOf = () => Promise.resolve({ ready: 2, consumers: 2 })
+    const estimateDepth = () => Promise.resolve(2)
     const billing = await world.subscriber('billing', {
-      transport: { ...world.altered(() => ({})), depthOf },
+      transport: { ...world.altered(() => ({})), estimateDepth },
     })
     expect(await billing.drain(50)).toMatchObject({ unreceived: 2 })
   })

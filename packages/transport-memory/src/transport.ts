@@ -31,10 +31,7 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     topologyOf: (service) => memoryServiceTopology(service, options.broker, () => transport.probe()),
     publisher: createMemoryPublisher(options, connection),
     consumer,
-    depthOf(name) {
-      const queue = options.broker.internals.queue(name)
-      return Promise.resolve(queue && { ready: queue.count().ready, consumers: queue.countReaders?.() ?? 0 })
-    },
+    estimateDepth: (source) => Promise.resolve(options.broker.internals.queue(source)?.count().ready),
     async probe(destination) {
       await Promise.resolve()
       if (connection.closed) throw transportClosed('memory')

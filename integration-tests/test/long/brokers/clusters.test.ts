@@ -8,9 +8,8 @@ import { startRabbitCluster } from '../../../support/services/rabbitmq/start-rab
 import { startEventLoad } from '../../../support/transports/event-load.ts'
 
 const services = { stream: 'orders', subscribers: ['billing', 'mail'] }
-const title = 'lose nothing, keep key order and keep flowing while each node is killed in turn'
 
-async function killInTurn(
+async function expectToSurviveKills(
   nodes: readonly ServiceNode[],
   load: Awaited<ReturnType<typeof startEventLoad>>,
   expectReplicas: (node: ServiceNode) => Promise<unknown>,
@@ -35,24 +34,20 @@ await describeWithServices(
   'default buses on three nodes of Kafka',
   ['postgres', 'startKafkaCluster'],
   ({ postgres, startKafkaCluster }) => {
-    test(
-      title,
-      async () => {
-        await using database = await postgres.createDatabase()
-        const settings = { 'default.replication.factor': '1' }
-        await using cluster = await startKafkaCluster({ nodes: 3, settings })
-        await using load = await startEventLoad({
-          ...services,
-          connection: database.url,
-          connect: (logger) => kafkaTransport({ brokers: brokersOf(cluster.url), logger }),
-        })
-        await killInTurn(cluster.nodes, load, async () => {
-          const { topics } = await withKafkaAdmin(cluster.url, (admin) => admin.fetchTopicMetadata())
-          for (const { isr } of topics.flatMap(({ partitions }) => partitions)) expect(isr).toHaveLength(3)
-        })
-      },
-      900_000,
-    )
+    test('lose nothing, keep key order and keep flowing while each node is killed in turn', async () => {
+      await using database = await postgres.createDatabase()
+      const settings = { 'default.replication.factor': '1' }
+      await using cluster = await startKafkaCluster({ nodes: 3, settings })
+      await using load = await startEventLoad({
+        ...services,
+        connection: database.url,
+        connect: (logger) => kafkaTransport({ brokers: brokersOf(cluster.url), logger }),
+      })
+      await expectToSurviveKills(cluster.nodes, load, async () => {
+        const { topics } = await withKafkaAdmin(cluster.url, (admin) => admin.fetchTopicMetadata())
+        for (const { isr } of topics.flatMap(({ partitions }) => partitions)) expect(isr).toHaveLength(3)
+      })
+    }, 900_000)
   },
 )
 
@@ -60,22 +55,20 @@ await describeWithServices(
   'default buses on three nodes of RabbitMQ',
   ['postgres', 'startRabbitNode'],
   ({ postgres }) => {
-    test(
-      title,
-      async () => {
-        await using database = await postgres.createDatabase()
-        await using cluster = await startRabbitCluster(3)
-        let turn = 0
-        // Round robin, in place of a load balancer.
-        const next = () => connect((cluster.nodes[turn++ % 3] as ServiceNode).url)
-        await using load = await startEventLoad({
-          ...services,
-          connection: database.url,
-          connect: (logger) => amqpTransport({ connect: next, logger }),
-        })
-        await killInTurn(cluster.nodes, load, (node) => node.ctl(['await_online_nodes', '3']))
-      },
-      900_000,
-    )
+    test('lose nothing, keep key order and keep flowing while each node is killed in turn', async () => {
+      await using database = await postgres.createDatabase()
+      await using cluster = await startRabbitCluster(3)
+      let turn = 0
+      // Round robin, in place of a load balancer.
+      const next = () => connect((cluster.nodes[turn++ % 3] as ServiceNode).url)
+      await using load = await startEventLoad({
+        ...services,
+        connection: database.url,
+        connect: (logger) => amqpTransport({ connect: next, logger }),
+      })
+      await expectToSurviveKills(cluster.nodes, load, async (node) => {
+        await expect(node.ctl(['await_online_nodes', '3'])).resolves.toBeDefined()
+      })
+    }, 900_000)
   },
 )

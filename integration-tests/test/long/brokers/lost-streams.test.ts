@@ -9,7 +9,6 @@ import { describeServiceBrokers } from '../../../support/transports/service-brok
 type Load = Awaited<ReturnType<typeof startEventLoad>>
 
 const subscribers = ['billing', 'mail', 'stock']
-const title = 'loses no event of the outbox, and one replay restores the rest'
 
 function until(expectation: string, isMet: () => boolean): Promise<void> {
   return eventually(
@@ -38,7 +37,7 @@ await describeWithServices(
   ['postgres', 'startRabbitNode'],
   ({ postgres, startRabbitNode }) => {
     test.each(['orders', 'billing'])(
-      `${title}, if %s reconnects first`,
+      'loses no event of the outbox, and one replay restores the rest, if %s reconnects first',
       async (first) => {
         await using database = await postgres.createDatabase()
         await using node = await startRabbitNode()
@@ -80,22 +79,19 @@ await describeWithServices(
 )
 
 await describeServiceBrokers('a stream that is deleted under load', ['postgres'], (open, { postgres }) => {
-  test(
-    title,
-    async () => {
-      await using database = await postgres.createDatabase()
-      await using broker = await open()
-      const stream = `${broker.prefix}orders`
-      await using load = await startEventLoad({
-        connection: database.url,
-        stream,
-        subscribers: subscribers.map((name) => broker.prefix + name),
-        connect: (logger) => broker.connect(logger),
-      })
-      await load.expectFlow()
-      await broker.deleteStream(stream)
-      await expectRecovery(load, stream, load.published() + 1)
-    },
-    600_000,
-  )
+  test('loses no event of the outbox, and one replay restores the rest', async () => {
+    await using database = await postgres.createDatabase()
+    await using broker = await open()
+    const stream = `${broker.prefix}orders`
+    await using load = await startEventLoad({
+      connection: database.url,
+      stream,
+      subscribers: subscribers.map((name) => broker.prefix + name),
+      connect: (logger) => broker.connect(logger),
+    })
+    await load.expectFlow()
+    await broker.deleteStream(stream)
+    await expectRecovery(load, stream, load.published() + 1)
+    expect(load.errors.join()).not.toContain('another database')
+  }, 600_000)
 })
