@@ -33,7 +33,7 @@ import { GroupLeasings } from './lease/group-leasings.ts'
 import { leaseLimited } from './lease/lease-limited.ts'
 import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
-import { UnheardLeases } from './lease/unheard-leases.ts'
+import { LostResponses } from './lease/lost-responses.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
@@ -90,7 +90,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     database: housekeeping.database,
     axis,
     monotonic,
-    unheard: new UnheardLeases(),
+    lostResponses: new LostResponses(),
     parked: new ParkedMessages(),
     distrust: parts.distrust,
     onRepaired(keys: number) {
@@ -137,9 +137,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       return results
     },
     async release(leases, releaseOptions) {
-      const delayMs = releaseOptions?.delayMs ?? 0
+      const delayMs = releaseOptions?.delayMs
       await release(context, leases, delayMs)
-      if (delayMs === 0) signals.raise(groups.groupOf(leases[0]))
+      if ((delayMs ?? 0) === 0) signals.raise(groups.groupOf(leases[0]))
       else ended(leases[0])
     },
     completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),
