@@ -34,7 +34,7 @@ await describeWithServices(
   'default buses on three nodes of Kafka',
   ['postgres', 'startKafkaCluster'],
   ({ postgres, startKafkaCluster }) => {
-    test('lose nothing, keep key order and keep flowing while each node is killed in turn', async () => {
+    test('lose nothing, keep key order and keep flowing while each broker is killed in turn', async () => {
       await using database = await postgres.createDatabase()
       const settings = { 'default.replication.factor': '1' }
       await using cluster = await startKafkaCluster({ nodes: 3, settings })
