@@ -312,6 +312,14 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
 
+CREATE TABLE litebus.stream_note (
+  stream text COLLATE "C" NOT NULL,
+  fact text COLLATE "C" NOT NULL,
+  value bigint NOT NULL,
+  noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  PRIMARY KEY (stream, fact)
+);
+
 CREATE TABLE litebus.subscription (
   contract_name text COLLATE "C" NOT NULL,
   group_name text COLLATE "C" NOT NULL,
@@ -1353,7 +1361,17 @@ begin
           v_deferred[v_slot] := null;
           v_run_from[v_slot] := null;
           v_anchor := null;
-          v_window := least(p_per_key, p_limit - cardinality(v_seqs));
+          select case when p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) or (
+              select q.lease_expires_at is null and (not m.is_wanted 
+                or v_source = 'line' and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_row.place)
+              from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit 1)
+            then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane;
           select k.*, t.run_to, p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) as is_blocked into v_key
           from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane cross join lateral (
             select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
@@ -1371,8 +1389,7 @@ begin
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane
-              order by q.lane, q.seq limit v_window + 1) r) k;
+              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit v_window + 1) r) k;
           if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
             and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
             -- Rows that were requeued or committed late can hide a run in flight behind them.
@@ -1460,6 +1477,14 @@ begin
           end if;
           v_anchors[v_slot] := v_anchor;
           v_behind[v_slot] := v_key.running;
+          if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+            -- In a backlog of many keys, each of its later rows would be met by another call.
+            v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (array(
+                select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit 20))
+              and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
+            v_sleepers := v_sleepers || v_locked;
+            v_steps := v_steps + cardinality(v_locked);
+          end if;
         end if;
         if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
           v_sleepers := v_sleepers || v_row.tid;

@@ -7,9 +7,10 @@ import type { Ingress } from '@litebus/ingress'
 import type { ConfiguredProcessor, Worker } from './engines.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { valuesOf, type BusPlan } from './plan.ts'
+import type { TopologyWatch } from './streams/topology-watch.ts'
 import { subscriptionsOf } from './subscriptions.ts'
-import { type Monitor } from './monitor.ts'
-import { type Scheduler } from './scheduling/scheduler.ts'
+import type { Monitor } from './monitor.ts'
+import type { Scheduler } from './scheduling/scheduler.ts'
 
 const noNotifications: Finding = {
   check: 'pooler',
@@ -25,12 +26,13 @@ interface InstanceParts {
   readonly ingresses: ReadonlyMap<string, Ingress>
   readonly scheduler: Scheduler | undefined
   readonly monitor: Monitor
+  readonly watch: TopologyWatch | undefined
 }
 
 /** Returns a function that describes a bus in its current state, for the other instances and for operators. */
 export function describeInstance<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { workers, relays, ingresses, scheduler, monitor }: InstanceParts,
+  { workers, relays, ingresses, scheduler, monitor, watch }: InstanceParts,
 ): () => ServiceInstance {
   const { service, version, transport, publishes, sendOnly, worker, relay, clock } = plan.options
   const ofGroups = groupsWithOwnRetention(plan).map(({ options: { retention } }) =>
@@ -70,6 +72,7 @@ export function describeInstance<TTransaction>(
       ...(scheduler?.findings() ?? []),
       ...(plan.storage.inbox.isWorkSignalDegraded() ? [noNotifications] : []),
       ...[...ingresses.values()].flatMap((ingress) => ingress.findings?.() ?? []),
+      ...(watch?.findings() ?? []),
     ],
   })
 }

@@ -31,6 +31,7 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     topologyOf: (service) => memoryServiceTopology(service, options.broker, () => transport.probe()),
     publisher: createMemoryPublisher(options, connection),
     consumer,
+    estimateDepth: (source) => Promise.resolve(options.broker.internals.queue(source)?.count().ready),
     async probe(destination) {
       await Promise.resolve()
       if (connection.closed) throw transportClosed('memory')

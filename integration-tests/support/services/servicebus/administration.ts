@@ -6,6 +6,8 @@ import type { Namespace } from './namespace.ts'
 
 type Answer = readonly [status: number, xml: string]
 
+const countDetails =
+  '<CountDetails xmlns:d="urn:counts"><d:ActiveMessageCount>0</d:ActiveMessageCount></CountDetails>'
 const forever = 'P10675199DT2H48M5.4775807S'
 
 /** Properties that the SDK requires in a response, and that the stand-in does not implement. */
@@ -22,6 +24,9 @@ const fixedProperties = {
   DeadLetteringOnMessageExpiration: false,
   DeadLetteringOnFilterEvaluationExceptions: true,
   Status: 'Active',
+  CreatedAt: '2026-01-01T00:00:00Z',
+  UpdatedAt: '2026-01-01T00:00:00Z',
+  AccessedAt: '2026-01-01T00:00:00Z',
   EntityAvailabilityStatus: 'Available',
 }
 
@@ -99,10 +104,11 @@ function entryOf(namespace: Namespace, path: string): string {
     MaxDeliveryCount: options.maxDeliveryCount,
     LockDuration: `PT${String(options.lockDurationMs / 1000)}S`,
   }
-  const properties = Object.entries({ ...fixedProperties, ...own }).map(
-    ([name, value]) => `<${name}>${String(value)}</${name}>`,
-  )
-  return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}</${kind}Description></content></entry>`
+  const properties = Object.entries({
+    ...fixedProperties,
+    ...(own ?? { SubscriptionCount: namespace.countSubscriptions(path) }),
+  }).map(([name, value]) => `<${name}>${String(value)}</${name}>`)
+  return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}${countDetails}</${kind}Description></content></entry>`
 }
 
 function failure(status: number, detail: string): Answer {

@@ -167,6 +167,12 @@ export interface TransportInstruments {
   readonly processDuration: Instrument
 }
 
+/** The counter of events without a subscriber. */
+export const unroutedInstrument: Instrument = define(transport, 'counter', 'litebus.messages.unrouted', {
+  description: 'Events that RabbitMQ accepted although their stream had no subscriber.',
+  attributes: [destination],
+})
+
 /** Instruments of the components that use a broker. */
 export const transportInstruments: TransportInstruments = Object.freeze({
   ackFailedAfterAccept: define('LiteBus.Inbox', 'counter', 'ingress.ack_failed_after_accept', {
@@ -250,5 +256,6 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     keysRepairedInstrument('outbox'),
     stalledInstrument,
     ...Object.values<Instrument>({ ...transportInstruments }),
+    unroutedInstrument,
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
 )

@@ -5,6 +5,7 @@ import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
 import { replayTable } from './current/replay-table.ts'
+import { streamNoteTable } from './current/stream-note-table.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
 import { grantFunctionLike, grantLike, grantOverloadsAlike } from './grants.ts'
@@ -119,7 +120,7 @@ export const migrations: readonly Migration[] = [
     name: 'the line of ready work, timers and message identity',
     isAdditive: true,
     relations:
-      'timer_(firing|call)|lineage|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
+      'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
     functions: `citus_(mark|prepare)|timer_(change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -137,6 +138,7 @@ export const migrations: readonly Migration[] = [
       ...historyTables(names),
       ...timerFunctions(names),
       ...lineageTable(names),
+      ...streamNoteTable(names),
       ...replayTable(names),
       ...citusMarker(names),
     ],
