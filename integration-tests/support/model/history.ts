@@ -73,7 +73,7 @@ export type Command = { readonly on: number } & (
   | { readonly freezeMs: number }
   | { readonly crashAfterCalls: number }
   | { readonly restart: true }
-  | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' }
+  | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' | 'forgetBindings' }
   | { readonly togglePause: string }
   | { readonly redrive: true }
   /** `on` also selects the message or timer. */
@@ -186,6 +186,7 @@ const command = (mix: Mix) =>
       3,
       record({ on: index, broker: fc.constantFrom('redeliverAll', 'loseAck', 'loseConfirm', 'disconnect') }),
     ],
+    [mix.faults, record({ on: index, broker: fc.constant('forgetBindings') })],
     [2, record({ on: index, togglePause: group })],
     [1, record({ on: index, redrive: yes })],
     [6, record({ on: index, act: fc.constantFrom(...actions) })],

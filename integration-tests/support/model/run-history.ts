@@ -97,6 +97,32 @@ export async function runHistory(history: History, world: World): Promise<string
     service.postponed = undefined
     await rollOut(service)
   }
+  /** Events are published right after the loss. The guarantee needs subscribers that return within a minute. */
+  const forgetBindings = async (label: string): Promise<void> => {
+    if (history.broker === 'none' || services.some(({ postponed }) => postponed)) return
+    journal.isCalm = false
+    await endFaults()
+    await world.pass(25_000)
+    broker.declareExchange({ name: 'orders.events', bindings: [], dropUnrouted: true })
+    await execute(
+      {
+        on: 0,
+        request: [
+          { send: 'placed', key: 'k1' },
+          { send: 'paid', key: 'k1' },
+        ],
+      },
+      label,
+    )
+    await world.pass(30_000)
+  }
+  const endFaults = async (): Promise<void> => {
+    for (const { process } of instances) {
+      process.callsLeft = Infinity
+      process.thaw()
+    }
+    await replaceCrashed()
+  }
   const inspect = async (): Promise<void> => {
     await world.pass(0)
     const running = [...instances].map(({ release }) => release)
@@ -137,6 +163,7 @@ export async function runHistory(history: History, world: World): Promise<string
       else if (command.broker === 'loseConfirm')
         broker.faults.failNextPublish({ status: 'ambiguous', stored: true })
       else if (command.broker === 'disconnect') broker.faults.dropConnections()
+      else if (command.broker === 'forgetBindings') await forgetBindings(label)
       else for (const redeliver of redeliveries) redeliver()
     } else if ('deploy' in command) {
       await finishDeployment(service)
@@ -175,11 +202,7 @@ export async function runHistory(history: History, world: World): Promise<string
       if (journal.isCalm) await inspect()
     }
     await world.pass(2000)
-    for (const { process } of instances) {
-      process.callsLeft = Infinity
-      process.thaw()
-    }
-    await replaceCrashed()
+    await endFaults()
     for (const service of services) {
       await finishDeployment(service)
       for (const { group } of journal.pauses.filter(

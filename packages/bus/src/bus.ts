@@ -98,7 +98,13 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const { clock, transport, shutdownBudgetMs } = options
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
-  const state: { writes: number; wroteAt: number; isClosed: boolean; left?: Backlog | undefined } = {
+  const state: {
+    writes: number
+    wroteAt: number
+    isClosed: boolean
+    isRun?: boolean
+    left?: Backlog | undefined
+  } = {
     writes: 0,
     wroteAt: Number.NEGATIVE_INFINITY,
     isClosed: false,
@@ -213,7 +219,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const host: Host = createHost({
     ...pick(options, 'exitAfterMs', 'clock', 'logger'),
     parts: parts.map((part) =>
-      part === parts.at(-1) ? withStartLine(part, plan, [...ingresses.keys()]) : part,
+      part === parts.at(-1) ? withStartLine(part, plan, [...ingresses.keys()], state) : part,
     ),
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
@@ -261,6 +267,10 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
       draining = drained.catch(() => undefined)
       const unreceived = await drained
       return { ...(await countBacklog(storage)), ...(unreceived > 0 && { unreceived }) }
+    },
+    run(...given) {
+      state.isRun = true
+      return host.run(...given)
     },
     prepare: () => preparation.start(),
     async stopHandlers() {

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { env, pid } from 'node:process'
-import { uuidV7 } from '@litebus/core'
+import { consoleLogger, uuidV7 } from '@litebus/core'
 import { definedOptions, isolateLogger, type Finding, type ServiceInstance } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import type { Ingress } from '@litebus/ingress'
@@ -77,17 +77,22 @@ export function describeInstance<TTransaction>(
   })
 }
 
-/** Logs what a bus works on, once its last part has started. */
+/**
+ * Logs what a bus works on, once its last part has started. The default logger drops `info`, but prints this line for a
+ * service that has called `run`. Scripts and tests stay silent.
+ */
 export function withStartLine<TTransaction>(
   part: HostedPart,
   { options, storage }: BusPlan<TTransaction>,
   queues: readonly string[],
+  state: { readonly isRun?: boolean },
 ): HostedPart {
   return {
     ...part,
     async start(...values) {
       await part.start?.(...values)
-      isolateLogger(options.logger).info('bus started', {
+      const level = options.logger === consoleLogger && state.isRun === true ? 'warn' : 'info'
+      isolateLogger(options.logger)[level]('bus started', {
         service: options.service,
         schema: storage.operations?.schemaName?.(),
         queues: queues.join(', '),

@@ -74,6 +74,16 @@ describe('a stream', () => {
     expect(world.logged).toEqual([])
   })
 
+  test('that loses its subscription before its first event keeps that event', async () => {
+    await using world = arrange()
+    await world.subscriber('billing')
+    const orders = await world.publisher()
+    world.unbind()
+    await world.publish(orders, 1)
+    await world.clock.advance(30_000)
+    expect(world.got).toEqual({ billing: [1] })
+  })
+
   test('that loses its subscriptions keeps its events in order until the subscribers have restored them', async () => {
     await using world = arrange()
     await world.subscriber('billing')

@@ -6,7 +6,7 @@ import {
   type RedriveRecord,
   type WorkItem,
 } from '@litebus/core/adapter'
-import { readSituation, reasonOf } from '@litebus/core/internal'
+import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
 import { axes, readArguments } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
@@ -70,6 +70,7 @@ export async function explainMessage(
     reason: await reasonOf(current, await readSituation(context)),
     actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
+    warning: await unroutedWarning(context, current.message),
     causedBy: await byId('inbox', message.causationId),
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
@@ -82,4 +83,22 @@ async function itemOf({ store }: Context, message: MessageSummary): Promise<Work
     return (await store.work.browse(axis, { ids: [id] }, { limit: 1 }))[0]?.item ?? { message }
   const waitsFor = await store.waitsFor(axis, id)
   return waitsFor?.state === 'parked' ? { message, letter: waitsFor } : { message, predecessor: waitsFor }
+}
+
+/** Publishers count unrouted events by stream, and record when they last did. */
+async function unroutedWarning(
+  { storage, clock }: Context,
+  { axis, id, state, createdAt }: MessageSummary,
+): Promise<string | undefined> {
+  if (axis !== 'outbox' || state !== 'succeeded') return undefined
+  const notes = ((await storage.subscriptions?.streams?.list()) ?? []).filter(
+    ({ fact, value, ageMs }) =>
+      fact === 'unrouted' && value > 0 && clock.now() - ageMs >= createdAt.getTime(),
+  )
+  const topic = notes.length === 0 ? undefined : (await storage.outbox.get(id))?.message.topic
+  const note = notes.find(({ stream }) => streamTopic + stream === topic)
+  return (
+    note &&
+    `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Check that the subscribers use this name and have started, then run litebus replay --stream ${note.stream}.`
+  )
 }

@@ -75,6 +75,8 @@ export interface MessageDetails {
   readonly caused: Page<MessageSummary>
   /** Its last 100 audit entries, oldest first. */
   readonly redrives: readonly RedriveRecord[]
+  /** For a published event: that its stream had no subscriber, if the broker has reported this. */
+  readonly warning?: string
   /** The last 100 actions of operators on it, newest first. */
   readonly actions?: readonly ActionRecord[]
   /** The last 100 times that it was a dead letter before a redrive, newest first. */

@@ -91,6 +91,20 @@ it('reports a message that the relay keeps putting back, while the broker is up'
   expect(await service.operations.stalls()).toMatchObject([{ cause: 'noBroker', message: { id } }])
 })
 
+it('says that a published event had no subscriber', async () => {
+  using broker = memoryBroker()
+  const event = defineContract<string>({ name: 'placed', version: 1, stream: 'ordres' })
+  await using service = await inMemory({
+    service: 'shop',
+    publishes: [event],
+    transport: memoryTransport({ broker }),
+  })
+  const { id } = await service.bus.publish(event, '')
+  await service.clock.advance(minute)
+  expect((await service.operations.message('outbox', id))?.warning).toContain('stream ordres: 1.')
+  expect(await service.operations.doctor()).toEqual([])
+})
+
 it('names the tenant of a limited backlog, which is no stall, and cancels it in portions', async () => {
   await using service = await inMemory({ worker: { rateLimit: { max: 1, perMs: minute } } })
   const { bus, clock, operations, causes } = service

@@ -49,7 +49,7 @@ export function guardedPublisher(
   const review = (
     { destination, messageId }: OutboundMessage,
     outcome: PublishOutcome,
-    wereRouted: readonly PublishedStream[],
+    hadSubscribers: readonly PublishedStream[],
   ): PublishOutcome => {
     const stream = streams.get(destination)
     if (stream === undefined) return outcome
@@ -59,7 +59,7 @@ export function guardedPublisher(
     } else if (outcome.unrouted !== true) {
       // A failed write is repeated after the notes have been read again.
       if (!stream.isRouted && stream.state?.subscribers !== 0) stream.note('routed', 1).catch(() => undefined)
-    } else if (wereRouted.includes(stream)) {
+    } else if (hadSubscribers.includes(stream)) {
       stream.symptom = 'unrouted'
       return held(recountMs)
     } else {
@@ -85,13 +85,13 @@ export function guardedPublisher(
         hadOutage = false
       }
       // Read before the publish: an event that was sent before the first subscriber came is no sign of a loss.
-      const wereRouted = all.filter(({ isRouted }) => isRouted)
+      const hadSubscribers = all.filter(({ isRouted, state }) => isRouted || (state?.subscribers ?? 0) > 0)
       const refusals = messages.map(refusalOf)
       const admitted = messages.filter((_, index) => refusals[index] === undefined)
       const outcomes = (await publisher.publish(admitted, options)).values()
       return messages.map(
         (message, index) =>
-          refusals[index] ?? review(message, outcomes.next().value ?? uninspected, wereRouted),
+          refusals[index] ?? review(message, outcomes.next().value ?? uninspected, hadSubscribers),
       )
     },
   }

@@ -5,7 +5,7 @@ import type { StreamNotes } from '@litebus/core/adapter'
  * - `marked`: 1 if the service has marked the stream.
  * - `routed`: 1 if an event has reached a subscriber since the last loss, and 0 if only before it.
  * - `lost`: written at a loss, with the number of subscribers before it.
- * - `unrouted`: the events since the last loss that reached no subscriber.
+ * - `unrouted`: the events that reached no subscriber, since the last loss if there was one. Operations read it too.
  * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
  */
 export type Fact = 'subscribers' | 'marked' | 'routed' | 'lost' | 'unrouted' | 'subscribed'

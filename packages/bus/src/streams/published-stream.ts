@@ -78,9 +78,8 @@ export class PublishedStream {
 
   /** Counts an event without a subscriber. Returns false if the stream has never lost any. */
   countUnrouted(): boolean {
-    if ((this.#facts.lost?.value ?? 0) === 0 && this.#facts.routed?.value !== 0) return false
     this.#unrouted += 1
-    return true
+    return (this.#facts.lost?.value ?? 0) > 0 || this.#facts.routed?.value === 0
   }
 
   /** Stores the count. */
