@@ -329,8 +329,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     get state() {
       return visibleState()
     },
-    report: () =>
-      progress.report(isDispatcherAvailable ? (awaitsRoom ? 'concurrency' : undefined) : 'broker'),
+    report() {
+      if (isSuspended()) return progress.report(operatorPause.isOn ? 'pause' : 'broker')
+      return progress.report(awaitsRoom ? 'concurrency' : undefined)
+    },
     async probe() {
       refuseAfterStop()
       const failing = errorLog.current

@@ -10,7 +10,7 @@ export interface Progress {
   /** Records a message that is released without an attempt, although no handler has asked for that. */
   readonly deferred: (message: StoredMessage, delayMs: number) => void
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
-  report(blockedBy: ProcessorReport['waitsFor']): ProcessorReport
+  report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): ProcessorReport
 }
 
 interface ProgressOptions extends ProcessorLimits {
@@ -40,6 +40,11 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
     },
     report(blockedBy) {
       const now = clock.monotonic()
+      if (blockedBy === 'pause' || blockedBy === 'broker') {
+        // That time must not look like a stall once the processor has resumed.
+        leasedAt = now
+        caughtUpAt = undefined
+      }
       for (const [contract, { until }] of deferred) if (until < now) deferred.delete(contract)
       const running = held
         .all()
@@ -51,7 +56,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         owner,
         limits: { concurrency, globalConcurrency, rateLimit },
         skipsDeadLetters: options.onKeyDeadLetter === 'skip',
-        waitsFor: blockedBy ?? limit,
+        waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
         deferred: [...deferred.values()].map(({ id }) => id),
