@@ -1,3 +1,4 @@
+import { isCancelled } from './cancelled.ts'
 import type { DeadLetter } from './dead-letter.ts'
 
 /** The scope within which order matters; undefined without an ordering key. */
@@ -103,7 +104,7 @@ export class KeyOrder {
   }
 }
 
-/** The chosen dead letters that have an earlier one of their key which is not chosen. */
+/** The chosen dead letters that have an earlier one of their key which is neither chosen nor cancelled. */
 export function findOvertaking(
   letters: readonly DeadLetter[],
   chosen: ReadonlySet<DeadLetter>,
@@ -113,8 +114,8 @@ export function findOvertaking(
   for (const letter of letters) {
     const key = keyOf(letter)
     if (key === undefined) continue
-    if (!chosen.has(letter)) skippedKeys.add(key)
-    else if (skippedKeys.has(key)) overtaking.add(letter)
+    if (chosen.has(letter) && skippedKeys.has(key)) overtaking.add(letter)
+    if (!chosen.has(letter) && !isCancelled(letter)) skippedKeys.add(key)
   }
   return overtaking
 }

@@ -1,4 +1,5 @@
 import { requestDefaults, type RedriveRequest } from './arguments.ts'
+import { isCancelled, leavesCancelled } from './cancelled.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { isMeant, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
@@ -35,6 +36,8 @@ export interface RedrivePlan {
   readonly refusedCount: number
   /** Dead letters that were read and may move, but exceed `maxCount`; absent if there are none. */
   readonly omittedCount?: number
+  /** Messages that an operator has cancelled, and that stay since no id or cause selects them; absent if there are none. */
+  readonly cancelledCount?: number
   /** Names of places with more dead letters than were read. The unread ones stay, even if they match the filter. */
   readonly cutOff: readonly string[]
   /** What an operator should know first. */
@@ -47,6 +50,8 @@ export interface Selection {
   readonly chosen: readonly DeadLetter[]
   /** Dead letters that match the filter but may not move. */
   readonly refused: readonly RefusedLetter[]
+  /** Number of matching messages that stay cancelled. */
+  readonly cancelled: number
 }
 
 /** The dead letters that are still in a place, in the order in which a redrive moves those of one key. */
@@ -87,13 +92,15 @@ export function selectLetters(
   }
   const chosen: DeadLetter[] = []
   const refused: RefusedLetter[] = []
+  let cancelled = 0
   for (const letter of presentLetters(open, history)) {
     if (!isMeant(letter, request)) continue
     const reason = reasonOf(letter)
-    if (reason === undefined) chosen.push(letter)
+    if (isCancelled(letter) && leavesCancelled(request)) cancelled += 1
+    else if (reason === undefined) chosen.push(letter)
     else refused.push({ letter, reason })
   }
-  return { chosen, refused }
+  return { chosen, refused, cancelled }
 }
 
 /** Groups what would move. */

@@ -11,6 +11,7 @@ import {
   type RedriveRequest,
 } from './arguments.ts'
 import { purgeBatch } from './batch.ts'
+import { leavesCancelled, openPlace, type Opening } from './cancelled.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
 import { groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
@@ -62,12 +63,12 @@ export function createRedrive(options: RedriveOptions): Redrive {
   /** Opens a place for `work` and closes it afterwards, so that only one place holds dead letters at a time. */
   const within = async <T>(
     place: DeadLetterPlace,
-    { filter, onlyLooks }: { readonly filter: RedriveRequest; readonly onlyLooks: boolean },
-    work: (open: OpenPlace, history: History) => Promise<T> | T,
+    opening: Opening,
+    work: (open: OpenPlace, history: History, passed: number) => Promise<T> | T,
   ): Promise<T> => {
-    const open = await place.open(filter.limit ?? requestDefaults.limit, { onlyLooks, filter })
+    const { open, passed } = await openPlace(place, opening)
     try {
-      return await work(open, await readHistory(audit, place.name, open.letters))
+      return await work(open, await readHistory(audit, place.name, open.letters), passed)
     } finally {
       await open.close().catch((error: unknown) => {
         logger.warn('a place of dead letters could not be closed', {
@@ -88,7 +89,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
     await audit.forget(new Date(clock.now() - auditRetentionMs)).catch((error: unknown) => {
       logger.warn('old records of the redrive audit could not be deleted', { error: String(error) })
     })
-    await within(place, { filter: request, onlyLooks: false }, async (open, history) => {
+    const opening = { filter: request, onlyLooks: false, passesCancelled: leavesCancelled(request) }
+    await within(place, opening, async (open, history) => {
       // Settle records that were already removed: a log resumes after its settled prefix, so the next read is shorter.
       await open.settle(open.letters.filter((letter) => history.isGone(letter)))
       await work(open, history)
@@ -172,7 +174,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async plan(request = {}) {
       checkRequest(request)
       const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
-      let [count, omittedCount] = [0, 0]
+      let [count, omittedCount, cancelledCount] = [0, 0, 0]
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
       const cutOff: string[] = []
@@ -180,13 +182,17 @@ export function createRedrive(options: RedriveOptions): Redrive {
       for (const place of meant(request)) {
         for (const change of [place.trace, place.cost])
           if (change !== undefined) notes.push(`${place.name}: ${change}`)
-        await within(place, { filter: request, onlyLooks: true }, async (open, history) => {
+        const opening = { filter: request, onlyLooks: true, passesCancelled: leavesCancelled(request) }
+        await within(place, opening, async (open, history, passed) => {
           const selection = selectLetters(open, history, { request, redriveId })
           const chosen = selection.chosen.slice(0, maxCount - count)
           count += chosen.length
           omittedCount += selection.chosen.length - chosen.length
           groups.push(...plannedGroups(chosen, open, { history, target }))
           refused.push(...selection.refused)
+          const cancelled = passed + selection.cancelled
+          cancelledCount += cancelled
+          if (cancelled > 0) notes.push(`${place.name}: ${String(cancelled)} ${stayCancelled}`)
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
@@ -215,6 +221,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         groups: groups.sort((one, other) => other.count - one.count),
         count,
         ...(omittedCount === 0 ? {} : { omittedCount }),
+        ...(cancelledCount === 0 ? {} : { cancelledCount }),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
         cutOff,
@@ -282,6 +289,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
 function inAll({ total }: OpenPlace): string {
   return total === undefined ? '' : ` (the broker reports ${String(total)})`
 }
+
+const stayCancelled = 'cancelled messages are left out: to revive them, select their ids or their cause'
 
 const nearRetention =
   'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'
