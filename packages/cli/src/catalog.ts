@@ -42,7 +42,8 @@ export function sessionOf(
   }).catch(() => undefined)
 }
 
-async function installationsOf({
+/** The schemas of a database that have LiteBus tables; none if it cannot be reached. */
+export async function installationsOf({
   database = '',
   tablePrefix = '',
 }: Settings): Promise<readonly Installation[]> {

@@ -1,5 +1,6 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import type { Pool } from 'pg'
 import { isDatabaseUrl } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
@@ -7,10 +8,11 @@ import { userOf, type Settings } from './settings.ts'
 import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Opens the configured storage. */
+/** Opens the configured storage, with its own connections or those of `pool`. */
 export function openStorage(
   { database, schema, tablePrefix }: Settings,
   logger: Logger = silentLogger,
+  pool?: Pool,
 ): PostgresStorage {
   if (database === undefined) {
     throw new UsageError(
@@ -21,7 +23,7 @@ export function openStorage(
     throw new UsageError('expected --database to be postgres://user@host/name, found something else')
   }
   return postgresStorage({
-    connection: database,
+    ...(pool === undefined ? { connection: database } : { pool }),
     listen: false,
     logger,
     ...(schema === undefined ? {} : { schema }),

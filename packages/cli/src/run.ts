@@ -11,7 +11,8 @@ import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import type { ActOptions, LetterOptions } from './dead-letters/options.ts'
 import { addOperationsCommands } from './operations/commands.ts'
-import { atLeast, seconds, several } from './option-parsers.ts'
+import { confirmed } from './operations/perform.ts'
+import { atLeast, seconds, several, warnOfRepeats } from './option-parsers.ts'
 import { readSettings, secretsOf, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
@@ -25,12 +26,17 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A redrive, purge, replay, pause or resume took effect only in part, or `doctor` found a problem. */
+  /** A change took effect only in part, `trace` could not search a service, or `doctor` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
 /** Codes of the library errors that count as usage errors. */
-const usageCodes: ReadonlySet<string> = new Set(['INVALID_OPERATION', 'ARGUMENT_INVALID', 'OPTIONS_INVALID'])
+const usageCodes: ReadonlySet<string> = new Set([
+  'INVALID_OPERATION',
+  'ARGUMENT_INVALID',
+  'OPTIONS_INVALID',
+  'PAYLOAD_INVALID',
+])
 
 type Globals = Settings & { readonly config?: string; readonly json?: boolean }
 
@@ -72,7 +78,9 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   const program = new Command('litebus')
   if (terminal.version !== undefined) program.version(terminal.version)
   program
-    .description('Inspect the inbox and outbox, redrive dead letters, and migrate the schema.')
+    .description(
+      'Inspect and repair the inbox and outbox, and migrate the schema. In an incident, start with doctor.',
+    )
     .exitOverride()
     .configureOutput({
       writeOut: (text) => {
@@ -96,11 +104,13 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   const globals = (): Globals => program.opts()
 
   program
+    .commandsGroup('Inspect:')
     .command('status')
     .description('count waiting, running and dead-lettered messages')
     .action(() => act(globals(), (settings, json) => status(settings, terminal, json)))
   addOperationsCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   program
+    .commandsGroup('Commands:')
     .command('migrate')
     .description('bring the schema to the version of this program')
     .option('--sql', 'print the SQL and change nothing; without a database, for a new installation')
@@ -201,6 +211,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   )
   addReplayCommand(program, terminal, (work) => act(globals(), work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
+  warnOfRepeats(program, terminal)
   return program
 }
 
@@ -225,10 +236,7 @@ function meaning(command: Command): Command {
 }
 
 function approved(command: Command): Command {
-  return command
-    .option('--dry-run', 'show what would happen and change nothing')
-    .addOption(atLeast(1, '--up-to <count>', 'repeat while unread dead letters remain, up to this total'))
-    .option('--approver <name>', 'who approves it, $USER by default')
-    .option('--reason <text>', 'the reason, for the audit log')
-    .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))
+  return confirmed(command).addOption(
+    atLeast(1, '--up-to <count>', 'repeat while unread dead letters remain, up to this total'),
+  )
 }

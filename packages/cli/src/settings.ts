@@ -142,6 +142,12 @@ export function credentialsOf({ application = [] }: Settings): Pick<OperationsOp
   return application.length === 0 ? {} : { credentials: { application } }
 }
 
+/** The settings for the database alone. */
+export function withoutBrokers(settings: Settings): Settings {
+  const ofBrokers = ['amqp', 'kafka', 'sqs', 'servicebus', 'queue']
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !ofBrokers.includes(name)))
+}
+
 /** The user in a connection URL, decoded as clients decode it: the credentials check must see the user that logs in. */
 export function userOf(url: string): string | undefined {
   const user = URL.canParse(url) ? new URL(url).username : ''

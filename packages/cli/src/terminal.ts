@@ -29,7 +29,7 @@ export interface Column<Row> {
 const widest = 60
 
 /** Characters that control a terminal, break a line or reverse the text direction. */
-const controls = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
+export const controls: RegExp = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
 
 /**
  * Formats rows as a table with column titles. Numbers are right-aligned. Columns that do not fit the terminal follow
@@ -86,7 +86,12 @@ function indented(texts: readonly string[], width: number): readonly string[] {
 
 /** JSON that is safe to print on a terminal: `JSON.stringify` escapes only the first 32 control characters. */
 export function json(value: unknown): string {
-  return JSON.stringify(value).replaceAll(
+  return escaped(JSON.stringify(value))
+}
+
+/** Writes control characters as JSON escapes. */
+export function escaped(text: string): string {
+  return text.replaceAll(
     controls,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )

@@ -16,7 +16,7 @@ export function durationOf(text: string): number | undefined {
 }
 
 /** Parses an ISO 8601 time, or an age such as `7d`. */
-export function dateOf(option: string, text: string): Date {
+export function dateOf(option: string, text: string, relative = 'an age'): Date {
   const ageMs = durationOf(text)
   if (ageMs !== undefined) return new Date(Date.now() - ageMs)
   const date = new Date(text)
@@ -24,6 +24,6 @@ export function dateOf(option: string, text: string): Date {
   const [day = '', dayOfMonth] = /^\d{4}-\d{2}-(\d{2})/u.exec(text) ?? []
   if (new Date(day).getUTCDate() === Number(dayOfMonth) && !Number.isNaN(date.getTime())) return date
   throw new UsageError(
-    `expected ${option} to be a time such as 2026-01-31T08:00Z or an age such as 7d, found ${text}`,
+    `expected ${option} to be a time such as 2026-01-31T08:00Z or ${relative} such as 7d, found ${text}`,
   )
 }

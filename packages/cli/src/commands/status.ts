@@ -45,6 +45,11 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     const paused = group === undefined ? 'The service' : `Handler group ${group}`
     terminal.out(plain(`${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}`))
   }
+  for (const { axis, awaiting, leased, retryScheduled } of axes)
+    if (awaiting + leased + retryScheduled > 0)
+      terminal.err(
+        `What waits in the ${axis}, and why: litebus messages${axis === 'outbox' ? ' --outbox' : ''}`,
+      )
   if (axes.some(({ keysBlocked }) => keysBlocked > 0))
     terminal.err('What blocks each key: litebus blocked-keys')
   if (axes.some(({ parked }) => parked > 0)) {

@@ -1,5 +1,6 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { confirmCount } from '../confirmation.ts'
 import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -58,15 +59,10 @@ export async function approve(
     )
   }
   const many = options.upTo === undefined ? 'that many' : 'up to that many'
-  const typed =
-    options.confirm ?? Number(await terminal.ask(`Type ${String(count)} to ${what} ${many} dead letters: `))
   // A resumed command repeats its first count, of which only a part is left.
   const isRemainder = options.resume !== undefined && (options.confirm ?? 0) >= Math.max(count, total)
-  if (typed !== count && !isRemainder) {
-    throw new UsageError(
-      `expected ${String(count)} to be typed, or --confirm ${String(count)}, found ${Number.isNaN(typed) ? 'nothing' : String(typed)}: nothing was changed`,
-    )
-  }
+  if (!isRemainder)
+    await confirmCount(terminal, { count, confirm: options.confirm, purpose: `${what} ${many} dead letters` })
   return { approver, reason, scope, expiresAt: new Date(Date.now() + 3_600_000) }
 }
 

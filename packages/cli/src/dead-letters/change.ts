@@ -10,7 +10,8 @@ import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
-import { filterOf, type ActOptions } from './options.ts'
+import { resolveFilter } from './near-match.ts'
+import type { ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
 import { addReport, inRounds, unhandledGroup, unknownOutcomes } from './rounds.ts'
 import { reportTable } from './tables.ts'
@@ -32,7 +33,7 @@ export async function redrive(
   const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
   const plan = await tool.redrive.plan({
-    ...filterOf(options, terminal),
+    ...(await resolveFilter(options, tool, terminal)),
     ...(target === undefined ? {} : { target }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
@@ -146,7 +147,7 @@ export async function purge(
   { json, ...options }: ActOptions & { readonly json: boolean },
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
-  const plan = await tool.redrive.plan({ ...filterOf(options, terminal), forPurge: true })
+  const plan = await tool.redrive.plan({ ...(await resolveFilter(options, tool, terminal)), forPurge: true })
   if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
     return options.dryRun === true || coversAll(plan, terminal)

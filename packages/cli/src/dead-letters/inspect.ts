@@ -2,7 +2,8 @@ import { listingDefaults, maxLimit, type DeadLetter, type DeadLetterOverview } f
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { filterOf, spellingsOf, type LetterOptions } from './options.ts'
+import { resolveFilter } from './near-match.ts'
+import { spellingsOf, type LetterOptions } from './options.ts'
 import { groupTable, letterTable, tellErrors } from './tables.ts'
 import { openTool } from './tool.ts'
 
@@ -13,7 +14,7 @@ export async function groups(
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const overview = await tool.redrive.groups(filterOf(options, terminal))
+  const overview = await tool.redrive.groups(await resolveFilter(options, tool, terminal))
   if (json) {
     terminal.out(toJson(overview))
     assertRead(overview)
@@ -51,7 +52,7 @@ export async function list(
   { json, ...options }: LetterOptions & { readonly json: boolean },
 ): Promise<void> {
   await using tool = await openTool(settings, terminal)
-  const letters = await tool.redrive.list(filterOf(options, terminal))
+  const letters = await tool.redrive.list(await resolveFilter(options, tool, terminal))
   if (json) terminal.out(toJson(letters))
   else terminal.out(letters.length === 0 ? noneOf(options) : letterTable(letters, terminal))
   if (letters.length === (options.limit ?? listingDefaults.limit)) {

@@ -70,7 +70,7 @@ export function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Te
 
 /** Prints which database and schema a plan is for. */
 export function tellDatabase(
-  { address }: OpenTool,
+  { address }: Pick<OpenTool, 'address'>,
   { schema = postgresStorageDefaults.schema }: Settings,
   terminal: Terminal,
 ): void {

@@ -1,14 +1,23 @@
 import { silentLogger } from '@litebus/core'
-import { createOperations } from '@litebus/operations'
-import type { Command } from 'commander'
+import { createServiceOperations } from '@litebus/operations'
+import { Option, type Command } from 'commander'
+import type { Flags } from '../command-line.ts'
 import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
+import { cancelTimer, changeMessages, moveTimer, runSchedule, unsubscribe } from './actions.ts'
+import { audit } from './audit.ts'
+import { groups, heldKeys, messages } from './browse.ts'
 import { doctor } from './doctor.ts'
+import { failures, history } from './history.ts'
 import type { Invocation } from './invocation.ts'
-import { audit, schedules, timers } from './lists.ts'
+import { schedules, timers } from './lists.ts'
 import { blockedKeys, find, show } from './messages.ts'
+import { correct, payload } from './payloads.ts'
+import { confirmed } from './perform.ts'
+import { inStore, selecting } from './selection.ts'
+import { trace } from './trace.ts'
 import { pause, resume, workers } from './workers.ts'
 
 /** Runs `work` with the settings that the options of a command select. False from `work` means exit code 3. */
@@ -17,46 +26,140 @@ type WithSettings = (
   work: (settings: Settings, json: boolean) => Promise<boolean | void>,
 ) => Promise<void>
 
+type Add = (
+  usage: string,
+  description: string,
+  action: (invocation: Invocation<never>) => Promise<boolean | void>,
+) => Command
+
 /** Adds the commands that call the operations API. */
 export function addOperationsCommands(
   program: Command,
   terminal: Terminal,
   withSettings: WithSettings,
 ): void {
-  const add = (
-    usage: string,
-    description: string,
-    action: (invocation: Invocation) => Promise<boolean | void>,
-  ): Command => {
+  const add: Add = (usage, description, action) => {
     const command = program.command(usage).description(description)
     return command.action(() => {
-      const { application, ...options } = command.opts<
-        Invocation['options'] & Pick<Settings, 'application'>
-      >()
+      const { application, ...options } = command.opts<Pick<Settings, 'application'>>()
       return withSettings(application === undefined ? {} : { application }, async (settings, json) => {
         await using storage = openStorage(settings)
-        const operations = createOperations({ storage, logger: silentLogger, ...credentialsOf(settings) })
-        return await action({ operations, terminal, json, options, argument: command.args[0] })
+        const operations = createServiceOperations({
+          storage,
+          logger: silentLogger,
+          ...credentialsOf(settings),
+        })
+        const { args } = command
+        const service = { storage, operations, scope: scopeOf(program) }
+        return await action({
+          ...service,
+          settings,
+          terminal,
+          json,
+          options: options as never,
+          args,
+          argument: args[0],
+        })
       })
     })
   }
-  paged(add('find <text>', "find messages by id, sender's id, ordering key or correlation id", find))
-  add('show <message-id>', 'show why a message waits, its failures, and the messages that it caused', show)
-  paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys))
-  add('workers', 'list the running instances and the handler groups', workers)
-  paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
-  add('schedules', 'list recurring messages', schedules)
-  paged(add('audit', 'list redrives, purges, pauses and resumes', audit))
-  audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
-  audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
-  add('doctor', 'check schema, permissions, pooler, workers, retention and queues', doctor).addOption(
+  addInspection(add)
+  program.commandsGroup('Change:')
+  addActions(add)
+}
+
+/** Repeats the connection options that were typed, except for the URL, which may contain a password. */
+function scopeOf(program: Command): Flags {
+  const { database, config, service, schema, tablePrefix } = program.opts<Flags>()
+  return { database: database !== undefined && 'URL', config, service, schema, 'table-prefix': tablePrefix }
+}
+
+function addInspection(add: Add): void {
+  add('doctor', 'find stalled work, and check the installation', doctor).addOption(
     several('--application <user>', 'database user to check, besides those of the running instances'),
+  )
+  paged(add('find <text>', "find messages by id, sender's id, ordering key or correlation id", find))
+  add('trace <text>', 'find messages in all services, and draw their causes and effects', trace).addOption(
+    several('--with-config <file>', 'config file of another database to search; may be repeated'),
+  )
+  add(
+    'show <message-id>',
+    'show why a message waits, its failures, and the messages that it caused',
+    show,
+  ).option('--headers', 'include its headers, which may contain personal data')
+  inStore(add('payload <message-id>', 'print the payload of a message', payload)).option(
+    '--original',
+    'as it was before any correction',
+  )
+  paged(
+    selecting(
+      add('messages', 'list or count messages, by default the waiting, retrying and running ones', messages),
+    ),
+  ).addOption(
+    new Option('--count-by <field>', 'count them instead')
+      .choices(['state', 'group', 'contract', 'tenant'])
+      .conflicts(['limit', 'after']),
+  )
+  paged(add('held-keys', 'list the ordering keys in which messages wait, for any reason', heldKeys))
+  paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys))
+  inStore(add('groups', 'show backlog, throughput, limits and largest tenants of each group', groups))
+  add('workers', 'list the running instances with their health, and the handler groups', workers)
+  paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
+  paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
+  inStore(add('history', 'show successes, dead letters and backlog over time', history))
+    .option('--last <duration>', 'from 1m to 30d, 1h by default')
+    .option('--group <name>', 'only this handler group')
+  paged(inStore(add('failures', 'list the dead letters that were redriven or purged', failures)))
+  paged(add('audit', 'list the actions of operators', audit)).option(
+    '--ids',
+    'also list the ids of their messages, up to 1000 each',
   )
 }
 
-function paged(command: Command): void {
-  command
-    .addOption(atLeast(1, '--limit <n>', 'maximum rows, 100 by default and at most 1000'))
+function addActions(add: Add): void {
+  const action: Add = (...definition) => confirmed(add(...definition))
+  const onMessages: Add = (...definition) =>
+    selecting(action(...definition)).addOption(
+      atLeast(1, '--up-to <count>', 'change at most this many, and confirm this number instead'),
+    )
+  const onTimer: Add = (...definition) =>
+    action(...definition)
+      .option('--contract <name>', 'its contract, if several timers have the key')
+      .option('--tenant <id>', "its tenant, if several timers have the key; '' for none")
+  const guarded = (command: Command): Command =>
+    command.addOption(
+      several('--application <user>', 'user of the application; may not do this (LITEBUS_APPLICATION_USERS)'),
+    )
+
+  onMessages('run-now [ids...]', 'end the delay or backoff of messages', changeMessages('runNow'))
+  onMessages('cancel [ids...]', 'stop waiting or running messages, and keep them', changeMessages('cancel'))
+  onMessages(
+    'skip [ids...]',
+    'keep dead letters, and let their ordering keys continue',
+    changeMessages('skip'),
+  )
+  guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
+  guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct)))
+    .requiredOption('--file <path>', 'the new payload')
+    .option('--contracts <module>', 'validate it with the contract that this module exports')
+    .option('--redrive', 'then redrive the message, if it is a dead letter')
+  onTimer('move-timer <key>', 'change the due time of a pending timer', moveTimer).requiredOption(
+    '--to <time>',
+    'a time, a delay such as 2h, or "now"',
+  )
+  onTimer('cancel-timer <key>', 'delete a pending timer', cancelTimer)
+  action('run-schedule <name>', 'send one extra message of a schedule', runSchedule)
+  action('unsubscribe <contract>', 'remove a subscription whose handler is gone', unsubscribe).option(
+    '--group <name>',
+    'its handler group, unless that is "default"',
+  )
+  audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
+  audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
+}
+
+function paged(command: Command, rows = '100'): Command {
+  return command
+    .addOption(atLeast(1, '--limit <n>', `maximum rows, up to 1000; ${rows} by default`))
     .option('--after <cursor>', 'continue a list that was cut off')
 }
 

@@ -1,14 +1,43 @@
+import type { Finding } from '@litebus/operations'
+import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
-import type { Invocation } from './invocation.ts'
+import type { Invocation, Service } from './invocation.ts'
+import { commandsFor } from './remedies.ts'
 
 /** Prints the findings with their remedies, and returns whether there are none. */
-export async function doctor({ operations, terminal, json }: Invocation): Promise<boolean> {
+export async function doctor(invocation: Invocation): Promise<boolean> {
+  const { operations, terminal, json } = invocation
   const findings = await operations.doctor()
-  const paragraphs = findings.map(({ severity, check, problem, remedy }) =>
-    [`${severity} (${check}): ${problem}`, ...remedy.split('\n')].map((line) => plain(line)).join('\n  '),
+  // The findings may be that the messages cannot be read.
+  const commands = await commandsOf(findings, invocation).catch(() => undefined)
+  const advised = findings.map((finding) => ({ ...finding, commands: commands?.get(finding) }))
+  const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
+    [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]
+      .map((line) => plain(line))
+      .join('\n  '),
   )
-  terminal.out(json ? toJson({ findings }) : paragraphs.join('\n\n') || 'No problems found.')
+  terminal.out(json ? toJson({ findings: advised }) : paragraphs.join('\n\n') || 'No problems found.')
   if (!json && findings.length === 0 && (await operations.overview()).instances === 0)
     terminal.err('No instance is running, so the pooler, retention and queues were not checked.')
   return findings.length === 0
+}
+
+/** The commands for each finding that reports a stall. */
+async function commandsOf(
+  findings: readonly Finding[],
+  service: Service,
+): Promise<ReadonlyMap<Finding, readonly string[]>> {
+  const { operations, scope } = service
+  const commands = new Map<Finding, readonly string[]>()
+  if (!findings.some(({ check }) => check === 'workers')) return commands
+  for (const { message, problem, cause } of await operations.stalls()) {
+    const item = message && (await operations.messages({ axis: message.axis, ids: [message.id] })).items[0]
+    // A missing worker is reported for its group, and not for a message.
+    const mark = (cause === 'noWorker' ? item?.reason?.text : message?.id) ?? problem
+    const finding = findings.find((one) => one.problem.includes(mark))
+    if (finding === undefined) continue
+    const list = commandLine(cause === 'schedule' ? 'schedules' : 'workers', undefined, scope)
+    commands.set(finding, item === undefined ? [list] : await commandsFor(service, item))
+  }
+  return commands
 }

@@ -1,36 +1,44 @@
-import type { Operations, Page, PageRequest } from '@litebus/operations'
+import type { Page, PageRequest, ServiceOperations } from '@litebus/operations'
+import type { PostgresStorage } from '@litebus/storage-postgres'
+import type { Flags } from '../command-line.ts'
+import type { Settings } from '../settings.ts'
 import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
 
+/** An open service. */
+export interface Service {
+  readonly storage: PostgresStorage
+  readonly operations: ServiceOperations
+  /** The options with which a suggested command selects this service. */
+  readonly scope: Flags
+}
+
 /** One run of a command. */
-export interface Invocation {
-  readonly operations: Operations
+export interface Invocation<Options = PageRequest> extends Service {
+  readonly settings: Settings
   readonly terminal: Terminal
   readonly json: boolean
-  /** Its positional argument. */
+  /** Its positional arguments. */
+  readonly args: readonly string[]
+  /** The first of them. */
   readonly argument: string | undefined
-  /** Those of these options that the command has. */
-  readonly options: PageRequest & {
-    readonly reason?: string
-    readonly approver?: string
-    readonly wait?: boolean
-  }
+  readonly options: Options
 }
 
 /** Prints a page as a table or as JSON, and says how to continue if it is not the last. */
 export function printPage<Row>(
-  { terminal, json }: Invocation,
+  { terminal, json }: Invocation<unknown>,
   page: Page<Row>,
   {
     columns,
     ifEmpty,
-    hint,
+    hint = '',
   }: { readonly columns: readonly Column<Row>[]; readonly ifEmpty: string; readonly hint?: string },
 ): void {
   if (json) terminal.out(toJson(page))
   else if (page.items.length === 0) terminal.err(plain(ifEmpty))
   else {
     terminal.out(table(page.items, columns, terminal))
-    if (hint !== undefined) terminal.err(hint)
+    if (hint !== '') terminal.err(hint)
   }
   if (page.next !== undefined) terminal.err(`There are more. To continue, add --after ${page.next}`)
 }

@@ -1,8 +1,13 @@
+import type { Page, ScheduleOverview } from '@litebus/operations'
+import { commandLine } from '../command-line.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { lastErrorOf, statusOf } from './message-columns.ts'
+import { adviceOn } from './remedies.ts'
 
 /** Prints the pending timers. */
 export async function timers(invocation: Invocation): Promise<void> {
-  const { operations, argument, options } = invocation
+  const { operations, argument, options, scope } = invocation
+  const move = commandLine('move-timer', argument ?? 'KEY', { to: 'TIME', reason: 'TEXT', ...scope })
   printPage(invocation, await operations.timers({ ...options, key: argument }), {
     columns: [
       { title: 'due', value: ({ dueAt }) => timeOf(dueAt) },
@@ -10,35 +15,59 @@ export async function timers(invocation: Invocation): Promise<void> {
       { title: 'key', value: ({ key }) => key },
       { title: 'tenant', value: ({ tenantId = '-' }) => tenantId },
     ],
-    ifEmpty: argument === undefined ? 'No timer is pending.' : 'No pending timer has this key.',
+    ifEmpty:
+      argument === undefined
+        ? 'No timer is pending.'
+        : `No pending timer has this key. If it has fired: ${commandLine('find', argument, scope)}`,
+    hint: `To change one: ${move}, or cancel-timer`,
   })
 }
 
-/** Prints the schedules. */
+/** Prints all schedules by their next tick, or one page of them by name. */
 export async function schedules(invocation: Invocation): Promise<void> {
-  const page = { items: await invocation.operations.schedules() }
+  const { operations, options, scope } = invocation
+  const page = await ((options.limit ?? options.after) === undefined
+    ? allSchedules(invocation)
+    : operations.scheduleStates(options))
+  const run = commandLine('run-schedule', 'NAME', { reason: 'TEXT', ...scope })
+  const advice = await adviceOn(
+    invocation,
+    page.items.flatMap(({ last }) => last ?? []),
+  )
   printPage(invocation, page, {
     columns: [
       { title: 'name', value: ({ name }) => name },
       { title: 'cron', value: ({ expression }) => expression },
       { title: 'next', value: ({ nextAt }) => timeOf(nextAt) },
       { title: 'last', value: ({ lastAt }) => timeOf(lastAt) },
+      {
+        title: 'state',
+        value: ({ state, isRequested }) => (isRequested ? `${state}, run requested` : state),
+      },
+      { title: 'last message', value: ({ last }) => last?.message.id ?? '-' },
+      {
+        title: 'its status',
+        value: ({ last }) =>
+          last === undefined ? '-' : `${statusOf(last)} ${lastErrorOf(last.message)}`.trimEnd(),
+      },
+      {
+        title: 'last error',
+        value: ({ lastError }) =>
+          lastError === undefined ? '' : `${timeOf(lastError.at)} ${lastError.text}`,
+      },
     ],
     ifEmpty: 'The service has no schedules.',
+    hint: `To run one now: ${run}\n${advice}`.trimEnd(),
   })
 }
 
-/** Prints the actions of operators. */
-export async function audit(invocation: Invocation): Promise<void> {
-  printPage(invocation, await invocation.operations.audit(invocation.options), {
-    columns: [
-      { title: 'time', value: ({ at }) => timeOf(at) },
-      { title: 'action', value: ({ action }) => action },
-      { title: 'id or group', value: ({ redriveId, group }) => redriveId ?? group ?? 'all groups' },
-      { title: 'messages', value: ({ count }) => count ?? '-' },
-      { title: 'by', value: ({ actor }) => actor },
-      { title: 'reason', value: ({ reason }) => reason },
-    ],
-    ifEmpty: 'The audit log is empty.',
-  })
+async function allSchedules({ operations }: Invocation): Promise<Page<ScheduleOverview>> {
+  const items: ScheduleOverview[] = []
+  let after: string | undefined
+  do {
+    const page = await operations.scheduleStates({ limit: 1000, after })
+    items.push(...page.items)
+    after = page.next
+  } while (after !== undefined)
+  return { items: items.sort((a, b) => a.nextAt.getTime() - b.nextAt.getTime()) }
 }

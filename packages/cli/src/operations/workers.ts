@@ -4,6 +4,8 @@ import { ageOf, json as toJson, plain, table, type Column } from '../terminal.ts
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 
+type Pausing = Invocation<{ readonly reason?: string; readonly approver?: string; readonly wait?: boolean }>
+
 /** Instances read a pause every two seconds, and report it within another one. */
 const confirmMs = 10_000
 const pollMs = 500
@@ -19,7 +21,23 @@ const instanceColumns: readonly Column<LiveInstance>[] = [
   { title: 'last seen', value: ({ seenAt }) => `${ageOf(Math.max(0, Date.now() - seenAt.getTime()))} ago` },
   { title: 'groups', value: ({ groups = [] }) => groups.join(', ') || '-' },
   { title: 'paused', value: ({ pausedGroups = [] }) => pausedGroups.join(', ') || '-' },
+  { title: 'health', value: healthOf },
+  { title: 'longest run', value: longestRunOf },
 ]
+
+/** Earlier releases report neither processors nor health. */
+function healthOf({ downParts = [], findings = [], processors }: LiveInstance): string {
+  const down = downParts.map(({ name, error = 'unknown' }) => `${name} down (${error})`)
+  if (down.length > 0) return down.join(', ')
+  if (processors?.some(({ waitsFor }) => waitsFor === 'broker') === true) return 'waits for the broker'
+  if (findings.length > 0) return 'see litebus doctor'
+  return processors === undefined ? 'not reported' : 'up'
+}
+
+function longestRunOf({ processors = [] }: LiveInstance): string {
+  const [run] = processors.flatMap(({ running }) => running).sort((a, b) => b.elapsedMs - a.elapsedMs)
+  return run === undefined ? '' : `${ageOf(run.elapsedMs)}: ${run.id}`
+}
 
 const groupColumns: readonly Column<GroupStatus>[] = [
   { title: 'group', value: ({ group }) => group },
@@ -46,7 +64,7 @@ export async function workers({ operations, terminal, json }: Invocation): Promi
 }
 
 /** Pauses the service or a group, and returns whether all instances have confirmed it. */
-export async function pause(invocation: Invocation): Promise<boolean> {
+export async function pause(invocation: Pausing): Promise<boolean> {
   const { operations, argument: group, options } = invocation
   if (options.reason === undefined)
     throw new UsageError('expected --reason, found none: it tells other operators when they can resume')
@@ -60,7 +78,7 @@ export async function pause(invocation: Invocation): Promise<boolean> {
 }
 
 /** Resumes the service or a group, and returns whether all its handlers run again. */
-export async function resume(invocation: Invocation): Promise<boolean> {
+export async function resume(invocation: Pausing): Promise<boolean> {
   const { operations, terminal, argument: group, options } = invocation
   await operations.resume({ group, actor: actorOf(invocation), reason: options.reason ?? 'none given' })
   const { groups, isConfirmed } = await confirm(invocation)
@@ -77,7 +95,7 @@ export async function resume(invocation: Invocation): Promise<boolean> {
 }
 
 /** Who runs the command, for the audit log. */
-export function actorOf({ options, terminal }: Pick<Invocation, 'options' | 'terminal'>): string {
+export function actorOf({ options, terminal }: Pick<Pausing, 'options' | 'terminal'>): string {
   const actor = options.approver ?? terminal.env['USER']
   if (actor === undefined)
     throw new UsageError('expected --approver, found none: it is written to the audit log')
@@ -91,7 +109,7 @@ async function confirm({
   json,
   argument,
   options,
-}: Invocation): Promise<{ readonly groups: readonly GroupStatus[]; readonly isConfirmed: boolean }> {
+}: Pausing): Promise<{ readonly groups: readonly GroupStatus[]; readonly isConfirmed: boolean }> {
   const deadline = performance.now() + confirmMs
   for (;;) {
     const groups = (await operations.workers()).groups.filter(({ group }) => group === (argument ?? group))

@@ -1,0 +1,93 @@
+import { defaultGroup } from '@litebus/core/internal'
+import { plain } from '../terminal.ts'
+import { dateOf, durationOf } from '../times.ts'
+import { UsageError } from '../usage-error.ts'
+import { timeOf, type Invocation } from './invocation.ts'
+import { perform, type ActionOptions } from './perform.ts'
+import { selectionOf, type SelectionOptions } from './selection.ts'
+
+type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
+
+const appliesTo = {
+  runNow: 'messages that wait for a delay or retry',
+  cancel: 'waiting, retrying and running messages',
+  skip: 'dead letters that are not set aside yet',
+  purge: 'messages that are not running; dead letters need their ids or --state dead-letter',
+}
+
+/** The command that applies an action to the selected messages. */
+export function changeMessages(action: keyof typeof appliesTo): (invocation: Acting) => Promise<boolean> {
+  return async (invocation) => {
+    const { args, options, terminal } = invocation
+    const { axis, ...filter } = {
+      ...selectionOf(options),
+      ids: args.length === 0 ? undefined : args.map((id) => id.trim()),
+    }
+    if (Object.values(filter).every((value) => value === undefined))
+      throw new UsageError(
+        'expected message ids, --state, --group, --contract, --tenant or --key, found none: select the messages',
+      )
+    const { count, isComplete } = await perform(invocation, { action, axis, ...filter })
+    // Not an error, since a script may repeat a command that has finished.
+    if (count === 0)
+      terminal.err(
+        `Warning: this command applies to ${appliesTo[action]}. Check the selection${axis === 'inbox' ? ', or add --outbox' : ''}.`,
+      )
+    return isComplete
+  }
+}
+
+/** Changes the due time of a pending timer. */
+export async function moveTimer(invocation: Acting<{ readonly to: string }>): Promise<void> {
+  const text = invocation.options.to
+  const delayMs = text === 'now' ? 0 : durationOf(text)
+  const to = delayMs === undefined ? dateOf('--to', text, 'a delay') : new Date(Date.now() + delayMs)
+  if (!text.endsWith('Z')) invocation.terminal.err(`--to ${plain(text)} means ${timeOf(to)}`)
+  await perform(invocation, { action: 'moveTimer', ...(await timerOf(invocation)), to })
+}
+
+/** Deletes a pending timer. */
+export async function cancelTimer(invocation: Acting): Promise<void> {
+  await perform(invocation, { action: 'cancelTimer', ...(await timerOf(invocation)) })
+}
+
+/** Contract and tenant are needed only if several timers share the key. */
+async function timerOf({
+  operations,
+  terminal,
+  argument: key = '',
+  options: { contract, tenant },
+}: Acting): Promise<{
+  readonly contract: string
+  readonly key: string
+  readonly tenant: string | undefined
+}> {
+  if (contract !== undefined && tenant !== undefined)
+    return { contract, key, tenant: tenant === '' ? undefined : tenant }
+  const { items, next } = await operations.timers({ key, limit: 1000 })
+  const [timer, other] = items.filter(
+    ({ contractName, tenantId = '' }) =>
+      contractName === (contract ?? contractName) && tenantId === (tenant ?? tenantId),
+  )
+  if ((other ?? next) !== undefined)
+    throw new UsageError(
+      `expected one timer with the key ${key}, found several: pass --contract and --tenant, as litebus timers lists them`,
+    )
+  if (timer === undefined)
+    throw new UsageError(
+      `expected a pending timer with the key ${key}, found none: if it has fired, litebus find shows its message`,
+    )
+  terminal.err(plain(`The timer ${timer.contractName} of ${timer.key} is due at ${timeOf(timer.dueAt)}.`))
+  return { contract: timer.contractName, key: timer.key, tenant: timer.tenantId }
+}
+
+/** Requests one extra message of a schedule. */
+export async function runSchedule(invocation: Acting): Promise<void> {
+  await perform(invocation, { action: 'runSchedule', name: invocation.argument ?? '' })
+}
+
+/** Removes a subscription whose handler is gone. */
+export async function unsubscribe(invocation: Acting): Promise<void> {
+  const { argument: contract = '', options } = invocation
+  await perform(invocation, { action: 'unsubscribe', contract, group: options.group ?? defaultGroup })
+}

@@ -1,0 +1,78 @@
+import { isUuid } from '@litebus/core/adapter'
+import type { ActionRecord, AuditEntry, PageRequest } from '@litebus/operations'
+import { plain } from '../terminal.ts'
+import { printPage, timeOf, type Invocation, type Service } from './invocation.ts'
+
+type Entry = Omit<AuditEntry, 'action'> &
+  Partial<Pick<ActionRecord, 'subject' | 'messageIds'>> & { readonly action: string }
+
+/** Ids that are listed for one redrive. */
+const mostIds = 1000
+
+/** The command of an action, such as `run-now` for `runNow`. */
+export function commandOf(action: string): string {
+  return action.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
+}
+
+/** Prints the actions of operators. */
+export async function audit(invocation: Invocation<PageRequest & { readonly ids?: boolean }>): Promise<void> {
+  const { ids = false, ...request } = invocation.options
+  const page = await invocation.operations.auditLog(request)
+  const items: Entry[] = []
+  for (const entry of page.items) {
+    if ('messageIds' in entry) items.push({ ...entry, count: entry.messageIds.length })
+    else if (ids && entry.redriveId !== undefined)
+      items.push({ ...entry, messageIds: await settledBy(invocation, entry.redriveId) })
+    else items.push(entry)
+  }
+  printPage(
+    invocation,
+    { ...page, items },
+    {
+      columns: [
+        { title: 'time', value: ({ at }) => timeOf(at) },
+        { title: 'action', value: ({ action }) => commandOf(action) },
+        { title: 'of', value: subjectOf },
+        { title: 'messages', value: ({ count }) => count ?? '-' },
+        { title: 'by', value: ({ actor }) => actor },
+        { title: 'reason', value: ({ reason }) => reason },
+      ],
+      ifEmpty: 'The audit log is empty.',
+    },
+  )
+  if (!ids || invocation.json) return
+  for (const { at, action, count = 0, messageIds = [] } of items) {
+    const heading = `\n${timeOf(at)} ${commandOf(action)}, ${String(messageIds.length)} of ${String(count)} messages:`
+    if (messageIds.length > 0)
+      invocation.terminal.out([heading, ...messageIds.map((id) => plain(id))].join('\n  '))
+  }
+}
+
+function subjectOf({ subject, messageIds = [], redriveId, group = 'all groups' }: Entry): string {
+  if (subject === '') return `${messageIds[0] ?? ''}${messageIds.length > 1 ? ' and others' : ''}`
+  return subject ?? redriveId ?? group
+}
+
+async function settledBy({ storage }: Service, redriveId: string): Promise<readonly string[]> {
+  const ids: string[] = []
+  for await (const { step, messageId } of storage.redriveAudit.read({ redriveId }))
+    if (step === 'settled' && ids.push(messageId) === mostIds) break
+  return ids
+}
+
+/** Who has purged a message, if the audit knows. */
+export async function purgeOf(
+  { storage }: Service,
+  id: string,
+): Promise<Pick<AuditEntry, 'at' | 'actor' | 'reason'> | undefined> {
+  if (!isUuid(id)) return undefined
+  const [last] = (await storage.operations?.work?.actions(id, { limit: 1 })) ?? []
+  if (last?.item.action === 'purge') return last.item
+  for (const place of ['inbox', 'outbox'])
+    for await (const { step, target, at, approver, reason } of storage.redriveAudit.read({
+      place,
+      messageIds: [id],
+    }))
+      if (step === 'settled' && target === undefined) return { at, actor: approver, reason }
+  return undefined
+}

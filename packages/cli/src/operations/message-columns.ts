@@ -1,0 +1,58 @@
+import type { ExplainedMessage, MessageSummary, WaitReason } from '@litebus/operations'
+import type { Column } from '../terminal.ts'
+import { timeOf } from './invocation.ts'
+
+/** The name of each state in tables and options. */
+export const stateNames: Readonly<Record<MessageSummary['state'], string>> = {
+  awaiting: 'waiting',
+  leased: 'running',
+  retryScheduled: 'retrying',
+  succeeded: 'succeeded',
+  parked: 'dead letter',
+}
+
+/** The store of a message, with its handler group. */
+export function placeOf({ axis, group }: Pick<MessageSummary, 'axis' | 'group'>): string {
+  return axis === 'inbox' && group !== 'default' ? `inbox/${group}` : axis
+}
+
+/** The text of the last failure, or else its code. */
+export function lastErrorOf({ failures }: Pick<MessageSummary, 'failures'>): string {
+  return failures.at(-1)?.text ?? failures.at(-1)?.code ?? ''
+}
+
+/** The most specific name of a reason. */
+export function kindOf({ code, detail }: WaitReason): WaitReason['code'] | NonNullable<WaitReason['detail']> {
+  return detail ?? code
+}
+
+/** The reason of a message in a few words. */
+export function statusOf({ message, reason }: ExplainedMessage): string {
+  if (reason === undefined) return stateNames[message.state]
+  const { host = 'a worker', since } = reason.runsOn ?? {}
+  return {
+    deadLettered: 'dead letter',
+    setAside: 'set aside',
+    blocked: 'behind a dead letter',
+    behind: 'behind another message',
+    paused: 'paused',
+    noWorker: 'no instance',
+    noHandler: 'no handler',
+    noBroker: 'no broker',
+    retry: `retry at ${timeOf(message.dueAt)}`,
+    delayed: `delayed until ${timeOf(message.dueAt)}`,
+    running: `running on ${host}${since === undefined ? '' : ` since ${timeOf(since)}`}`,
+    queued: 'queued',
+    limited: 'limited',
+    unclaimed: 'unclaimed',
+  }[kindOf(reason)]
+}
+
+/** The columns that follow the id and key of a message with its reason. */
+export const explainedColumns: readonly Column<ExplainedMessage>[] = [
+  { title: 'tenant', value: ({ message }) => message.tenantId ?? '-' },
+  { title: 'place', value: ({ message }) => placeOf(message) },
+  { title: 'contract', value: ({ message }) => message.contractName },
+  { title: 'status', value: statusOf },
+  { title: 'last error', value: ({ message }) => lastErrorOf(message) },
+]

@@ -1,0 +1,118 @@
+import { readFile } from 'node:fs/promises'
+import { pathToFileURL } from 'node:url'
+import { silentLogger, type MessageContract } from '@litebus/core'
+import { createServiceOperations, type MessageSummary } from '@litebus/operations'
+import { commandLine } from '../command-line.ts'
+import { redrive } from '../dead-letters/change.ts'
+import { credentialsOf, withoutBrokers } from '../settings.ts'
+import { escaped, json as toJson } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import type { Invocation } from './invocation.ts'
+import { perform, type ActionOptions } from './perform.ts'
+import { axisOf, type SelectionOptions } from './selection.ts'
+
+interface CorrectOptions extends ActionOptions, Pick<SelectionOptions, 'outbox'> {
+  readonly file: string
+  readonly contracts?: string
+  readonly redrive?: boolean
+}
+
+async function messageOf({
+  operations,
+  options,
+  argument = '',
+}: Invocation<SelectionOptions>): Promise<MessageSummary> {
+  const details = await operations.message(axisOf(options), argument.trim())
+  if (details !== undefined) return details.message
+  throw new UsageError(
+    `expected a message ${argument} in the ${axisOf(options)}, found none: litebus find shows its id and place`,
+  )
+}
+
+/** Prints a payload: JSON as it is stored, other formats in Base64. */
+export async function payload(
+  invocation: Invocation<SelectionOptions & { readonly original?: boolean }>,
+): Promise<void> {
+  const { operations, options, terminal, json, scope } = invocation
+  const { axis, id, state } = await messageOf(invocation)
+  const stored = await operations.payload(axis, id)
+  if (stored === undefined)
+    throw new UsageError(`expected a payload of ${id}, found that retention has deleted it`)
+  const bytes = options.original === true ? (stored.originalBody ?? stored.body) : stored.body
+  const text = jsonTextOf(bytes)
+  const body = text ?? Buffer.from(bytes).toString('base64')
+  if (json) {
+    terminal.out(toJson({ body, encoding: text === undefined ? 'base64' : 'utf8' }))
+    return
+  }
+  // JSON has tabs and line ends only between tokens, and other control characters only in strings.
+  terminal.out(body.replaceAll('\r', '').replaceAll(/[^\t\n]+/gu, escaped))
+  if (text === undefined) terminal.err('The payload is not JSON, and is shown in Base64.')
+  const flags = {
+    outbox: options.outbox,
+    file: 'FILE',
+    redrive: state === 'parked',
+    reason: 'TEXT',
+    ...scope,
+  }
+  if (state !== 'succeeded') terminal.err(`To replace it: ${commandLine('correct', id, flags)}`)
+}
+
+/** The text is not serialized again, which would round large numbers. */
+function jsonTextOf(bytes: Uint8Array): string | undefined {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+    JSON.parse(text)
+    return text
+  } catch {
+    return undefined
+  }
+}
+
+/** Replaces a payload, and redrives its dead letter on request. Returns whether both succeeded. */
+export async function correct(invocation: Invocation<CorrectOptions>): Promise<boolean> {
+  const { storage, settings, options, terminal, json } = invocation
+  const { axis, id, contractName, state } = await messageOf(invocation)
+  const body = await readFile(options.file).catch(() => {
+    throw new UsageError(`expected a file at ${options.file}, found none that can be read`)
+  })
+  const contracts =
+    options.contracts === undefined ? [] : await importContracts(options.contracts, contractName)
+  const operations = createServiceOperations({
+    storage,
+    contracts,
+    logger: silentLogger,
+    ...credentialsOf(settings),
+  })
+  const { count } = await perform({ ...invocation, operations }, { action: 'correct', axis, id, body })
+  if (count === 0 || options.redrive !== true || options.dryRun === true || state !== 'parked')
+    return count > 0
+  // With `--json`, the output stays one document.
+  const output = json ? { ...terminal, out: terminal.err } : terminal
+  return redrive(withoutBrokers(settings), output, {
+    ...options,
+    json,
+    place: [axis],
+    message: [id],
+    confirm: 1,
+  })
+}
+
+/** The versions of a contract that a module exports, directly or in a list. */
+async function importContracts(path: string, name: string): Promise<readonly MessageContract<unknown>[]> {
+  const exported = (await import(pathToFileURL(path).href).catch((error: unknown) => {
+    throw new UsageError(`expected --contracts to be a module, found ${String(error)}`)
+  })) as Readonly<Record<string, unknown>>
+  const contracts = [...new Set(Object.values(exported).flat())].filter(
+    (value): value is MessageContract<unknown> =>
+      typeof value === 'object' &&
+      value !== null &&
+      'version' in value &&
+      'name' in value &&
+      value.name === name,
+  )
+  if (contracts.length > 0) return contracts
+  throw new UsageError(
+    `expected ${path} to export the contract ${name}, found none: name the module that defines it`,
+  )
+}

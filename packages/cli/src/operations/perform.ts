@@ -1,0 +1,79 @@
+import type { Action, ActionResult } from '@litebus/operations'
+import type { Command } from 'commander'
+import { sessionOf } from '../catalog.ts'
+import { confirmCount } from '../confirmation.ts'
+import { tellDatabase } from '../dead-letters/plans.ts'
+import { atLeast } from '../option-parsers.ts'
+import { json as toJson, plain } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import type { Invocation } from './invocation.ts'
+import { actorOf } from './workers.ts'
+
+/** The options of every action. */
+export interface ActionOptions {
+  readonly dryRun?: boolean
+  readonly approver?: string
+  readonly reason?: string
+  readonly confirm?: number
+  readonly upTo?: number
+}
+
+/** Adds the options of a change that needs a reason and a confirmed count. */
+export function confirmed(command: Command): Command {
+  return command
+    .option('--dry-run', 'show what would happen and change nothing')
+    .option('--approver <name>', 'who approves it, $USER by default')
+    .option('--reason <text>', 'the reason, for the audit log')
+    .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))
+}
+
+const effects: Readonly<Record<Action['action'], readonly [noun: string, participle: string]>> = {
+  runNow: ['message', 'made due'],
+  cancel: ['message', 'cancelled'],
+  skip: ['dead letter', 'skipped'],
+  purge: ['message', 'deleted'],
+  correct: ['payload', 'replaced'],
+  moveTimer: ['timer', 'moved'],
+  cancelTimer: ['timer', 'deleted'],
+  runSchedule: ['run', 'requested'],
+  unsubscribe: ['message', 'set aside, and the subscription removed'],
+}
+
+/** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out. */
+export async function perform(
+  invocation: Invocation<ActionOptions>,
+  action: Action,
+): Promise<{ readonly count: number; readonly isComplete: boolean }> {
+  const { operations, settings, terminal, json, options } = invocation
+  const [noun, participle] = effects[action.action]
+  const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
+  const print = (result: ActionResult, text: string): void => {
+    terminal.out(json ? toJson(result) : text)
+  }
+  const plan = await operations.preview(action)
+  const { reason, confirm, upTo: limit = plan.count } = options
+  const count = Math.min(limit, plan.count)
+  const intent = `${counted(count)} would be ${participle}.`
+  if (!json)
+    tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
+  const isEmpty = count === 0 && action.action !== 'unsubscribe'
+  for (const note of isEmpty ? [] : plan.notes) terminal.err(plain(note))
+  if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)
+  if (options.dryRun === true || isEmpty) {
+    print({ ...plan, count }, intent)
+    return { count, isComplete: true }
+  }
+  terminal.err(intent)
+  if (reason === undefined)
+    throw new UsageError('expected --reason, found none: it is written to the audit log')
+  const actor = actorOf(invocation)
+  await confirmCount(terminal, {
+    count: limit,
+    confirm,
+    purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
+  })
+  const result = await operations.act(action, { actor, reason, limit })
+  print(result, `${counted(result.count)} ${participle}.`)
+  if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
+  return { count: result.count, isComplete: count === plan.count }
+}

@@ -1,0 +1,76 @@
+import type { ExplainedMessage } from '@litebus/operations'
+import { commandLine, type Flags } from '../command-line.ts'
+import { plain } from '../terminal.ts'
+import type { Service } from './invocation.ts'
+import { kindOf } from './message-columns.ts'
+
+/** The commands that apply to a message, as alternatives. */
+export async function commandsFor(
+  { storage, scope }: Service,
+  { message, reason }: ExplainedMessage,
+): Promise<readonly string[]> {
+  if (reason === undefined) return []
+  const { id, axis, group, contractName, orderingKey } = reason.waitsFor ?? message
+  const outbox = axis === 'outbox'
+  const command = (name: string, argument?: string, flags?: Flags): string =>
+    commandLine(name, argument, { ...flags, ...scope })
+  const change = (name: string, argument?: string, flags?: Flags): string =>
+    command(name, argument, { outbox, ...flags, reason: 'TEXT' })
+  const redrive = command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
+  switch (kindOf(reason)) {
+    case 'deadLettered':
+    case 'blocked':
+      return [
+        redrive,
+        change(orderingKey === undefined ? 'purge' : 'skip', id),
+        command('payload', id, { outbox }),
+      ]
+    case 'setAside':
+      return [redrive, change('purge', id)]
+    case 'behind':
+      return [command('show', id)]
+    case 'paused':
+      return ((await storage.control?.pauses()) ?? [])
+        .filter((pause) => (pause.group ?? group) === group)
+        .map((pause) => command('resume', pause.group))
+    case 'noWorker':
+      return [command('workers'), change('cancel', undefined, { group })]
+    case 'noHandler':
+      return [change('unsubscribe', contractName, { group }), change('cancel', id)]
+    case 'retry':
+    case 'delayed':
+      return [change('run-now', id), change('cancel', id)]
+    case 'running':
+      return [change('cancel', id)]
+    case 'limited':
+      return [
+        command('groups', undefined, { outbox }),
+        command('messages', undefined, { outbox, state: 'running', group }),
+      ]
+    case 'noBroker':
+    case 'unclaimed':
+      return [command('workers')]
+    case 'queued':
+      return []
+  }
+}
+
+/** Explains each kind of reason in a list by one message, a stalled one if possible, with its remedy and commands. */
+export async function adviceOn(service: Service, items: readonly ExplainedMessage[]): Promise<string> {
+  const lines: string[] = []
+  const listed = new Set(items.map(({ message }) => message.id))
+  const heads = items.filter(({ reason }) => !listed.has(reason?.waitsFor?.id ?? ''))
+  for (const alike of Map.groupBy(heads, ({ reason }) => reason && kindOf(reason)).values()) {
+    const item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    if (item?.reason === undefined) continue
+    const { text, remedy = '' } = item.reason
+    const commands = await commandsFor(service, item)
+    if (commands.length > 0)
+      lines.push(
+        '',
+        plain(`${item.message.id}: ${text} ${remedy}`).trimEnd(),
+        ...commands.map((line) => `  ${line}`),
+      )
+  }
+  return lines.join('\n')
+}

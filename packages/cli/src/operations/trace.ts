@@ -1,0 +1,146 @@
+import { silentLogger } from '@litebus/core'
+import {
+  createServiceOperations,
+  followMessage,
+  type ExplainedMessage,
+  type TrailStep,
+} from '@litebus/operations'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { Pool } from 'pg'
+import { installationsOf, locateService } from '../catalog.ts'
+import { commandLine } from '../command-line.ts'
+import { openStorage } from '../connections.ts'
+import { readSettings } from '../settings.ts'
+import { json as toJson, plain } from '../terminal.ts'
+import { timeOf, type Invocation, type Service } from './invocation.ts'
+import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
+import { adviceOn } from './remedies.ts'
+
+type Tracing = Invocation<{ readonly withConfig?: readonly string[] }>
+type Step = TrailStep & ExplainedMessage
+
+/** Draws the causes and effects of a message. Returns whether every service could be searched. */
+export async function trace(invocation: Tracing): Promise<boolean> {
+  const { terminal, json, argument = '' } = invocation
+  await using stack = new AsyncDisposableStack()
+  const services = await openServices(invocation, stack)
+  const trail = await followMessage(
+    Object.fromEntries([...services].map(([name, { operations }]) => [name, operations])),
+    argument,
+  )
+  const failed = trail.unavailable.map(({ service, error }) => `${service} (${error})`).join(', ')
+  const problem = `expected to search all services, found these unavailable: ${failed}; litebus status shows the cause`
+  if (trail.unavailable.length === services.size) throw new Error(problem)
+
+  const steps: Step[] = []
+  for (const step of trail.steps) {
+    const { axis, id, state } = step.message
+    const isKnown = state === 'succeeded' || trail.unavailable.some(({ service }) => service === step.service)
+    // A service with an older schema can be searched, but cannot give a reason.
+    const page = isKnown
+      ? undefined
+      : await services
+          .get(step.service)
+          ?.operations.messages({ axis, ids: [id] })
+          .catch(() => undefined)
+    steps.push({ ...step, ...page?.items[0] })
+  }
+  if (json) terminal.out(toJson({ ...trail, steps }))
+  else {
+    terminal.err(plain(`Searched ${[...services.keys()].join(', ')}`))
+    if (steps.length === 0)
+      terminal.err(
+        "No message has this id, sender's id, key or correlation id. For other databases, add --with-config FILE.",
+      )
+    else terminal.out(draw(steps).join('\n'))
+    for (const [name, service] of services) {
+      const own = steps.filter((step) => step.service === name)
+      const end =
+        trail.isTruncated || failed !== '' ? undefined : own.find((step) => isUnreceived(step, steps))
+      for (const advice of [
+        await adviceOn(service, own),
+        end === undefined ? '' : replayAdvice(service, end),
+      ])
+        if (advice !== '') terminal.err(advice)
+    }
+  }
+  if (trail.isTruncated)
+    terminal.err('The trail may be longer: litebus show ID lists what one message caused')
+  if (failed !== '') terminal.err(plain(problem))
+  return failed === ''
+}
+
+/** Opens all services of each database. They share a pool, so that their number does not exhaust the server. */
+async function openServices(
+  { settings, scope, options, terminal }: Tracing,
+  stack: AsyncDisposableStack,
+): Promise<ReadonlyMap<string, Service>> {
+  const sources = [{ settings, scope }]
+  for (const config of options.withConfig ?? [])
+    sources.push({
+      settings: await locateService(await readSettings({ config }, { ...terminal, env: {} })),
+      scope: { config },
+    })
+  const services = new Map<string, Service>()
+  const seen = new Set<string>()
+  for (const source of sources) {
+    const {
+      database,
+      tablePrefix,
+      service: selected,
+      schema: own = postgresStorageDefaults.schema,
+    } = source.settings
+    const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
+    pool.on('error', () => undefined)
+    stack.defer(() => pool.end())
+    const found = await installationsOf(source.settings)
+    for (const { schema, service } of found.length === 0 ? [{ schema: own, service: selected }] : found) {
+      const location = JSON.stringify([database, schema, tablePrefix])
+      if (seen.has(location)) continue
+      seen.add(location)
+      const name = service ?? schema
+      const storage = stack.use(openStorage({ ...source.settings, schema }, silentLogger, pool))
+      services.set(services.has(name) ? `${name} (${String(seen.size)})` : name, {
+        storage,
+        operations: createServiceOperations({ storage, logger: silentLogger }),
+        scope: { ...source.scope, service, schema: service === undefined && schema },
+      })
+    }
+  }
+  return services
+}
+
+function draw(steps: readonly Step[], parent?: number, indent = ''): readonly string[] {
+  const children = [...steps.entries()].filter(([, step]) => step.parent === parent)
+  return children.flatMap(([index, step], position) => {
+    const { service, message } = step
+    const [branch, below] =
+      parent === undefined ? ['', ''] : position === children.length - 1 ? ['└─ ', '   '] : ['├─ ', '│  ']
+    const status = isPublished(step) ? 'published' : statusOf(step)
+    const text = [`${service} ${placeOf(message)}`, message.contractName, status, lastErrorOf(message)].join(
+      '  ',
+    )
+    return [
+      plain(`${message.id}  ${timeOf(message.createdAt)}  ${indent}${branch}${text}`).trimEnd(),
+      ...draw(steps, index, indent + below),
+    ]
+  })
+}
+
+function isPublished({ message }: Step): boolean {
+  return message.axis === 'outbox' && message.state === 'succeeded'
+}
+
+function isUnreceived(step: Step, steps: readonly Step[]): boolean {
+  const index = steps.indexOf(step)
+  return (
+    isPublished(step) && step.message.bytes !== undefined && !steps.some(({ parent }) => parent === index)
+  )
+}
+
+function replayAdvice({ scope }: Service, { message: { id, contractName, createdAt } }: Step): string {
+  // The stored time is more precise, and may have been rounded up.
+  const from = timeOf(new Date(createdAt.getTime() - 1))
+  return `\n${id}: No searched service has received it. Check the stream and start the subscriber; if it is still missing:
+  ${commandLine('replay', undefined, { contract: contractName, from, reason: 'TEXT', ...scope })}`
+}
