@@ -115,7 +115,7 @@ it('skips a poison message only with a reason and the right count', async () => 
   await follow(await cli('held-keys'), 'skip', '--confirm', '1')
   await bus.drain()
   expect(handled).toEqual(['Bergen'])
-  expect((await cli('show', id)).out).toContain('skip by on-call')
+  expect((await cli('show', id)).out).toMatch(/dead letter\n.*skip by on-call/)
   expect(await cli('skip', id, ...yes())).toMatchObject({ code: 0, err: expect.stringContaining('Warning') })
   expect(await json('audit')).toMatchObject({ items: [{ action: 'skip', messageIds: [id], count: 1 }] })
 })
@@ -187,13 +187,14 @@ it('moves and cancels timers, and refuses an ambiguous key', async () => {
 })
 
 it('runs a schedule, and shows why it fails', async () => {
-  let isBroken = true
+  let isBroken = false
   const message = (): string => {
     if (isBroken) throw new Error('no template')
     return 'tick'
   }
   const bus = await start({ schedules: [{ contract: remind, cron: '0 3 1 1 *', message }] })
   await bus.drain()
+  isBroken = true
   expect((await cli('run-schedule', 'remind', ...yes())).out).toBe('1 run requested.')
   await until(async () => /failing.*no template/.test((await cli('schedules')).out))
   isBroken = false

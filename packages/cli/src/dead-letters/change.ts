@@ -25,6 +25,7 @@ export async function redrive(
   settings: Settings,
   terminal: Terminal,
   { json, ...given }: ActOptions & { readonly json: boolean },
+  howToRepeat = 'repeat this command',
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal, { changes: given.dryRun !== true })
   const { resume, movedBefore } = await resumption(given.resume, tool, terminal)
@@ -47,9 +48,7 @@ export async function redrive(
     return options.dryRun === true || coversAll(plan, terminal)
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive', movedBefore })
   // Printed first, so that the operator has the id if the process is killed.
-  terminal.err(
-    `Redrive ${plan.redriveId}: if it ends early, repeat this command with --resume ${plan.redriveId}`,
-  )
+  terminal.err(`Redrive ${plan.redriveId}: if it ends early, ${howToRepeat} with --resume ${plan.redriveId}`)
   const watchMs = watch === undefined ? paceDefaults.watchMs : watch * 1000
   if (watchMs > 0)
     terminal.err(
@@ -85,7 +84,7 @@ export async function redrive(
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
-  return tellResult(report, last, terminal)
+  return tellResult(report, last, terminal, howToRepeat)
 }
 
 /** Checks the id of `--resume`. Returns the redrive to continue, if any, and how many dead letters it has moved. */
@@ -118,7 +117,12 @@ function tellInterrupted(
 }
 
 /** Prints what is left to do after a redrive. Returns whether nothing is. */
-function tellResult(report: RedriveReport, plan: RedrivePlan, terminal: Terminal): boolean {
+function tellResult(
+  report: RedriveReport,
+  plan: RedrivePlan,
+  terminal: Terminal,
+  howToRepeat: string,
+): boolean {
   for (const { groupId, stoppedBecause } of report.groups) {
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
@@ -136,7 +140,7 @@ function tellResult(report: RedriveReport, plan: RedrivePlan, terminal: Terminal
     return false
   }
   const isDone = report.groups.every(({ chosen, moved }) => chosen === moved)
-  if (!isDone) terminal.err(`To continue later, repeat this command with --resume ${report.redriveId}`)
+  if (!isDone) terminal.err(`To continue later, ${howToRepeat} with --resume ${report.redriveId}`)
   return isCovered && isDone
 }
 

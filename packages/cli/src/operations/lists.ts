@@ -7,6 +7,7 @@ import { adviceOn } from './remedies.ts'
 /** Prints the pending timers. */
 export async function timers(invocation: Invocation): Promise<void> {
   const { operations, argument, options, scope } = invocation
+  const cancel = commandLine('cancel-timer', argument ?? 'KEY', { reason: 'TEXT', ...scope })
   const move = commandLine('move-timer', argument ?? 'KEY', { to: 'TIME', reason: 'TEXT', ...scope })
   printPage(invocation, await operations.timers({ ...options, key: argument }), {
     columns: [
@@ -19,7 +20,7 @@ export async function timers(invocation: Invocation): Promise<void> {
       argument === undefined
         ? 'No timer is pending.'
         : `No pending timer has this key. If it has fired: ${commandLine('find', argument, scope)}`,
-    hint: `To change one: ${move}, or cancel-timer`,
+    hint: `To move one: ${move}\nTo delete one: ${cancel}`,
   })
 }
 

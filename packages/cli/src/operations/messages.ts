@@ -125,8 +125,8 @@ function describe(
     ...redrives
       .filter(({ step }) => step === 'intended')
       .map(({ at, approver, reason: why }) => ({ at, text: `redrive by ${approver}: ${why}` })),
+    ...(message.endedAt === undefined ? [] : [{ at: message.endedAt, text: stateNames[message.state] }]),
   ].sort((a, b) => a.at.getTime() - b.at.getTime())
-  if (message.endedAt !== undefined) events.push({ at: message.endedAt, text: stateNames[message.state] })
   const heading =
     caused.next === undefined
       ? 'It caused:'

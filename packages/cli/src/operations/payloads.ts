@@ -89,13 +89,8 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
     return count > 0
   // With `--json`, the output stays one document.
   const output = json ? { ...terminal, out: terminal.err } : terminal
-  return redrive(withoutBrokers(settings), output, {
-    ...options,
-    json,
-    place: [axis],
-    message: [id],
-    confirm: 1,
-  })
+  const request = { ...options, json, place: [axis], message: [id], confirm: 1 }
+  return redrive(withoutBrokers(settings), output, request, `run dead-letters redrive --message ${id}`)
 }
 
 /** The versions of a contract that a module exports, directly or in a list. */

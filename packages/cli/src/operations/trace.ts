@@ -79,7 +79,8 @@ async function openServices(
   for (const config of options.withConfig ?? [])
     sources.push({
       settings: await locateService(await readSettings({ config }, { ...terminal, env: {} })),
-      scope: { config },
+      // In a suggested command, the variable would override the file.
+      scope: { database: Boolean(terminal.env['LITEBUS_DATABASE_URL']) && 'URL', config },
     })
   const services = new Map<string, Service>()
   const seen = new Set<string>()
