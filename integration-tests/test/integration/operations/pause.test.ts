@@ -17,7 +17,7 @@ it('a pause reaches three instances, survives their restart, and leaves other gr
     0,
     expect.stringMatching(/mail +3 +3 +on-call at .*provider is down/),
   ])
-  expect((await billing.cli('workers')).out.match(/default, mail +mail$/gm)).toHaveLength(3)
+  expect((await billing.cli('workers')).out.match(/default, mail +mail +up$/gm)).toHaveLength(3)
   await first[0].send(job, 'before', { orderingKey: 'k' })
   await Promise.all(first.map((bus) => bus.stop()))
 
