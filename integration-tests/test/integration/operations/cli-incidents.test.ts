@@ -64,7 +64,9 @@ async function startOrders() {
   const forward = defineHandler({
     contract: placed,
     group: 'sales',
-    handle: async (message, { send }) => void (await send(ship, message)),
+    handle: async (message, { send }) => {
+      await send(ship, message)
+    },
   })
   return {
     orders: await billing.start({
@@ -82,7 +84,8 @@ it('traces an order through services, even if one is unavailable', async () => {
   await subscribe()
   await orders.publish(placed, { city: '' }, order)
   await until(async () => (await billing.storage.inbox.statusCounts()).parked === 1)
-  const { out } = await cli('trace', 'order-123')
+  const { out, err } = await cli('trace', 'order-123')
+  expect(err).toMatch(/litebus dead-letters redrive .* --service billing/)
   expect(out).toMatch(
     /orders outbox.*\n.*Z {2}└─ billing inbox\/sales.*\n.*Z {5}└─ billing inbox +ship +dead letter +NO_ADDRESS/,
   )
@@ -291,7 +294,7 @@ it('lets a reader see everything as text, and change nothing', async () => {
     { id, ...message },
     { id: uuidV7(), ...message },
   ])
-  await billing.storage.instances?.announce(
+  await billing.storage.instances.announce(
     { id, host: text, sources: [], handles: [], sends: [], downParts: [{ name: 'transport', error: text }] },
     60_000,
   )

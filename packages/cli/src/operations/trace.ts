@@ -17,13 +17,23 @@ import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
 
 type Tracing = Invocation<{ readonly withConfig?: readonly string[] }>
+type Closers = (() => Promise<void>)[]
 type Step = TrailStep & ExplainedMessage
 
 /** Draws the causes and effects of a message. Returns whether every service could be searched. */
 export async function trace(invocation: Tracing): Promise<boolean> {
-  const { terminal, json, argument = '' } = invocation
-  await using stack = new AsyncDisposableStack()
-  const services = await openServices(invocation, stack)
+  const closers: Closers = []
+  try {
+    return await printTrail(invocation, await openServices(invocation, closers))
+  } finally {
+    for (const close of closers.reverse()) await close()
+  }
+}
+
+async function printTrail(
+  { terminal, json, argument = '' }: Tracing,
+  services: ReadonlyMap<string, Service>,
+): Promise<boolean> {
   const trail = await followMessage(
     Object.fromEntries([...services].map(([name, { operations }]) => [name, operations])),
     argument,
@@ -32,19 +42,7 @@ export async function trace(invocation: Tracing): Promise<boolean> {
   const problem = `expected to search all services, found these unavailable: ${failed}; litebus status shows the cause`
   if (trail.unavailable.length === services.size) throw new Error(problem)
 
-  const steps: Step[] = []
-  for (const step of trail.steps) {
-    const { axis, id, state } = step.message
-    const isKnown = state === 'succeeded' || trail.unavailable.some(({ service }) => service === step.service)
-    // A service with an older schema can be searched, but cannot give a reason.
-    const page = isKnown
-      ? undefined
-      : await services
-          .get(step.service)
-          ?.operations.messages({ axis, ids: [id] })
-          .catch(() => undefined)
-    steps.push({ ...step, ...page?.items[0] })
-  }
+  const steps = await withReasons(trail.steps, services)
   if (json) terminal.out(toJson({ ...trail, steps }))
   else {
     terminal.err(plain(`Searched ${[...services.keys()].join(', ')}`))
@@ -70,10 +68,33 @@ export async function trace(invocation: Tracing): Promise<boolean> {
   return failed === ''
 }
 
+async function withReasons(
+  steps: readonly TrailStep[],
+  services: ReadonlyMap<string, Service>,
+): Promise<readonly Step[]> {
+  const explained = new Map<TrailStep, ExplainedMessage | undefined>()
+  for (const [name, { operations }] of services) {
+    const unfinished = steps.filter(
+      ({ service, message }) => service === name && message.state !== 'succeeded',
+    )
+    for (const [axis, own] of Map.groupBy(unfinished, ({ message }) => message.axis)) {
+      const ids = own.map(({ message }) => message.id)
+      // Without its reason, a step still shows its state.
+      const page = await operations.messages({ axis, ids, limit: ids.length }).catch(() => undefined)
+      for (const step of own)
+        explained.set(
+          step,
+          page?.items.find(({ message }) => message.id === step.message.id),
+        )
+    }
+  }
+  return steps.map((step) => ({ ...step, ...explained.get(step) }))
+}
+
 /** Opens all services of each database. They share a pool, so that their number does not exhaust the server. */
 async function openServices(
   { settings, scope, options, terminal }: Tracing,
-  stack: AsyncDisposableStack,
+  closers: Closers,
 ): Promise<ReadonlyMap<string, Service>> {
   const sources = [{ settings, scope }]
   for (const config of options.withConfig ?? [])
@@ -93,14 +114,15 @@ async function openServices(
     } = source.settings
     const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
     pool.on('error', () => undefined)
-    stack.defer(() => pool.end())
+    closers.push(() => pool.end())
     const found = await installationsOf(source.settings)
     for (const { schema, service } of found.length === 0 ? [{ schema: own, service: selected }] : found) {
       const location = JSON.stringify([database, schema, tablePrefix])
       if (seen.has(location)) continue
       seen.add(location)
       const name = service ?? schema
-      const storage = stack.use(openStorage({ ...source.settings, schema }, silentLogger, pool))
+      const storage = openStorage({ ...source.settings, schema }, silentLogger, pool)
+      closers.push(() => storage.close())
       services.set(services.has(name) ? `${name} (${String(seen.size)})` : name, {
         storage,
         operations: createServiceOperations({ storage, logger: silentLogger }),
