@@ -1,23 +1,23 @@
 import { OptionsError } from '@litebus/core'
 import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { withTimeout } from '@litebus/core/internal'
-import { createOperations } from '@litebus/operations'
-import { authenticate, requirePermission } from './http/access.ts'
+import { authenticate, requirePermissions } from './http/access.ts'
 import { HttpError, messageOf, statusOf } from './http/errors.ts'
 import { readForm } from './http/form.ts'
 import { handleNode } from './http/node-adapter.ts'
 import { respond } from './http/respond.ts'
 import { requireSameOrigin } from './http/same-origin.ts'
-import { createRuns } from './redrive/runs.ts'
 import { actions, pages } from './routes.ts'
+import { chooseService, openService } from './services.ts'
 import type { ConsoleOptions, OperationsConsole } from './types.ts'
 import { assets } from './ui/assets.ts'
 import { errorView, renderDocument } from './ui/document.ts'
+import { inService } from './ui/service-scope.ts'
 import type { Visit } from './visit.ts'
 
 const isOrigin = (text: string): boolean => URL.parse(text)?.origin === text
 
-/** `createOperations` checks the options that are `any` here. */
+/** `openService` checks the options that are `any` here. */
 const shape: OptionShape<ConsoleOptions> = {
   authorize: 'function',
   title: 'text?',
@@ -27,6 +27,9 @@ const shape: OptionShape<ConsoleOptions> = {
     'to be origins without a path, such as http://ops.internal:8080',
   ),
   storage: { members: ['inbox', 'outbox'] },
+  service: 'text?',
+  otherServices: 'any?',
+  contracts: 'any?',
   places: 'any?',
   credentials: 'any?',
   principal: 'any?',
@@ -36,8 +39,22 @@ const shape: OptionShape<ConsoleOptions> = {
 
 const readTimeoutMs = 10_000
 
+function namingFaults({
+  service,
+  otherServices,
+}: Pick<ConsoleOptions, 'service' | 'otherServices'>): string[] {
+  if (otherServices === undefined) return []
+  if (Object.prototype.toString.call(otherServices) !== '[object Object]')
+    return ['expected otherServices to be an object with services by name, found something else']
+  if (service === undefined)
+    return ['expected service with otherServices, found none: name the service of storage']
+  return Object.keys(otherServices)
+    .filter((name) => name === service || name.trim() === '')
+    .map((name) => `expected a name of its own for each of otherServices, found ${JSON.stringify(name)}`)
+}
+
 /**
- * Creates the web console of one service. It reads and changes only the storage, and never a broker.
+ * Creates the web console of one or more services. It reads and changes only their storages, and never a broker.
  *
  * @throws OptionsError naming every option that is missing, misspelt or of the wrong kind.
  */
@@ -47,12 +64,14 @@ export function createConsole<Context = unknown>(
   const { options: resolved, checks } = resolveOptions<ConsoleOptions<Context>, never>('console', options, {
     shape,
   })
-  if (checks.faults.length > 0) throw new OptionsError('console', checks.faults)
-  const { authorize, title, origins = [], ...shared } = resolved
-  const { clock } = shared
-  const logger = isolateLogger(shared.logger)
-  const operations = createOperations(shared)
-  const runs = createRuns({ deadLetters: operations.deadLetters, clock, logger })
+  const faults = [...checks.faults, ...namingFaults(resolved)]
+  if (faults.length > 0) throw new OptionsError('console', faults)
+  const { authorize, title, origins = [], service, otherServices = {}, ...own } = resolved
+  const { clock } = own
+  const logger = isolateLogger(own.logger)
+  const services = [[service, own] as const, ...Object.entries(otherServices)].map(([name, one]) =>
+    openService(name, one, { clock, logger }),
+  )
   const onLate = (): Error =>
     new Error(
       `expected the storage to answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
@@ -62,11 +81,11 @@ export function createConsole<Context = unknown>(
   async function get(name: string, visit: Visit): Promise<Response> {
     const asset = assets.get(visit.query.get('asset') ?? '')
     if (asset !== undefined) return respond(200, asset.type, asset.text)
-    const frame = { title, actor: visit.access.actor, section: name, now: visit.now }
+    const frame = { ...visit, title, section: name }
     try {
       const page = pages.get(name)
       if (page === undefined) throw new HttpError(404, 'This page does not exist.')
-      requirePermission(visit.access, page.permission)
+      requirePermissions(visit.access, page.needs)
       const view = await page.render(visit)
       return respond(200, 'text/html', renderDocument(view, frame))
     } catch (error) {
@@ -75,11 +94,12 @@ export function createConsole<Context = unknown>(
   }
 
   async function post(name: string, visit: Visit, request: Request): Promise<Response> {
-    requirePermission(visit.access, 'act')
     requireSameOrigin(request, origins)
     const action = actions.get(name)
     if (action === undefined) throw new HttpError(404, 'This action does not exist.')
-    const location = await action(visit, await readForm(request))
+    requirePermissions(visit.access, action.needs)
+    const form = await readForm(request, action.maxBodyBytes)
+    const location = inService(await action.perform(visit, form), visit.name)
     // The client script navigates by itself, so that it can tell this answer from a redirect to a login page.
     return request.headers.get('accept') === 'application/json'
       ? respond(200, 'application/json', JSON.stringify({ location }))
@@ -89,10 +109,9 @@ export function createConsole<Context = unknown>(
   async function fetch(request: Request, context?: Context): Promise<Response> {
     try {
       const access = await authenticate(() => authorize(request, context as Context), logger)
-      requirePermission(access, 'view')
       const query = new URL(request.url).searchParams
       const name = query.get('page') ?? 'overview'
-      const visit = { operations, runs, read, access, query, now: clock.now() }
+      const visit = { ...chooseService(services, access, request), read, query, now: clock.now() }
       if (request.method === 'GET') return await get(name, visit)
       if (request.method === 'HEAD') return new Response(null, await get(name, visit))
       if (request.method === 'POST') return await post(name, visit, request)
@@ -102,11 +121,15 @@ export function createConsole<Context = unknown>(
     }
   }
 
+  async function close(): Promise<void> {
+    await Promise.all(services.map(({ runs }) => runs.close()))
+  }
+
   return {
     fetch,
     node: (request, response) =>
       handleNode(request, response, (converted) => fetch(converted, request as Context)),
-    close: runs.close,
-    [Symbol.asyncDispose]: runs.close,
+    close,
+    [Symbol.asyncDispose]: close,
   }
 }

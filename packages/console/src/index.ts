@@ -3,6 +3,7 @@ export { serveConsole, type ConsoleServer, type ServeOptions } from './serve.ts'
 export type {
   Access,
   ConsoleOptions,
+  ConsoleService,
   NodeRequest,
   NodeResponse,
   OperationsConsole,

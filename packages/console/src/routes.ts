@@ -1,11 +1,20 @@
+import { actionNames, permissionsFor } from './actions/catalog.ts'
+import { confirmAction, previewPage } from './actions/confirm.ts'
+import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
 import { causePage, deadLettersPage } from './pages/dead-letters.ts'
-import { messagePage, payloadPage } from './pages/message.ts'
+import { groupsPage } from './pages/groups.ts'
+import { historyPage } from './pages/history.ts'
+import { messagePage } from './pages/message.ts'
+import { messagesPage } from './pages/messages.ts'
 import { overviewPage } from './pages/overview.ts'
 import { changePause, pausePage } from './pages/pause.ts'
+import { payloadPage } from './pages/payload.ts'
 import { schedulesPage } from './pages/schedules.ts'
 import { searchPage } from './pages/search.ts'
+import { servicesPage } from './pages/services.ts'
+import { stallsPage } from './pages/stalls.ts'
 import { workersPage } from './pages/workers.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
@@ -13,35 +22,59 @@ import type { Permission } from './types.ts'
 import type { View, Visit } from './visit.ts'
 
 interface PageRoute {
-  readonly permission: Permission
+  readonly needs: readonly Permission[]
   readonly render: (visit: Visit) => View | Promise<View>
 }
 
-/** Makes a change, and returns the URL to show next. */
-type Action = (visit: Visit, form: URLSearchParams) => Promise<string>
+interface ActionRoute {
+  readonly needs: readonly Permission[]
+  readonly maxBodyBytes?: number
+  /** Makes a change, and returns the URL to show next. */
+  readonly perform: (visit: Visit, form: URLSearchParams) => Promise<string>
+}
+
+const previewed = actionNames.filter((name) => name !== 'correct')
 
 /** GET routes by the `page` parameter. None of them changes anything. */
 export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>([
-  ['overview', { permission: 'view', render: overviewPage }],
-  ['search', { permission: 'view', render: searchPage }],
-  ['dead-letters', { permission: 'view', render: deadLettersPage }],
-  ['cause', { permission: 'view', render: causePage }],
-  ['message', { permission: 'view', render: messagePage }],
-  ['payload', { permission: 'payloads', render: payloadPage }],
-  ['blocked-keys', { permission: 'view', render: blockedKeysPage }],
-  ['workers', { permission: 'view', render: workersPage }],
-  ['schedules', { permission: 'view', render: schedulesPage }],
-  ['audit', { permission: 'view', render: auditPage }],
-  ['progress', { permission: 'view', render: progressPage }],
-  ['redrive', { permission: 'act', render: planPage }],
-  ['pause', { permission: 'act', render: (visit) => pausePage('pause', visit) }],
-  ['resume', { permission: 'act', render: (visit) => pausePage('resume', visit) }],
+  ['overview', { needs: ['view'], render: overviewPage }],
+  ['services', { needs: ['view'], render: servicesPage }],
+  ['stalls', { needs: ['view'], render: stallsPage }],
+  ['messages', { needs: ['view'], render: messagesPage }],
+  ['groups', { needs: ['view'], render: groupsPage }],
+  ['history', { needs: ['view'], render: historyPage }],
+  ['search', { needs: ['view'], render: searchPage }],
+  ['dead-letters', { needs: ['view'], render: deadLettersPage }],
+  ['cause', { needs: ['view'], render: causePage }],
+  ['message', { needs: ['view'], render: messagePage }],
+  ['payload', { needs: ['payloads'], render: payloadPage }],
+  ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
+  ['workers', { needs: ['view'], render: workersPage }],
+  ['schedules', { needs: ['view'], render: schedulesPage }],
+  ['audit', { needs: ['view'], render: auditPage }],
+  ['progress', { needs: ['view'], render: progressPage }],
+  ['redrive', { needs: ['act'], render: planPage }],
+  ['pause', { needs: ['act'], render: (visit) => pausePage('pause', visit) }],
+  ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
+  ['correct', { needs: permissionsFor('correct'), render: correctionPage }],
+  ...previewed.map((name): [string, PageRoute] => [
+    name,
+    { needs: permissionsFor(name), render: (visit) => previewPage(name, visit) },
+  ]),
 ])
 
-/** POST routes by the `page` parameter. All need the `act` permission. */
-export const actions: ReadonlyMap<string, Action> = new Map<string, Action>([
-  ['redrive', approveRedrive],
-  ['stop', stopRedrive],
-  ['pause', (visit, form) => changePause('pause', visit, form)],
-  ['resume', (visit, form) => changePause('resume', visit, form)],
+/** POST routes by the `page` parameter. */
+export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
+  ['redrive', { needs: ['act'], perform: approveRedrive }],
+  ['stop', { needs: ['act'], perform: stopRedrive }],
+  ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
+  ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],
+  [
+    'correct',
+    { needs: permissionsFor('correct'), maxBodyBytes: maxCorrectionBytes, perform: confirmCorrection },
+  ],
+  ...previewed.map((name): [string, ActionRoute] => [
+    name,
+    { needs: permissionsFor(name), perform: (visit, form) => confirmAction(name, visit, form) },
+  ]),
 ])

@@ -33,9 +33,10 @@ export async function serveConsole({
   port = 0,
   actor,
   permissions,
+  permissionsByService,
   ...options
 }: ServeOptions): Promise<ConsoleServer> {
-  const access = checkAccess({ actor, permissions })
+  const access = checkAccess({ actor, permissions, permissionsByService })
   // Not a cookie, which the browser would also send to every other port of this host.
   const path = `/${randomBytes(24).toString('hex')}`
   const hasToken = ({ url }: Request): boolean => {

@@ -1,11 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { OperationsOptions } from '@litebus/operations'
+import type { ServiceOperationsOptions } from '@litebus/operations'
 
 /**
  * What a user may do. `view` opens the pages and is required for everything else, `payloads` shows message bodies and
- * headers, and `act` allows redrives, pauses and resumes.
+ * headers, and `act` allows the changes that lose no data. `edit`, together with `payloads`, allows correcting a payload,
+ * and `purge` deleting messages, timers and subscriptions. None implies another.
  */
-export type Permission = 'view' | 'payloads' | 'act'
+export type Permission = 'view' | 'payloads' | 'act' | 'edit' | 'purge'
 
 /** An authenticated user. */
 export interface Access {
@@ -13,10 +14,19 @@ export interface Access {
   readonly actor: string
   /** What the user may do. */
   readonly permissions: readonly Permission[]
+  /** Replaces `permissions` for the named services. An empty list hides a service. @defaultValue none */
+  readonly permissionsByService?: Readonly<Record<string, readonly Permission[]>> | undefined
 }
 
+/** One of the `otherServices`. It shares only the logger and the clock of the console. */
+export type ConsoleService = Omit<ServiceOperationsOptions, 'logger' | 'clock'>
+
 /** Options of {@link createConsole}. */
-export interface ConsoleOptions<Context = unknown> extends OperationsOptions {
+export interface ConsoleOptions<Context = unknown> extends ServiceOperationsOptions {
+  /** The name of the service of `storage`. Required with `otherServices`. @defaultValue none */
+  readonly service?: string | undefined
+  /** More services by name. A search follows messages through all that the user may view. @defaultValue none */
+  readonly otherServices?: Readonly<Record<string, ConsoleService>> | undefined
   /**
    * Identifies the user of each request; `undefined` refuses it. `context` is the framework's own request as passed to
    * `node`, or the second argument of `fetch`. It must not read the request body.

@@ -1,12 +1,13 @@
-import type { Operations } from '@litebus/operations'
-import type { Runs } from './redrive/runs.ts'
+import type { Page, ServiceOperations } from '@litebus/operations'
+import { HttpError } from './http/errors.ts'
+import type { Service } from './services.ts'
 import type { Access } from './types.ts'
 import type { Content } from './ui/elements.ts'
 
 /** An authorized request, and what pages and actions need to answer it. */
-export interface Visit {
-  readonly operations: Operations
-  readonly runs: Runs
+export interface Visit extends Service {
+  /** All services that the user may view. */
+  readonly services: readonly Service[]
   readonly access: Access
   readonly query: URLSearchParams
   readonly now: number
@@ -35,6 +36,30 @@ export const refreshMs = 5000
 export const pageSize = 50
 
 /** The page of a list that the URL asks for. */
-export function requestedPage({ query }: Visit): { limit: number; after: string | undefined } {
-  return { limit: pageSize, after: query.get('after') ?? undefined }
+export function requestedPage(
+  { query }: Visit,
+  cursor = 'after',
+): { limit: number; after: string | undefined } {
+  return { limit: pageSize, after: query.get(cursor) ?? undefined }
+}
+
+/** Where the requested page starts, in a list that has no cursor. */
+export function requestedOffset({ query }: Visit, cursor = 'after'): number {
+  return Math.max(0, Math.trunc(Number(query.get(cursor))) || 0)
+}
+
+/** The requested page of a list that has been read from its start. */
+export function slicePage<T>(visit: Visit, all: readonly T[], cursor?: string): Page<T> {
+  const start = requestedOffset(visit, cursor)
+  const end = start + pageSize
+  return { items: all.slice(start, end), ...(end < all.length && { next: String(end) }) }
+}
+
+/** @throws HttpError if the storage does not support browsing, actions and history. */
+export function workOf({ work }: Visit): ServiceOperations {
+  if (work !== undefined) return work
+  throw new HttpError(
+    501,
+    'Expected a storage with operations.work, found one without. Update the storage to use this page.',
+  )
 }

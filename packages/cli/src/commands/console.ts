@@ -1,10 +1,13 @@
 import process from 'node:process'
-import type { Permission } from '@litebus/console'
-import type { Command } from 'commander'
+import type { ConsoleService, Permission } from '@litebus/console'
+import { postgresStorageDefaults, type PostgresStorage } from '@litebus/storage-postgres'
+import { Option, type Command } from 'commander'
+import { locateService } from '../catalog.ts'
 import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
-import { credentialsOf, type Settings } from '../settings.ts'
-import type { Terminal } from '../terminal.ts'
+import { withoutSecrets } from '../said.ts'
+import { credentialsOf, readSettings, secretsOf, type Settings } from '../settings.ts'
+import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
 interface ConsoleFlags {
@@ -12,6 +15,10 @@ interface ConsoleFlags {
   readonly approver?: string
   readonly payloads?: boolean
   readonly readOnly?: boolean
+  readonly allowEdit?: boolean
+  readonly allowPurge?: boolean
+  readonly withService?: readonly string[]
+  readonly withConfig?: readonly string[]
 }
 
 /** Adds `litebus console`. `withSettings` merges the given settings with the global ones. */
@@ -29,7 +36,15 @@ export function addConsoleCommand(
     .addOption(atLeast(0, '--port <n>', 'port, a free one by default'))
     .option('--approver <name>', 'your name for the audit, $USER by default')
     .option('--payloads', 'show message bodies and headers')
-    .option('--read-only', 'allow no redrive, pause or resume')
+    .addOption(new Option('--read-only', 'allow no changes').conflicts(['allowEdit', 'allowPurge']))
+    .addOption(
+      new Option('--allow-edit', 'allow correcting payloads; implies --payloads').implies({ payloads: true }),
+    )
+    .option('--allow-purge', 'allow deleting messages, timers and subscriptions')
+    .addOption(
+      several('--with-service <name>', 'also serve this service of the same database; may be repeated'),
+    )
+    .addOption(several('--with-config <file>', 'also serve the service of this config file; may be repeated'))
     .addOption(
       several('--application <user>', 'user of the application; may not redrive (LITEBUS_APPLICATION_USERS)'),
     )
@@ -53,14 +68,19 @@ async function serve(
   const permissions: Permission[] = ['view']
   if (payloads) permissions.push('payloads')
   if (!readOnly) permissions.push('act')
+  if (flags.allowEdit === true) permissions.push('edit')
+  if (flags.allowPurge === true) permissions.push('purge')
 
   await using storage = openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
   await storage.control?.pauses()
+  await using others = await openOthers(settings, flags, terminal)
   const { serveConsole } = await import('@litebus/console')
   await using server = await serveConsole({
     storage,
-    title: settings.service ?? settings.schema,
+    ...(others.services.size === 0
+      ? { title: settings.service ?? settings.schema }
+      : { service: nameOf(settings), otherServices: Object.fromEntries(others.services) }),
     port,
     actor,
     permissions,
@@ -70,6 +90,45 @@ async function serve(
   terminal.out(json ? JSON.stringify({ url: server.url }) : server.url)
   terminal.err('Open this URL in a browser. It contains a secret token. Press Ctrl+C to stop.')
   await interrupted
+}
+
+function nameOf({ service, schema }: Settings): string {
+  return service ?? schema ?? postgresStorageDefaults.schema
+}
+
+/** Opens the other services. One that is unavailable gets a warning, since the console is needed during outages. */
+async function openOthers(
+  first: Settings,
+  { withService = [], withConfig = [] }: ConsoleFlags,
+  { err }: Terminal,
+): Promise<AsyncDisposable & { readonly services: ReadonlyMap<string, ConsoleService> }> {
+  const connection = { ...first }
+  delete connection.schema
+  const all: Settings[] = withService.map((service) => ({ ...connection, service }))
+  // The environment describes the first service, and would override each file.
+  for (const config of withConfig) all.push(await readSettings({ config }, { env: {}, err }))
+  const services = new Map<string, ConsoleService & { readonly storage: PostgresStorage }>()
+  const close = async (): Promise<void> => {
+    await Promise.all([...services.values()].map(({ storage }) => storage.close()))
+  }
+  try {
+    for (const settings of all) {
+      const name = nameOf(settings)
+      if (name === nameOf(first) || services.has(name))
+        throw new UsageError(
+          `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
+        )
+      const storage = openStorage(await locateService(settings))
+      services.set(name, { storage, ...credentialsOf(settings) })
+      await storage.control?.pauses().catch((error: unknown) => {
+        err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))
+      })
+    }
+  } catch (error) {
+    await close()
+    throw error
+  }
+  return { services, [Symbol.asyncDispose]: close }
 }
 
 /** Handles only the first signal, so that a second one ends the process at once. */

@@ -13,7 +13,8 @@ export class HttpError extends Error {
 /** The HTTP status of an error. Whatever is not the request's fault counts as an unavailable storage. */
 export function statusOf(error: unknown): number {
   if (error instanceof HttpError) return error.status
-  return isLiteBusError(error, 'ARGUMENT_INVALID') ? 400 : 503
+  if (isLiteBusError(error, 'INVALID_OPERATION')) return 409
+  return isLiteBusError(error, 'ARGUMENT_INVALID') || isLiteBusError(error, 'PAYLOAD_INVALID') ? 400 : 503
 }
 
 /** The message of an error, without its stack and cause. */

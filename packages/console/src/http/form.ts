@@ -1,12 +1,10 @@
 import { HttpError } from './errors.ts'
 
-const maxBodyBytes = 16_384
-
 /** The longest reason that the console writes to the audit. */
 export const maxReasonLength = 500
 
 /** Reads the text fields of a JSON or URL-encoded body. */
-export async function readForm(request: Request): Promise<URLSearchParams> {
+export async function readForm(request: Request, maxBodyBytes = 16_384): Promise<URLSearchParams> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of (request.body ?? []) as AsyncIterable<Uint8Array>) {
@@ -36,4 +34,14 @@ export function reasonOf(form: URLSearchParams): string {
     400,
     `Give a reason of 1 to ${String(maxReasonLength)} characters. Nothing was changed.`,
   )
+}
+
+/** The field `to`, as a time in UTC. */
+export function timeOf(form: URLSearchParams): Date {
+  const text = form.get('to') ?? ''
+  const time = new Date(`${text}Z`)
+  // `Date` would read February 30 as a day in March.
+  if (/T\d\d:\d\d/u.test(text) && !Number.isNaN(time.getTime()) && time.toISOString().startsWith(text))
+    return time
+  throw new HttpError(400, 'Give a time in UTC, such as 2030-01-31T09:00. Nothing was changed.')
 }

@@ -1,31 +1,65 @@
-import { badge, card, detail, link, pager, relativeTime, table } from '../ui/components.ts'
-import { tag } from '../ui/elements.ts'
+import { actionPermissions, type ActionRecord, type AuditEntry } from '@litebus/operations'
+import { catalog } from '../actions/catalog.ts'
+import { resultNotice } from '../actions/links.ts'
+import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
 
-const tones = { redrive: 'info', replay: 'info', purge: 'bad', pause: 'warning', resume: 'good' } as const
+const tones = {
+  redrive: 'info',
+  replay: 'info',
+  purge: 'bad',
+  pause: 'warning',
+  resume: 'good',
+  act: 'info',
+  edit: 'warning',
+} as const
+
+const maxLinkedIds = 3
 
 export async function auditPage(visit: Visit): Promise<View> {
-  const { items, next } = await visit.read(visit.operations.audit(requestedPage(visit)))
+  const page = requestedPage(visit)
+  const { items, next } = await visit.read(visit.work?.auditLog(page) ?? visit.operations.audit(page))
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
-    content: card(
-      'Actions of operators, newest first',
-      table(items, 'Nobody has redriven, purged or paused anything.', {
-        Action: ({ action }) => badge(tones[action], action),
-        Scope: ({ action, redriveId, count = 0, group }) => {
-          if (redriveId === undefined) return scopeOf(group)
-          const url = visit.runs.get(redriveId)?.url
-          const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
-          return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]
-        },
-        Actor: ({ actor }) => actor,
-        Reason: ({ reason }) => reason,
-        When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
-      }),
-      pager(visit, next),
-    ),
+    content: [
+      resultNotice(visit),
+      card(
+        'Actions of operators, newest first',
+        table(items, 'Nobody has changed anything.', {
+          Action: (entry) =>
+            'messageIds' in entry
+              ? badge(tones[actionPermissions[entry.action]], catalog[entry.action].label.toLowerCase())
+              : badge(tones[entry.action], entry.action),
+          Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
+          Actor: ({ actor }) => actor,
+          Reason: ({ reason }) => reason,
+          When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+        }),
+        pager(visit, next),
+      ),
+    ],
   }
+}
+
+function entryScope({ action, redriveId, count = 0, group }: AuditEntry, { runs }: Visit): Content {
+  if (redriveId === undefined) return scopeOf(group)
+  const url = runs.get(redriveId)?.url
+  const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
+  return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]
+}
+
+function actionScope({ action, subject, axis, messageIds }: ActionRecord): Content {
+  if (messageIds.length === 0) return subject
+  const label = counted(messageIds.length, `${axis} message`)
+  const idLink = (id: string): Content => (action === 'purge' ? id : link(urlOf('message', { axis, id }), id))
+  return [
+    messageIds.length > maxLinkedIds
+      ? tag('details', tag('summary', label), tag('pre', messageIds.join(' ')))
+      : [label, messageIds.map((id) => detail(tag('code', idLink(id))))],
+    detail(subject),
+  ]
 }

@@ -1,7 +1,9 @@
 import type { DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
-import { countLetters, filterOf, readCauses } from '../redrive/selection.ts'
+import { selectionUrl } from '../actions/selection.ts'
+import { countLetters, filterOf, readCauses, storeOf } from '../redrive/selection.ts'
 import {
   actionLink,
+  button,
   card,
   detail,
   link,
@@ -14,13 +16,12 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { messageLink, searchLink } from '../ui/messages.ts'
-import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
+import { pageSize, refreshMs, requestedOffset, slicePage, type View, type Visit } from '../visit.ts'
 
 export async function deadLettersPage(visit: Visit): Promise<View> {
   const causes = await readCauses(visit, filterOf({}))
   const { groups } = causes
-  const start = Math.max(0, Number(visit.query.get('after')) || 0)
-  const end = start + pageSize
+  const { items, next } = slicePage(visit, groups)
   return {
     heading: 'Dead letters',
     refreshMs: 3 * refreshMs,
@@ -29,8 +30,8 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
       cutOffNotice(causes),
       card(
         `${counted(countLetters(groups), 'dead letter')} by cause`,
-        causeTable(visit, groups.slice(start, end), { withActions: true }),
-        pager(visit, end < groups.length ? String(end) : undefined),
+        causeTable(visit, items, { withActions: true }),
+        pager(visit, next),
       ),
       detail(
         'Broker queues are not shown, since reading one counts as a delivery. Use ',
@@ -41,25 +42,42 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
   }
 }
 
+/** The dead letters of a cause have no cursor, so a page reads all that come before it. */
+const maxListed = 5000
+
 /** The dead letters of one cause. */
 export async function causePage(visit: Visit): Promise<View> {
   const filter = filterOf(Object.fromEntries(visit.query))
   const [causes, letters] = await Promise.all([
     readCauses(visit, filter),
-    visit.read(visit.operations.deadLetters.list({ ...filter, limit: pageSize })),
+    visit.read(
+      visit.operations.deadLetters.list({
+        ...filter,
+        limit: Math.min(requestedOffset(visit) + pageSize + 1, maxListed),
+      }),
+    ),
   ])
   const total = countLetters(causes.groups)
+  const { items, next } = slicePage(visit, letters)
+  const [cause] = causes.groups
   return {
     heading: 'Dead letters of one cause',
     section: 'dead-letters',
+    tools:
+      visit.work &&
+      cause &&
+      button(
+        selectionUrl('messages', { axis: storeOf(cause.place), state: 'parked', contract: cause.contract }),
+        'All dead letters of this contract',
+      ),
     content: [
       cutOffNotice(causes),
       card('Cause', causeTable(visit, causes.groups, { withActions: true })),
       card(
-        total > letters.length
-          ? `The first ${formatCount(letters.length)} of ${formatCount(total)} messages`
+        total > maxListed
+          ? `The first ${formatCount(maxListed)} of ${formatCount(total)} messages`
           : 'Messages',
-        table(letters, 'None are left.', {
+        table(items, 'None are left.', {
           Message: ({ place, messageId, contract }) =>
             messageLink({ axis: place, id: messageId, contractName: contract }),
           'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
@@ -69,6 +87,7 @@ export async function causePage(visit: Visit): Promise<View> {
           Attempts: ({ attempts }) => attempts,
           Since: ({ deadSince }) => relativeTime(deadSince, visit),
         }),
+        pager(visit, next),
       ),
     ],
   }

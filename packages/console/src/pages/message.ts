@@ -1,18 +1,23 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
+import { catalog } from '../actions/catalog.ts'
+import { messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
-import { card, detail, facts, link, notice, relativeTime, table, urlOf, type Tone } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
-import { counted, formatTime } from '../ui/format.ts'
 import {
-  lastFailure,
-  messageLink,
-  messageTable,
-  redriveLink,
-  searchLink,
-  stateBadge,
-} from '../ui/messages.ts'
-import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
+  button,
+  buttons,
+  card,
+  detail,
+  facts,
+  link,
+  notice,
+  relativeTime,
+  urlOf,
+  type Tone,
+} from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted, formatTime } from '../ui/format.ts'
+import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
@@ -40,14 +45,23 @@ export async function messagePage(visit: Visit): Promise<View> {
     tools: [
       access.permissions.includes('payloads') &&
         bytes !== undefined &&
-        element('a.button', { href: urlOf('payload', { axis, id }) }, 'Show payload'),
-      state === 'parked' && redriveLink(visit, message),
+        button(urlOf('payload', { axis, id }), 'Show payload'),
+      button(urlOf('search', { q: id }), 'Causes and effects'),
+      messageActions(visit, details),
+      state !== 'leased' && [
+        state !== 'succeeded' && offer(visit, 'correct', { axis, id }),
+        offer(visit, 'purge', { axis, id }),
+      ],
     ],
     content: [
+      resultNotice(visit),
       reason &&
         notice(
-          tones[reason.code],
+          reason.remedy === undefined ? tones[reason.code] : 'bad',
           tag('strong', reason.text),
+          reason.remedy && tag('p', reason.remedy),
+          reason.detail === 'noHandler' &&
+            offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
       tag(
@@ -69,7 +83,7 @@ export async function messagePage(visit: Visit): Promise<View> {
 function blocker(message: MessageSummary, visit: Visit): Content {
   return [
     facts({ 'Waits for': messageLink(message), 'Last failure': lastFailure(message) }),
-    message.state === 'parked' && redriveLink(visit, message),
+    buttons(...messageActions(visit, { message })),
   ]
 }
 
@@ -90,14 +104,27 @@ function properties({ message, causedBy }: MessageDetails): Content {
   })
 }
 
-function timeline({ message, redrives }: MessageDetails, visit: Visit): Content {
+function timeline(
+  { message, redrives, actions = [], pastFailures = [] }: MessageDetails,
+  visit: Visit,
+): Content {
   const { axis, createdAt, failures, dueAt, endedAt, state } = message
   const events: { at: Date; tone: Tone; title: string; text?: string | undefined }[] = [
     { at: createdAt, tone: 'info', title: `Stored in the ${axis}` },
   ]
-  for (const { at, attempt, code, text } of failures) {
+  // A redriven message may still have the failures that are also recorded as past ones.
+  const attempts = new Map(
+    [...pastFailures.flatMap((past) => past.failures), ...failures].map((one) => [
+      [one.at.getTime(), one.attempt, one.code].join(),
+      one,
+    ]),
+  )
+  for (const { at, attempt, code, text } of attempts.values()) {
     events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
   }
+  for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
+  for (const { at, action, actor, reason } of actions)
+    events.push({ at, tone: 'info', title: `${catalog[action].label} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.
@@ -128,29 +155,4 @@ function timeline({ message, redrives }: MessageDetails, visit: Visit): Content 
         ),
       ),
   )
-}
-
-export async function payloadPage({ operations, query, read }: Visit): Promise<View> {
-  const axis = storeOf(query.get('axis'))
-  const id = query.get('id') ?? ''
-  const payload = await read(operations.payload(axis, id))
-  if (payload === undefined)
-    throw new HttpError(404, 'This payload does not exist. Retention may have deleted it.')
-  const { body, headers } = payload
-  return {
-    heading: 'Payload',
-    tools: element('a.button', { href: urlOf('message', { axis, id }) }, 'Back to the message'),
-    content: [
-      body.byteLength > maxPayloadBytes &&
-        notice('warning', `Only the first ${counted(maxPayloadBytes, 'byte')} are shown.`),
-      card(`Body, ${counted(body.byteLength, 'byte')}`, tag('pre', formatPayload(body))),
-      card(
-        'Headers',
-        table(Object.entries(headers), 'No headers.', {
-          Name: ([name]) => tag('code', name),
-          Value: ([, value]) => value,
-        }),
-      ),
-    ],
-  }
 }

@@ -1,52 +1,54 @@
-import type { StatusCounts } from '@litebus/core'
-import type { ActivityPoint, Overview } from '@litebus/operations'
-import { chart } from '../ui/chart.ts'
-import { card, detail, empty, notice, stat, unavailable, urlOf } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
-import { formatDuration, unitOf } from '../ui/format.ts'
+import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
+import { selectionUrl } from '../actions/selection.ts'
+import type { Service } from '../services.ts'
+import { activityCharts, chosenWindow } from '../ui/activity.ts'
+import { card, link, linkedStat, notice, stat, unavailable, urlOf } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted, formatDuration } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { pauseNotice } from './pause.ts'
+import { stallNotice } from './stalls.ts'
 
-const windowMinutes = [5, 60, 360, 1440]
+const maxStalls = 3
 
 /** Counts and charts. They are read separately, so that one slow query does not hide the rest. */
 export async function overviewPage(visit: Visit): Promise<View> {
-  const { operations, query, read } = visit
-  const minutes = windowMinutes.find((one) => String(one) === query.get('minutes')) ?? 60
-  const windowMs = minutes * 60_000
-  const results = await Promise.allSettled([
+  const { operations, work, read } = visit
+  const { windowMs, links } = chosenWindow(visit, [5, 60, 360, 1440], 60)
+  // The stored history is too coarse for a few minutes.
+  const points = (axis: 'inbox' | 'outbox'): Promise<readonly ActivityPoint[]> =>
+    read(
+      work === undefined || windowMs < 3_600_000
+        ? operations.activity(axis, windowMs)
+        : work.history({ axis, windowMs }),
+    )
+  const [overview, inbox, outbox, stalls] = await Promise.allSettled([
     read(operations.overview()),
-    read(operations.activity('inbox', windowMs)),
-    read(operations.activity('outbox', windowMs)),
+    points('inbox'),
+    points('outbox'),
+    work && read(work.stalls()),
   ])
-  const [overview, inbox, outbox] = results
-  if (overview.status === 'rejected' && results.every(({ status }) => status === 'rejected'))
+  if (overview.status === 'rejected' && inbox.status === 'rejected' && outbox.status === 'rejected')
     throw overview.reason
   const store = (heading: string, axis: 'inbox' | 'outbox', activity: typeof inbox): Content =>
     card(
       heading,
-      overview.status === 'fulfilled' && counts(overview.value[axis]),
+      overview.status === 'fulfilled' && storeCounts(visit, axis, overview.value),
       activity.status === 'fulfilled'
-        ? charts(activity.value, windowMs)
+        ? activityCharts(activity.value, windowMs)
         : unavailable('The activity', activity.reason),
     )
   return {
     heading: 'Overview',
     refreshMs,
-    tools: windowMinutes.map((one) =>
-      element(
-        'a.button',
-        {
-          href: urlOf('overview', { minutes: String(one) }),
-          'aria-current': one === minutes ? 'true' : undefined,
-        },
-        formatDuration(one * 60_000),
-      ),
-    ),
+    tools: links,
     content: [
       overview.status === 'fulfilled'
         ? alerts(overview.value, visit)
         : unavailable('The counts', overview.reason),
+      stalls.status === 'fulfilled'
+        ? firstStalls(stalls.value ?? [], visit)
+        : unavailable('The stalls', stalls.reason),
       store('Inbox', 'inbox', inbox),
       store('Outbox', 'outbox', outbox),
     ],
@@ -60,59 +62,29 @@ function alerts({ instances, pauses }: Overview, visit: Visit): Content {
   ]
 }
 
-function counts({
-  awaiting,
-  leased,
-  retryScheduled,
-  oldestDueAgeMs,
-  parked,
-  keysBlocked,
-}: StatusCounts): Content {
+/** A pause has a notice of its own. */
+function firstStalls(stalls: readonly Stall[], visit: Visit): Content {
+  const others = stalls.filter(({ cause }) => cause !== 'paused')
+  return [
+    others.slice(0, maxStalls).map((stall) => stallNotice(stall, visit)),
+    others.length > maxStalls && link(urlOf('stalls'), `Show all ${counted(stalls.length, 'stall')}`),
+  ]
+}
+
+/** The counts of a store, each leading to its list. */
+export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overview: Overview): Content {
+  const { awaiting, leased, retryScheduled, oldestDueAgeMs, parked, keysBlocked } = overview[axis]
+  const listed = (label: string, value: number | string, state?: MessageSelection['state']): Content =>
+    work === undefined
+      ? stat(label, value)
+      : linkedStat(label, value, selectionUrl('messages', { axis, state }))
   return tag(
     'div.stats',
-    stat('Waiting', awaiting),
-    stat('Running', leased),
-    stat('Retrying', retryScheduled),
-    stat('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
+    listed('Waiting', awaiting, 'awaiting'),
+    listed('Running', leased, 'leased'),
+    listed('Retrying', retryScheduled, 'retryScheduled'),
+    listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked, urlOf('dead-letters')),
     stat('Blocked keys', keysBlocked, urlOf('blocked-keys')),
   )
-}
-
-function charts(points: readonly ActivityPoint[], windowMs: number): Content {
-  if (points.every(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog === 0)) {
-    return empty('No activity in this period.')
-  }
-  const times = points.map(({ at }) => at)
-  const intervalMs = Number(times[1]) - Number(times[0])
-  const perMinute = (count: number): number => (count * 60_000) / intervalMs
-  const unit = unitOf(Math.max(...points.map(({ oldestAgeMs }) => oldestAgeMs)))
-  const shownMs = intervalMs * points.length
-  return [
-    tag(
-      'div.columns',
-      chart('Throughput/min', times, [
-        { name: 'succeeded', tone: 'good', values: points.map(({ succeeded }) => perMinute(succeeded)) },
-        {
-          name: 'dead letters',
-          tone: 'bad',
-          values: points.map(({ deadLettered }) => perMinute(deadLettered)),
-        },
-      ]),
-      chart('Backlog', times, [
-        { name: 'messages', tone: 'info', values: points.map(({ backlog }) => backlog) },
-      ]),
-      chart('Oldest message', times, [
-        {
-          name: `age in ${unit.name}`,
-          tone: 'warning',
-          values: points.map(({ oldestAgeMs }) => oldestAgeMs / unit.ms),
-        },
-      ]),
-    ),
-    shownMs < windowMs &&
-      detail(
-        `Showing the last ${formatDuration(shownMs)}: the full period has too many messages to read quickly.`,
-      ),
-  ]
 }

@@ -1,13 +1,38 @@
-import { card, detail, pager, relativeTime, searchForm, table } from '../ui/components.ts'
-import { tag } from '../ui/elements.ts'
+import type { Page, PendingTimer, Schedule, ScheduleOverview, ScheduleState } from '@litebus/operations'
+import { offer } from '../actions/links.ts'
+import {
+  badge,
+  buttons,
+  card,
+  detail,
+  link,
+  pager,
+  relativeTime,
+  searchForm,
+  table,
+  urlOf,
+  type Tone,
+} from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { formatTime } from '../ui/format.ts'
-import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
+import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
+import { refreshMs, requestedPage, slicePage, type View, type Visit } from '../visit.ts'
+
+const cursor = 'schedules-after'
+
+const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }> = {
+  active: { tone: 'good', label: 'Active' },
+  failing: { tone: 'bad', label: 'Failing', text: 'It cannot write its message.' },
+  skipping: { tone: 'warning', label: 'Skipping', text: 'Its last message is unfinished.' },
+  overdue: { tone: 'bad', label: 'Overdue', text: 'No instance has run its tick.' },
+  retired: { tone: 'info', label: 'Retired', text: 'The running release does not have it.' },
+}
 
 export async function schedulesPage(visit: Visit): Promise<View> {
   const { operations, query, read } = visit
   const key = query.get('q') || undefined
   const [schedules, timers] = await read(
-    Promise.all([operations.schedules(), operations.timers({ ...requestedPage(visit), key })]),
+    Promise.all([readSchedules(visit), operations.timers({ ...requestedPage(visit), key })]),
   )
   return {
     heading: 'Schedules and timers',
@@ -15,24 +40,66 @@ export async function schedulesPage(visit: Visit): Promise<View> {
     content: [
       card(
         'Schedules',
-        table(schedules, 'No schedules.', {
-          Name: ({ name }) => name,
-          Expression: ({ expression }) => tag('code', expression),
-          Next: ({ nextAt }) => [relativeTime(nextAt, visit), detail(formatTime(nextAt))],
+        table(schedules.items, 'No schedules.', {
+          Name: ({ name, expression }) => [name, detail(tag('code', expression))],
+          State: ({ state, isRequested }) =>
+            state && [
+              badge(states[state].tone, states[state].label),
+              detail(states[state].text),
+              isRequested === true && detail('An extra run is requested.'),
+            ],
+          Next: ({ nextAt, state }) =>
+            state !== 'retired' && [relativeTime(nextAt, visit), detail(formatTime(nextAt))],
           Last: ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
+          'Last message': ({ last }) =>
+            last && [
+              link(
+                urlOf('message', { axis: last.message.axis, id: last.message.id }),
+                last.message.contractName,
+              ),
+              ' ',
+              stateBadge(last.message),
+              reasonText(last.reason),
+              lastFailure(last.message),
+            ],
+          'Last error': ({ lastError }) =>
+            lastError && [lastError.text, detail(relativeTime(lastError.at, visit))],
+          Action: ({ name, state }) => state !== 'retired' && offer(visit, 'runSchedule', { name }),
         }),
+        pager(visit, schedules.next, cursor),
       ),
       card(
         'Pending timers',
         searchForm('schedules', 'Timer key', key),
-        table(timers.items, key === undefined ? 'No pending timers.' : 'No pending timer has this key.', {
-          Key: (timer) => tag('code', timer.key),
-          Contract: ({ contractName }) => contractName,
-          Tenant: ({ tenantId }) => tenantId,
-          Due: ({ dueAt }) => [relativeTime(dueAt, visit), detail(formatTime(dueAt))],
-        }),
+        timerTable(
+          visit,
+          timers.items,
+          key === undefined ? 'No pending timers.' : 'No pending timer has this key.',
+        ),
+        key !== undefined && link(urlOf('search', { q: key }), 'Find the messages of its fired timers'),
         pager(visit, timers.next),
       ),
     ],
   }
+}
+
+async function readSchedules(visit: Visit): Promise<Page<Schedule & Partial<ScheduleOverview>>> {
+  return (
+    visit.work?.scheduleStates(requestedPage(visit, cursor)) ??
+    slicePage(visit, await visit.operations.schedules(), cursor)
+  )
+}
+
+export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEmpty: string): Content {
+  return table(timers, whenEmpty, {
+    Key: ({ key }) => tag('code', key),
+    Contract: ({ contractName }) => contractName,
+    Tenant: ({ tenantId }) => tenantId,
+    Due: ({ dueAt }) => [relativeTime(dueAt, visit), detail(formatTime(dueAt))],
+    Action: ({ contractName: contract, key, tenantId: tenant }) =>
+      buttons(
+        offer(visit, 'moveTimer', { contract, key, tenant }),
+        offer(visit, 'cancelTimer', { contract, key, tenant }),
+      ),
+  })
 }

@@ -1,28 +1,65 @@
-import type { MessageSummary, Page } from '@litebus/operations'
-import { card, empty, pager } from '../ui/components.ts'
+import { followMessage, type Operations, type Trail } from '@litebus/operations'
+import { card, empty, pager, partOf } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
 import { messageTable } from '../ui/messages.ts'
-import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
+import { trailCard } from '../ui/trail.ts'
+import { pageSize, refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
+import { timerTable } from './schedules.ts'
 
-const hint = 'Enter a complete message id, sender’s id, ordering key or correlation id.'
+const hint = 'Enter a complete message id, sender’s id, ordering key, correlation id or timer key.'
 
 export async function searchPage(visit: Visit): Promise<View> {
-  const { operations, query, read } = visit
+  const { query, services, name = '' } = visit
   const search = query.get('q') ?? ''
   if (search.trim() === '') return { heading: 'Search', content: card('Messages', empty(hint)) }
-  const by = query.has('caused') ? (['causationId'] as const) : undefined
-  const find = (text: string): Promise<Page<MessageSummary>> =>
-    read(operations.find(text, { ...requestedPage(visit), by }))
-  let found = await find(search)
-  // Pasted ids often have spaces around them, but so may a key.
-  if (found.items.length === 0 && search !== search.trim()) found = await find(search.trim())
+  const own = ownMatches(search, visit)
+  const [matches, trail] = await Promise.all([
+    services.length > 1 ? partOf(`The service ${name}`, own, (content) => content) : own,
+    query.has('caused') || query.has('after') ? undefined : follow(search, visit),
+  ])
+  const { steps = [], unavailable = [] } = trail ?? {}
+  const addsToList =
+    unavailable.length > 0 ||
+    steps.some(
+      ({ parent, service, message }) => parent !== undefined || service !== name || message.axis === 'outbox',
+    )
   return {
     heading: 'Search',
     search,
-    refreshMs,
-    content: card(
-      `Messages ${by === undefined ? 'for' : 'caused by'} “${search}”, newest first`,
+    // Each step costs a search in every service.
+    refreshMs: steps.length > pageSize ? 6 * refreshMs : refreshMs,
+    content: [trail && addsToList && trailCard(trail, visit), matches],
+  }
+}
+
+async function ownMatches(search: string, visit: Visit): Promise<Content> {
+  const { operations, query, read, name } = visit
+  const by = query.has('caused') ? (['causationId'] as const) : undefined
+  const [found, timers] = await read(
+    Promise.all([
+      operations.find(search, { ...requestedPage(visit), by }),
+      operations.timers({ key: search, limit: pageSize }),
+    ]),
+  )
+  return [
+    timers.items.length > 0 &&
+      card(
+        timers.next === undefined ? 'Pending timers' : 'The earliest pending timers',
+        timerTable(visit, timers.items, ''),
+      ),
+    card(
+      `Messages ${name === undefined ? '' : `of ${name} `}${by === undefined ? 'for' : 'caused by'} “${search}”, newest first`,
       messageTable(visit, found.items, `No message matches. ${hint}`),
       pager(visit, found.next),
     ),
-  }
+  ]
+}
+
+/** Each search has its own time limit, so that a service that does not answer is left out. */
+function follow(search: string, { services, read }: Visit): Promise<Trail> {
+  const finders = services.map(({ name = '', operations }): [string, Pick<Operations, 'find'>] => [
+    name,
+    { find: (text, request) => read(operations.find(text, request)) },
+  ])
+  return followMessage(Object.fromEntries(finders), search)
 }

@@ -1,5 +1,16 @@
 import type { GroupStatus } from '@litebus/operations'
-import { actionLink, badge, card, detail, relativeTime, table, unavailable, urlOf } from '../ui/components.ts'
+import { selectionUrl } from '../actions/selection.ts'
+import {
+  actionLink,
+  badge,
+  card,
+  detail,
+  link,
+  relativeTime,
+  table,
+  unavailable,
+  urlOf,
+} from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
@@ -18,21 +29,23 @@ export async function workersPage(visit: Visit): Promise<View> {
       card(
         'Handler groups',
         table(groups, 'No handler groups.', {
-          Group: ({ group }) => group,
+          Group: ({ group }) =>
+            visit.work === undefined ? group : link(selectionUrl('messages', { group }), group),
           State: groupState,
           Instances: (group) => group.instances,
           'Paused by': ({ pause }) =>
             pause && [pause.actor, ', ', relativeTime(pause.at, visit), detail(pause.reason)],
-          Action: ({ group, pause }) =>
-            pause?.group === undefined
-              ? actionLink(visit, urlOf('pause', { group }), 'Pause…')
-              : actionLink(visit, urlOf('resume', { group }), 'Resume…'),
+          Action: (group) => pauseLink(visit, group),
         }),
       ),
       card(
         counted(instances.length, 'instance'),
         table(instances, 'No bus is running on this storage.', {
           Host: ({ host, id, pid }) => [host ?? id, pid !== undefined && detail(`process ${String(pid)}`)],
+          Health: ({ downParts }) =>
+            downParts?.length === 0
+              ? badge('good', 'Up')
+              : downParts?.map(({ name, error }) => [badge('bad', `${name} down`), detail(error)]),
           Service: ({ service }) => service,
           Version: ({ version }) => version,
           Groups: (instance) => instance.groups?.join(', '),
@@ -61,7 +74,14 @@ async function readServicePause(
   }
 }
 
-function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {
+/** Pauses a group, or ends its own pause. */
+export function pauseLink(visit: Visit, { group, pause }: GroupStatus): Content {
+  return pause?.group === undefined
+    ? actionLink(visit, urlOf('pause', { group }), 'Pause…')
+    : actionLink(visit, urlOf('resume', { group }), 'Resume…')
+}
+
+export function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {
   const progress = detail(`${formatCount(pausedInstances)} of ${counted(instances, 'instance')} paused`)
   if (pause !== undefined)
     return pausedInstances < instances ? [badge('warning', 'Pausing'), progress] : badge('warning', 'Paused')

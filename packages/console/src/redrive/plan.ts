@@ -4,8 +4,18 @@ import { paceDefaults, type RedrivePlan } from '@litebus/redrive'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { causeTable } from '../pages/dead-letters.ts'
-import { actionForm, card, facts, notice, reasonField, table, urlOf, type Query } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import {
+  actionForm,
+  card,
+  countField,
+  facts,
+  notice,
+  reasonField,
+  table,
+  urlOf,
+  type Query,
+} from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink, searchLink } from '../ui/messages.ts'
 import type { View, Visit } from '../visit.ts'
@@ -74,11 +84,7 @@ async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
       urlOf('redrive', { ...selection, id: plan.redriveId, digest }),
       `Redrive ${counted(plan.count, 'dead letter')}`,
       reasonField(visit),
-      tag(
-        'label',
-        `Type ${String(plan.count)} to confirm`,
-        element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
-      ),
+      countField(plan.count),
     ),
   )
 }

@@ -1,7 +1,7 @@
 import { getBounds, Interpolation } from 'chartist'
 import type { Tone } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
-import { formatCount, formatTimeOfDay } from './format.ts'
+import { formatCount, formatTime, formatTimeOfDay } from './format.ts'
 
 interface Series {
   readonly name: string
@@ -21,6 +21,8 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
   const y = (value: number): number => plot.bottom - (value / max) * height
   const valuesAt = (index: number): string =>
     series.map(({ name, values }) => `${name}: ${formatCount(values.at(index) ?? 0)}`).join(', ')
+  const needsDate = Number(times.at(-1)) - Number(times[0]) > 12 * 3_600_000
+  const labelOf = (at: Date): string => (needsDate ? formatTime(at).slice(5, 16) : formatTimeOfDay(at))
 
   const grid = ticks.map((tick) => [
     element('line', { x1: plot.left, x2: plot.right, y1: y(tick), y2: y(tick) }),
@@ -33,9 +35,7 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
   const labels = ['start', 'middle', 'end'].map((anchor, half) => {
     const index = Math.floor((half * (times.length - 1)) / 2)
     const at = times[index]
-    return (
-      at && element('text', { x: x(index), y: plot.bottom + 16, 'text-anchor': anchor }, formatTimeOfDay(at))
-    )
+    return at && element('text', { x: x(index), y: plot.bottom + 16, 'text-anchor': anchor }, labelOf(at))
   })
   const curves = series.toReversed().map(({ tone, values }) => {
     const coordinates = values.flatMap((value, index) => [x(index), y(value)])
@@ -57,7 +57,7 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
     element(
       'rect',
       { x: (x(index) - step / 2).toFixed(1), y: plot.top, width: step.toFixed(1), height },
-      tag('title', `${formatTimeOfDay(at)} UTC · ${valuesAt(index)}`),
+      tag('title', `${labelOf(at)} UTC · ${valuesAt(index)}`),
     ),
   )
   return tag(

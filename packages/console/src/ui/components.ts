@@ -22,9 +22,47 @@ export function link(href: string, ...content: Content[]): Content {
   return element('a', { href }, content)
 }
 
+export function button(href: string, label: string): Content {
+  return element('a.button', { href }, label)
+}
+
+/** A row of buttons, links or badges; undefined if there are none. */
+export function buttons(...content: Content[]): Content {
+  return content.some(Boolean) ? tag('div.buttons', content) : undefined
+}
+
+/** The URL of the current page, with some parameters changed. */
+function currentUrl({ query }: Visit, changes: Query): string {
+  const params = new URLSearchParams(query)
+  for (const [name, value] of Object.entries({ page: query.get('page') ?? 'overview', ...changes } as Query))
+    if (value === undefined) params.delete(name)
+    else params.set(name, value)
+  return `?${params.toString()}`
+}
+
+/** Links to the current page for each value of a parameter. */
+export function choices<Value extends string | number>(
+  visit: Visit,
+  name: string,
+  chosen: Value | undefined,
+  values: readonly Value[],
+  labelOf: (value: Value) => string = String,
+): Content {
+  return values.map((value) =>
+    element(
+      'a.button',
+      {
+        href: currentUrl(visit, { [name]: String(value), after: undefined }),
+        'aria-current': value === chosen ? 'true' : undefined,
+      },
+      labelOf(value),
+    ),
+  )
+}
+
 /** A link to the form of an action, for users who may act. */
 export function actionLink({ access }: Visit, href: string, label: string): Content {
-  return access.permissions.includes('act') && element('a.button', { href }, label)
+  return access.permissions.includes('act') && button(href, label)
 }
 
 export function badge(tone: Tone, label: string): Content {
@@ -37,6 +75,15 @@ export function notice(tone: Tone, ...content: Content[]): Content {
 
 export function unavailable(what: string, error: unknown): Content {
   return notice('bad', tag('strong', `${what} could not be read.`), tag('p', messageOf(error)))
+}
+
+/** Renders a part of a page that may be unavailable without hiding the rest. */
+export function partOf<T>(
+  what: string,
+  reading: Promise<T>,
+  render: (value: T) => Content,
+): Promise<Content> {
+  return reading.then(render, (error: unknown) => unavailable(what, error))
 }
 
 export function card(heading: string, ...content: Content[]): Content {
@@ -62,10 +109,19 @@ export function relativeTime(at: Date | undefined, { now }: Visit): Content {
 
 /** A large figure. With `alarmUrl`, a count above 0 is red and links there. */
 export function stat(label: string, value: number | string, alarmUrl?: string): Content {
-  const content = [tag('span', label), tag('strong', typeof value === 'number' ? formatCount(value) : value)]
+  const content = figure(label, value)
   return alarmUrl === undefined || value === 0
     ? tag('div.stat', content)
     : element('a.stat.bad', { href: alarmUrl }, content)
+}
+
+/** A large figure that leads to its details. */
+export function linkedStat(label: Content, value: number | string, href: string): Content {
+  return element('a.stat', { href }, figure(label, value))
+}
+
+function figure(label: Content, value: number | string): Content {
+  return [tag('span', label), tag('strong', typeof value === 'number' ? formatCount(value) : value)]
 }
 
 /** Names and values; undefined values are left out. */
@@ -108,16 +164,12 @@ function tableCell(title: string, value: Content | number): Content {
 }
 
 /** Links to the first and the next page of the current list. */
-export function pager({ query }: Visit, next: string | undefined): Content {
+export function pager(visit: Visit, next: string | undefined, cursor = 'after'): Content {
   const to = (after: string | undefined, label: string): Content =>
-    element(
-      'a.button',
-      { href: urlOf(query.get('page') ?? '', { ...Object.fromEntries(query), after }) },
-      label,
-    )
+    button(currentUrl(visit, { [cursor]: after }), label)
   return tag(
     'div.tools',
-    query.has('after') && to(undefined, 'First page'),
+    visit.query.has(cursor) && to(undefined, 'First page'),
     next !== undefined && to(next, 'Next page'),
   )
 }
@@ -139,6 +191,14 @@ export function reasonField({ access }: Visit): Content {
     'Reason',
     element('input', { name: 'reason', required: true, maxlength: maxReasonLength, autocomplete: 'off' }),
     detail('Recorded in the audit with your name, ', tag('bdi', access.actor), '.'),
+  )
+}
+
+export function countField(count: number): Content {
+  return tag(
+    'label',
+    `Type ${String(count)} to confirm`,
+    element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
   )
 }
 

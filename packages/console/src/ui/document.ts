@@ -1,32 +1,38 @@
 import { renderToString } from 'preact-render-to-string'
 import { messageOf, statusOf } from '../http/errors.ts'
-import { refreshMs, type View } from '../visit.ts'
+import { refreshMs, type View, type Visit } from '../visit.ts'
 import { detail, notice, searchForm, unavailable, urlOf } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTimeOfDay } from './format.ts'
+import { serviceScope } from './service-scope.ts'
 
-interface Frame {
+interface Frame extends Visit {
   readonly title: string | undefined
-  readonly actor: string
   readonly section: string
-  readonly now: number
 }
 
 const sections = {
   overview: 'Overview',
+  stalls: 'Stalls',
+  messages: 'Messages',
   'dead-letters': 'Dead letters',
   'blocked-keys': 'Blocked keys',
+  groups: 'Groups',
   workers: 'Workers',
   schedules: 'Schedules',
+  history: 'History',
   audit: 'Audit',
 }
+
+/** The sections that need a storage with `operations.work`. */
+const workSections = new Set(['stalls', 'messages', 'groups', 'history'])
 
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {
   const head = tag(
     'head',
     element('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
-    tag('title', `${view.heading} · ${frame.title ?? 'LiteBus'}`),
+    tag('title', [view.heading, frame.name, frame.title ?? 'LiteBus'].filter(Boolean).join(' · ')),
     element('link', { rel: 'icon', href: '?asset=icon' }),
     element('link', { rel: 'stylesheet', href: '?asset=styles' }),
     element('script', { defer: true, src: '?asset=script' }),
@@ -48,30 +54,49 @@ export function renderDocument(view: View, frame: Frame): string {
       view.content,
     ),
   )
-  return `<!doctype html>${renderToString(element('html', { lang: 'en' }, head, body))}`
+  return `<!doctype html>${renderToString(element('html', { lang: 'en' }, head, serviceScope(frame.name, body)))}`
 }
 
-function header(view: View, { title, actor, section }: Frame): Content {
+function header(view: View, frame: Frame): Content {
+  const { title, access, section, work, name } = frame
   const logo = element('img', { src: '?asset=icon', alt: '', width: 26, height: 26 })
-  const links = Object.entries(sections).map(([page, label]) =>
-    element(
-      'a',
-      { href: urlOf(page), 'aria-current': page === (view.section ?? section) ? 'page' : undefined },
-      label,
-    ),
-  )
+  const links = Object.entries(sections)
+    .filter(([page]) => work !== undefined || !workSections.has(page))
+    .map(([page, label]) =>
+      element(
+        'a',
+        { href: urlOf(page), 'aria-current': page === (view.section ?? section) ? 'page' : undefined },
+        label,
+      ),
+    )
   return tag(
     'header',
     tag(
       'div.bar',
       element('a.brand', { href: urlOf('overview') }, logo, tag('strong', 'LiteBus'), title),
       searchForm('search', 'Message id, ordering key or correlation id', view.search),
-      detail(actor),
+      detail(access.actor),
     ),
+    name !== undefined && serviceLinks(frame),
     tag(
       'div.bar',
       tag('nav', links),
       tag('label.live', element('input', { type: 'checkbox', id: 'live', checked: true }), 'Auto-refresh'),
+    ),
+  )
+}
+
+function serviceLinks({ services, name, section }: Frame): Content {
+  const to = (href: string, label: Content, isCurrent: boolean): Content =>
+    element('a.button', { href, 'aria-current': isCurrent ? 'true' : undefined }, label)
+  return tag(
+    'div.bar',
+    tag(
+      'div.buttons',
+      to(urlOf('services'), 'All services', section === 'services'),
+      services.map((one) =>
+        to(urlOf('overview', { service: one.name }), one.name, one.name === name && section !== 'services'),
+      ),
     ),
   )
 }

@@ -1,4 +1,5 @@
 import { h, type VNode } from 'preact'
+import { scoped } from './service-scope.ts'
 
 /** What an element can contain. Strings are always text, never markup. */
 export type Content = VNode<never> | string | false | undefined | readonly Content[]
@@ -17,11 +18,11 @@ export function element(selector: string, attributes: Attributes, ...children: C
     if (typeof child === 'string') return reveal(child, name === 'pre')
     return Array.isArray(child) ? child.map(shown) : child
   }
-  return h(
-    name,
-    { class: classes.join(' ') || undefined, ...attributes },
-    children.map(shown),
-  ) as VNode<never>
+  const all = { class: classes.join(' ') || undefined, ...attributes }
+  const content = children.map(shown)
+  return name === 'a' || name === 'form'
+    ? scoped(name, all, content)
+    : (h(name, all, content) as VNode<never>)
 }
 
 /** Creates an element without attributes. */

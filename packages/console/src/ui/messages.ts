@@ -1,4 +1,4 @@
-import type { MessageSummary } from '@litebus/operations'
+import type { MessageSummary, WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { tag, type Content } from './elements.ts'
@@ -9,6 +9,26 @@ const states: Record<MessageSummary['state'], [Tone, string]> = {
   retryScheduled: ['warning', 'Retrying'],
   parked: ['bad', 'Dead letter'],
   succeeded: ['good', 'Completed'],
+}
+
+export const stateNames = Object.keys(states) as readonly MessageSummary['state'][]
+
+/** The name of a state, or of what a selection without one matches. */
+export function stateLabel(state: MessageSummary['state'] | undefined): string {
+  return state === undefined ? 'Waiting, retrying or running' : states[state][1]
+}
+
+/** Why a message is unfinished and, if it is stalled, what to do. */
+export function reasonText(reason: WaitReason | undefined): Content {
+  if (reason === undefined) return undefined
+  const { text, remedy, waitsFor } = reason
+  return [
+    detail(
+      text,
+      waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
+    ),
+    remedy && tag('small.bad', remedy),
+  ]
 }
 
 export function stateBadge({ state, axis }: MessageSummary): Content {
@@ -36,7 +56,7 @@ export function failureText(code: string, text: string | undefined): Content {
   return [tag('code', code), detail(text)]
 }
 
-export function lastFailure({ failures }: MessageSummary): Content {
+export function lastFailure({ failures }: Pick<MessageSummary, 'failures'>): Content {
   const last = failures.at(-1)
   return last && failureText(last.code, last.text)
 }

@@ -42,31 +42,40 @@ main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px; padding-
 .search { display: flex; gap: 6px; width: 470px; max-width: 100% }
 .live { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px; accent-color: var(--info) }
 body:not(:has([data-refresh-ms])) .live { display: none }
-nav { display: flex; gap: 0 24px }
+nav { display: flex; flex-wrap: wrap; gap: 0 24px }
 nav a { padding: 6px 0 9px; border-bottom: 2px solid transparent; color: var(--muted); font-weight: 500 }
 nav a[aria-current] { border-color: var(--info); color: var(--text) }
 .heading, .tools { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 12px }
 .tools { gap: 6px; margin-left: auto }
 .tools:empty, .notice:empty { display: none }
 
-.button, button, input:not([type=checkbox]) {
+.button, button, select, textarea, input:not([type=checkbox]) {
   display: inline-block; padding: 6px 12px; border: 1px solid var(--line); border-radius: 7px;
   background: var(--card); color: var(--text); font: inherit;
 }
-input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
+select, textarea, input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
 .button, button { cursor: pointer; font-weight: 500 }
 .button:hover, button:hover, .button[aria-current] { border-color: var(--info); color: var(--info); text-decoration: none }
 button.primary { justify-self: start; border-color: var(--info); background: var(--info); color: var(--card) }
 button:disabled { opacity: .5; cursor: progress }
 .action { display: grid; gap: 14px; max-width: 520px }
 .action label { display: grid; gap: 4px; font-weight: 500 }
-.action label input { border-color: var(--muted) }
+.action:has(textarea) { max-width: 860px }
+.action textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; resize: vertical }
+.action label input, .action textarea { border-color: var(--muted) }
+summary { cursor: pointer }
+details pre { max-height: 240px; overflow: auto }
+small.bad, small.warning { color: var(--tone) }
+.buttons { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 10px }
+.filters { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); align-items: end; gap: 8px }
+.filters label { display: grid; gap: 2px; color: var(--muted) }
+.filters label:has([name=state]) { grid-column: span 2 }
 progress { width: 100%; accent-color: var(--info) }
 
 .card, .notice { display: grid; grid-template-columns: minmax(0, 1fr); align-content: start; border-radius: 10px }
 .card { gap: 14px; padding: 16px 20px; border: 1px solid var(--line); background: var(--card) }
 .notice { gap: 6px; justify-items: start; padding: 12px 20px; border: 1px solid color-mix(in srgb, var(--tone) 35%, var(--card)) }
-.notice, .badge, a.stat { background: color-mix(in srgb, var(--tone) 9%, var(--card)) }
+.notice, .badge, a.stat.bad { background: color-mix(in srgb, var(--tone) 9%, var(--card)) }
 .notice.warning, .badge.warning { background: color-mix(in srgb, #fb2 13%, var(--card)) }
 .badge { padding: 3px 9px; border-radius: 99px; color: var(--tone); font-size: 12px; font-weight: 600 }
 .empty { padding: 28px 0; color: var(--muted); text-align: center }
@@ -75,7 +84,7 @@ progress { width: 100%; accent-color: var(--info) }
 .stat { display: grid; padding: 8px 14px; border-radius: 8px; background: var(--page) }
 .stat span { color: var(--muted); font-size: 12.5px }
 .stat strong { color: var(--tone, inherit); font-size: 22px; font-variant-numeric: tabular-nums }
-dl { display: grid; grid-template-columns: fit-content(40%) 1fr; gap: 8px 20px }
+dl { display: grid; align-items: baseline; grid-template-columns: fit-content(40%) 1fr; gap: 8px 20px }
 dt { color: var(--muted) }
 .timeline { padding: 0 0 0 5px; list-style: none }
 .timeline li { position: relative; padding: 0 0 16px 20px; border-left: 2px solid var(--line) }
@@ -84,6 +93,17 @@ dt { color: var(--muted) }
   content: ''; position: absolute; left: -11px; width: 10px; height: 10px;
   border: 5px solid var(--card); border-radius: 50%; background: var(--tone);
 }
+
+.trail { overflow-x: auto }
+.trail ol { padding: 0; list-style: none }
+.trail li { position: relative; padding-top: 8px }
+.trail li li { margin-left: 14px; padding-left: 20px; border-left: 2px solid var(--muted) }
+.trail li li:last-child { border-color: transparent }
+.trail li li::before {
+  content: ''; position: absolute; top: 0; left: -2px; width: 22px; height: 30px;
+  border: solid var(--muted); border-width: 0 0 2px 2px;
+}
+.step { width: fit-content; min-width: 240px; max-width: 560px; padding: 8px 14px; border: 1px solid var(--line); border-radius: 8px; background: var(--page) }
 
 table { width: 100%; border-collapse: collapse }
 th { color: var(--muted); font-size: 12.5px; font-weight: 500; text-align: left }

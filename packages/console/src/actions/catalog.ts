@@ -1,0 +1,54 @@
+import { actionPermissions, type Action } from '@litebus/operations'
+import type { Permission } from '../types.ts'
+
+/** The name of an action, which is also that of its route. */
+export type ActionName = Action['action']
+
+interface Wording {
+  readonly label: string
+  /** What it counts. */
+  readonly noun: string
+  /** What happens to those, as a participle. */
+  readonly effect: string
+  /** Explains a count of 0. */
+  readonly appliesTo?: string
+}
+
+export const catalog: Readonly<Record<ActionName, Wording>> = {
+  runNow: {
+    label: 'Run now',
+    noun: 'message',
+    effect: 'made due',
+    appliesTo: 'messages that are not due yet',
+  },
+  cancel: {
+    label: 'Cancel',
+    noun: 'message',
+    effect: 'cancelled',
+    appliesTo: 'waiting and running messages',
+  },
+  skip: {
+    label: 'Skip',
+    noun: 'dead letter',
+    effect: 'skipped',
+    appliesTo: 'dead letters that block an ordering key',
+  },
+  purge: {
+    label: 'Purge',
+    noun: 'message',
+    effect: 'deleted',
+    appliesTo: 'stored messages that are not running',
+  },
+  correct: { label: 'Correct payload', noun: 'message', effect: 'corrected' },
+  moveTimer: { label: 'Move timer', noun: 'timer', effect: 'moved' },
+  cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted' },
+  runSchedule: { label: 'Run schedule', noun: 'extra run', effect: 'requested' },
+  unsubscribe: { label: 'Unsubscribe', noun: 'message', effect: 'set aside, and the subscription removed' },
+}
+
+export const actionNames = Object.keys(catalog) as readonly ActionName[]
+
+/** The form of a correction shows the payload. */
+export function permissionsFor(name: ActionName): readonly Permission[] {
+  return name === 'correct' ? [actionPermissions[name], 'payloads'] : [actionPermissions[name]]
+}

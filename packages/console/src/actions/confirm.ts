@@ -1,0 +1,154 @@
+import { actionPermissions, type Action } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
+import { reasonOf, timeOf } from '../http/form.ts'
+import {
+  actionForm,
+  card,
+  countField,
+  detail,
+  facts,
+  link,
+  notice,
+  reasonField,
+  urlOf,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { searchLink, stateLabel } from '../ui/messages.ts'
+import { pageSize, workOf, type View, type Visit } from '../visit.ts'
+import { catalog, type ActionName } from './catalog.ts'
+import { readSelection, selectionUrl } from './selection.ts'
+
+type Name = Exclude<ActionName, 'correct'>
+type Request = Exclude<Action, { action: 'correct' }>
+
+/** Shows what an action would do, with the form that confirms it. */
+export async function previewPage(name: Name, visit: Visit): Promise<View> {
+  const { query, read, now } = visit
+  const work = workOf(visit)
+  const { label, noun, effect, appliesTo } = catalog[name]
+  const request = requestOf(name, query, () => new Date(now))
+  const [{ count, notes }, audit] = await read(
+    Promise.all([work.preview(request), work.auditLog({ limit: 1 })]),
+  )
+  const isEmpty = count === 0 && appliesTo !== undefined
+  const isRefused = name === 'purge' && (await read(work.redriveRefusal())) !== undefined
+  const target = new URLSearchParams(query)
+  target.set('limit', String(count))
+  target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
+  return {
+    heading: label,
+    content: [
+      card(
+        `${counted(count, noun)} would be ${effect}`,
+        subjectOf(request),
+        isEmpty
+          ? notice('info', `This action applies only to ${appliesTo}.`)
+          : notes.map((note) => notice('warning', note)),
+      ),
+      !isEmpty &&
+        !isRefused &&
+        card(
+          'Confirm',
+          actionForm(
+            `?${target.toString()}`,
+            label,
+            name === 'moveTimer' && timeField(now),
+            reasonField(visit),
+            needsCount(name, count) && countField(count),
+          ),
+        ),
+    ],
+  }
+}
+
+/** Performs an action on no more messages than its preview has counted. */
+export async function confirmAction(name: Name, visit: Visit, form: URLSearchParams): Promise<string> {
+  const {
+    query,
+    access: { actor },
+    read,
+  } = visit
+  const work = workOf(visit)
+  const { limit = '', audited = '' } = Object.fromEntries(query)
+  if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
+    throw new HttpError(400, 'Preview the action first.')
+  const reason = reasonOf(form)
+  if (needsCount(name, Number(limit)) && form.get('count')?.trim() !== limit)
+    throw new HttpError(400, `Type ${limit}, the count of the preview, to confirm. Nothing was changed.`)
+  const request = requestOf(name, query, () => timeOf(form))
+  const { axis, ids } = readSelection(query)
+  // Without ids, a repeated submit would go on to messages that the preview has not counted.
+  const { items } = ids === undefined ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
+  if (
+    items.some(
+      (one) =>
+        one.at.getTime() > Number(audited) &&
+        one.action === name &&
+        one.actor === actor &&
+        one.reason === reason,
+    )
+  )
+    throw new HttpError(
+      409,
+      'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
+    )
+  const { count } = await work.act(request, { actor, reason, limit: Number(limit) })
+  if (count === 0 && catalog[name].appliesTo !== undefined)
+    throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
+  const result = { done: name, changed: String(count) }
+  return ids?.length === 1 && name !== 'purge'
+    ? urlOf('message', { axis, id: ids[0], ...result })
+    : urlOf('audit', result)
+}
+
+function needsCount(name: Name, count: number): boolean {
+  return count > 1 || actionPermissions[name] === 'purge'
+}
+
+function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {
+  const { contract = '', key = '', group = '', name = '', tenant } = Object.fromEntries(query)
+  if (action === 'moveTimer') return { action, contract, key, tenant, to: time() }
+  if (action === 'cancelTimer') return { action, contract, key, tenant }
+  if (action === 'runSchedule') return { action, name }
+  if (action === 'unsubscribe') return { action, contract, group }
+  return { action, ...readSelection(query) }
+}
+
+function subjectOf(request: Request): Content {
+  if ('name' in request) return facts({ Schedule: request.name })
+  if ('key' in request)
+    return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
+  if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
+  const { action, ...selection } = request
+  const {
+    axis,
+    ids,
+    state = action === 'skip' ? 'parked' : undefined,
+    group,
+    contract,
+    tenant,
+    orderingKey,
+  } = selection
+  return [
+    facts({
+      Store: axis,
+      Message: ids?.map((id) => tag('p', tag('code', id))),
+      State: ids === undefined ? stateLabel(state) : undefined,
+      Group: group,
+      Contract: contract,
+      Tenant: tenant === '' ? tag('em', 'none') : tenant,
+      'Ordering key': searchLink(orderingKey),
+    }),
+    link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
+  ]
+}
+
+function timeField(now: number): Content {
+  return tag(
+    'label',
+    'New time in UTC',
+    element('input', { type: 'datetime-local', name: 'to', step: 1, required: true }),
+    detail(`It is now ${new Date(now).toUTCString()}. With an earlier time, the timer fires at once.`),
+  )
+}

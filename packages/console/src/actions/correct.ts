@@ -1,0 +1,88 @@
+import { isUtf8 } from 'node:buffer'
+import { createHash } from 'node:crypto'
+import { HttpError, messageOf, statusOf } from '../http/errors.ts'
+import { reasonOf } from '../http/form.ts'
+import { readPayload } from '../pages/payload.ts'
+import { actionForm, card, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
+import { element, tag } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { catalog } from './catalog.ts'
+
+/** In a URL-encoded form, one byte of a payload can take six. */
+export const maxCorrectionBytes: number = 8 * maxPayloadBytes
+
+const digestOf = (body: Uint8Array): string => createHash('sha256').update(body).digest('hex').slice(0, 16)
+
+/** The form that replaces a payload. */
+export async function correctionPage(visit: Visit): Promise<View> {
+  const work = workOf(visit)
+  const { axis, id, body } = await readPayload(visit)
+  const refusal = await visit.read(work.redriveRefusal())
+  if (refusal !== undefined) throw new HttpError(409, `This console may not correct payloads: ${refusal}.`)
+  const value = editableText(body)
+  const { notes } = await visit
+    .read(work.preview({ action: 'correct', axis, id, body }))
+    .catch((error: unknown) => {
+      if (statusOf(error) !== 400) throw error
+      return { notes: [`The stored payload is invalid: ${messageOf(error)}`] }
+    })
+  const { label } = catalog.correct
+  return {
+    heading: label,
+    content: card(
+      '1 message would be corrected',
+      link(urlOf('message', { axis, id }), tag('code', id)),
+      notes.map((note) => notice('warning', note)),
+      actionForm(
+        urlOf('correct', { axis, id, digest: digestOf(body) }),
+        label,
+        tag(
+          'label',
+          'Payload',
+          element('textarea', {
+            name: 'body',
+            value,
+            rows: 14,
+            required: true,
+            spellcheck: 'false',
+            autocomplete: 'off',
+          }),
+          detail('The message keeps its place in its ordering key, and the original payload is kept.'),
+        ),
+        reasonField(visit),
+      ),
+    ),
+  }
+}
+
+function editableText(body: Uint8Array): string {
+  if (body.byteLength <= maxPayloadBytes && isUtf8(body)) {
+    const indented = formatPayload(body)
+    const text = Buffer.byteLength(indented) <= maxPayloadBytes ? indented : Buffer.from(body).toString()
+    // A text area would change these.
+    if (!/^\n|[\0\r]/u.test(text)) return text
+  }
+  throw new HttpError(
+    409,
+    `The console edits only plain text of up to ${counted(maxPayloadBytes, 'byte')}. Correct this payload with the CLI.`,
+  )
+}
+
+/** Replaces a payload, if it is still the one that the form has shown. */
+export async function confirmCorrection(visit: Visit, form: URLSearchParams): Promise<string> {
+  const approval = { actor: visit.access.actor, reason: reasonOf(form) }
+  const body = form.get('body')?.replaceAll('\r\n', '\n')
+  if (body === undefined) throw new HttpError(400, 'Enter the new payload. Nothing was changed.')
+  const { axis, id, body: stored } = await readPayload(visit)
+  if (visit.query.get('digest') !== digestOf(stored))
+    throw new HttpError(
+      409,
+      'The payload has changed since this form was opened. Nothing was saved; reload the page.',
+    )
+  const { count } = await workOf(visit).act({ action: 'correct', axis, id, body }, approval)
+  if (count === 0)
+    throw new HttpError(409, 'A worker has taken the message. Nothing was changed; cancel it first.')
+  return urlOf('message', { axis, id, done: 'correct', changed: String(count) })
+}

@@ -1,0 +1,59 @@
+import type { ExplainedMessage, MessageSelection } from '@litebus/operations'
+import { button, notice, urlOf, type Query } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { redriveLink } from '../ui/messages.ts'
+import type { Visit } from '../visit.ts'
+import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { selectionUrl } from './selection.ts'
+
+function isOffered({ work, access }: Visit, name: ActionName): boolean {
+  return work !== undefined && permissionsFor(name).every((one) => access.permissions.includes(one))
+}
+
+/** A link to the preview of an action, for users who may perform it. */
+export function offer(visit: Visit, name: ActionName, query: Query): Content {
+  return isOffered(visit, name) && button(urlOf(name, query), `${catalog[name].label}…`)
+}
+
+/** The actions that get a message out of its present state. */
+export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
+  const { axis, id, state, orderingKey, dueAt } = message
+  const on = (name: ActionName): Content => offer(visit, name, { axis, id })
+  if (state === 'succeeded') return []
+  if (state === 'parked')
+    return [
+      redriveLink(visit, message),
+      orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
+    ]
+  return [state !== 'leased' && Number(dueAt) > visit.now && on('runNow'), on('cancel')]
+}
+
+const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {
+  awaiting: ['runNow', 'cancel', 'purge'],
+  retryScheduled: ['runNow', 'cancel', 'purge'],
+  leased: ['cancel'],
+  parked: ['skip', 'purge'],
+  succeeded: ['purge'],
+}
+
+/** The actions on all messages of a selection. A whole store is not a selection. */
+export function selectionActions(visit: Visit, selection: MessageSelection): Content[] {
+  if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
+  return actionsByState[selection.state ?? 'awaiting']
+    .filter((name) => isOffered(visit, name))
+    .map((name) =>
+      button(
+        selectionUrl(name, selection),
+        name === 'runNow' ? 'Run all now…' : `${catalog[name].label} all…`,
+      ),
+    )
+}
+
+/** The result of the action that has led to this page. */
+export function resultNotice({ query }: Visit): Content {
+  const name = actionNames.find((one) => one === query.get('done'))
+  if (name === undefined || query.has('after')) return undefined
+  const { noun, effect } = catalog[name]
+  return notice('good', tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.`))
+}

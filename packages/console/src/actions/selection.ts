@@ -1,0 +1,34 @@
+/* A selection of messages is kept in the URL, in the same form for a list and for an action on it. */
+import type { MessageSelection } from '@litebus/operations'
+import { storeOf } from '../redrive/selection.ts'
+import { urlOf, type Query } from '../ui/components.ts'
+
+/** A form submits its empty fields too, so the messages without a tenant have a parameter of their own. */
+export function readSelection(query: URLSearchParams): MessageSelection {
+  const field = (name: string): string | undefined => query.get(name) || undefined
+  return {
+    axis: storeOf(field('axis') ?? 'inbox'),
+    // The operations API validates it.
+    state: field('state') as MessageSelection['state'],
+    group: field('group'),
+    contract: field('contract'),
+    tenant: field('tenant') ?? (query.has('no-tenant') ? '' : undefined),
+    orderingKey: field('key'),
+    ids: query.has('id') ? query.getAll('id') : undefined,
+  }
+}
+
+/** The URL of a page for a selection. */
+export function selectionUrl(
+  page: string,
+  { ids = [], tenant, orderingKey, ...fields }: MessageSelection,
+  more: Query = {},
+): string {
+  const query = {
+    ...fields,
+    key: orderingKey,
+    ...(tenant === '' ? { 'no-tenant': 'on' } : { tenant }),
+    ...more,
+  }
+  return [urlOf(page, query), ...ids.map((id) => `id=${encodeURIComponent(id)}`)].join('&')
+}

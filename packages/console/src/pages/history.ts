@@ -1,0 +1,48 @@
+import { storeOf } from '../redrive/selection.ts'
+import { activityCharts, chosenWindow } from '../ui/activity.ts'
+import { card, choices, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import { counted, formatCount, formatTime } from '../ui/format.ts'
+import { lastFailure, messageLink } from '../ui/messages.ts'
+import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+
+/** The stored counts, and the failures that are no longer dead letters. */
+export async function historyPage(visit: Visit): Promise<View> {
+  const work = workOf(visit)
+  const axis = storeOf(visit.query.get('axis') ?? 'inbox')
+  const group = visit.query.get('group') || undefined
+  const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
+  const [points, failures] = await visit.read(
+    Promise.all([work.history({ axis, group, windowMs }), work.pastFailures(axis, requestedPage(visit))]),
+  )
+  const total = (field: 'succeeded' | 'deadLettered'): number =>
+    points.reduce((sum, point) => sum + point[field], 0)
+  return {
+    heading: 'History',
+    refreshMs: 12 * refreshMs,
+    tools: [choices(visit, 'axis', axis, ['inbox', 'outbox']), links],
+    content: [
+      card(
+        `${group === undefined ? 'All groups' : `Group “${group}”`}: ${formatCount(total('succeeded'))} succeeded, ${counted(total('deadLettered'), 'dead letter')}`,
+        activityCharts(points, windowMs),
+        detail('Times are in UTC. The last two minutes may be incomplete.'),
+      ),
+      card(
+        `Past failures of the ${axis}`,
+        detail(
+          'Dead letters of all groups that were redriven or purged in the last 30 days. See also the ',
+          link(urlOf('dead-letters'), 'present dead letters'),
+          ' and the ',
+          link(urlOf('audit'), 'actions of operators'),
+          '.',
+        ),
+        table(failures.items, 'No past failures.', {
+          Message: (failure) => messageLink({ ...failure, axis }),
+          Group: (failure) => failure.group,
+          Failure: lastFailure,
+          'Dead-lettered': ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+        }),
+        pager(visit, failures.next),
+      ),
+    ],
+  }
+}

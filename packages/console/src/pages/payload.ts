@@ -1,0 +1,50 @@
+import type { MessagePayload } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
+import { storeOf } from '../redrive/selection.ts'
+import { button, card, notice, table, urlOf } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
+import type { View, Visit } from '../visit.ts'
+
+/** Reads the payload that the URL names. */
+export async function readPayload({
+  operations,
+  query,
+  read,
+}: Visit): Promise<MessagePayload & { axis: 'inbox' | 'outbox'; id: string }> {
+  const axis = storeOf(query.get('axis'))
+  const id = query.get('id') ?? ''
+  const payload = await read(operations.payload(axis, id))
+  if (payload === undefined)
+    throw new HttpError(404, 'This payload does not exist. Retention may have deleted it.')
+  return { ...payload, axis, id }
+}
+
+export async function payloadPage(visit: Visit): Promise<View> {
+  const { axis, id, body, originalBody, headers } = await readPayload(visit)
+  return {
+    heading: 'Payload',
+    tools: button(urlOf('message', { axis, id }), 'Back to the message'),
+    content: [
+      bodyCard('Body', body),
+      originalBody && bodyCard('Original body', originalBody),
+      card(
+        'Headers',
+        table(Object.entries(headers), 'No headers.', {
+          Name: ([name]) => tag('code', name),
+          Value: ([, value]) => value,
+        }),
+      ),
+    ],
+  }
+}
+
+function bodyCard(heading: string, body: Uint8Array): Content {
+  return card(
+    `${heading}, ${counted(body.byteLength, 'byte')}`,
+    body.byteLength > maxPayloadBytes &&
+      notice('warning', `Only the first ${counted(maxPayloadBytes, 'byte')} are shown.`),
+    tag('pre', formatPayload(body)),
+  )
+}

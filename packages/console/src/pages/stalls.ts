@@ -1,0 +1,64 @@
+import type { Stall } from '@litebus/operations'
+import { offer } from '../actions/links.ts'
+import { selectionUrl } from '../actions/selection.ts'
+import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
+
+/** The stalled work, and what else `doctor` finds. */
+export async function stallsPage(visit: Visit): Promise<View> {
+  const work = workOf(visit)
+  const stalls = await visit.read(work.stalls())
+  const { items, next } = slicePage(visit, stalls)
+  // The text of a problem can change between two reads.
+  const remedies = new Set(stalls.map(({ remedy }) => remedy))
+  const checks = await partOf('The checks', visit.read(work.doctor()), (findings) =>
+    table(
+      findings.filter(({ remedy }) => !remedies.has(remedy)),
+      'No other problems found.',
+      {
+        Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
+        Problem: ({ problem }) => problem,
+        Remedy: ({ remedy }) => remedy,
+      },
+    ),
+  )
+  return {
+    heading: 'Stalls',
+    refreshMs: 6 * refreshMs,
+    content: [
+      card(
+        'Work that needs help',
+        stalls.length === 0 ? empty('Nothing is stalled.') : items.map((stall) => stallNotice(stall, visit)),
+        pager(visit, next),
+      ),
+      card('Checks of the installation', checks),
+    ],
+  }
+}
+
+/** A stall with its remedy, and links to where that is applied. */
+export function stallNotice(stall: Stall, visit: Visit): Content {
+  return notice(
+    stall.cause === 'paused' ? 'warning' : 'bad',
+    tag('p', stall.problem),
+    tag('strong', stall.remedy),
+    buttons(...nextSteps(stall, visit)),
+  )
+}
+
+function nextSteps({ cause, message }: Stall, visit: Visit): Content[] {
+  if (message === undefined) return [button(urlOf('schedules'), 'Show schedules and timers')]
+  const { axis, id, group, contractName: contract } = message
+  return [
+    button(urlOf('message', { axis, id }), 'Show the message'),
+    button(selectionUrl('messages', { axis, group, contract }), 'Show all of its contract'),
+    cause === 'blocked' && button(urlOf('blocked-keys'), 'Show blocked keys'),
+    cause === 'limited' &&
+      button(selectionUrl('messages', { axis, group, state: 'leased' }), 'Show running messages'),
+    ['paused', 'noWorker', 'noBroker', 'unclaimed'].includes(cause) &&
+      button(urlOf('workers'), 'Show workers'),
+    cause === 'running' && offer(visit, 'cancel', { axis, id }),
+    cause === 'noHandler' && offer(visit, 'unsubscribe', { contract, group }),
+  ]
+}

@@ -1,0 +1,60 @@
+import type { Clock, Logger } from '@litebus/core'
+import {
+  createOperations,
+  createServiceOperations,
+  type Operations,
+  type ServiceOperations,
+} from '@litebus/operations'
+import { accessTo } from './http/access.ts'
+import { HttpError } from './http/errors.ts'
+import { createRuns, type Runs } from './redrive/runs.ts'
+import type { Access, ConsoleService } from './types.ts'
+
+/** A service of the console. */
+export interface Service {
+  /** Only the single service of a console can be without a name. */
+  readonly name: string | undefined
+  readonly operations: Operations
+  /** The same operations, if the storage supports browsing, actions and history. */
+  readonly work: ServiceOperations | undefined
+  readonly runs: Runs
+}
+
+/** @throws OptionsError naming every fault. */
+export function openService(
+  name: string | undefined,
+  given: ConsoleService,
+  shared: { readonly clock: Clock; readonly logger: Logger },
+): Service {
+  const { contracts = [], ...options } = { ...given, ...shared }
+  // Validates the storage before it is read.
+  const basic = createOperations(options)
+  const work = options.storage.operations?.work && createServiceOperations({ ...options, contracts })
+  const operations = work ?? basic
+  return { name, operations, work, runs: createRuns({ deadLetters: operations.deadLetters, ...shared }) }
+}
+
+/**
+ * Finds the service of a request, the user's access to it, and all services that the user may view.
+ *
+ * @throws HttpError if the user may not view it. An unknown service gets the same answer.
+ */
+export function chooseService(
+  all: readonly Service[],
+  user: Access,
+  { method, url }: Request,
+): Service & { readonly access: Access; readonly services: readonly Service[] } {
+  const services = all.filter(({ name }) => accessTo(user, name).permissions.includes('view'))
+  const named = all[0]?.name === undefined ? null : new URL(url).searchParams.get('service')
+  // The target of a change must not depend on who makes it.
+  const wanted = named ?? (method === 'POST' ? all : services)[0]?.name
+  const service = services.find(({ name }) => name === wanted)
+  if (service === undefined)
+    throw new HttpError(
+      403,
+      named === null
+        ? 'You need the "view" permission for this.'
+        : 'This service does not exist, or you need the "view" permission for it.',
+    )
+  return { ...service, services, access: accessTo(user, service.name) }
+}

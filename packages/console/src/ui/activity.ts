@@ -1,0 +1,57 @@
+import type { ActivityPoint } from '@litebus/operations'
+import type { Visit } from '../visit.ts'
+import { chart } from './chart.ts'
+import { choices, detail, empty } from './components.ts'
+import { tag, type Content } from './elements.ts'
+import { formatDuration, unitOf } from './format.ts'
+
+/** The period that the URL asks for, and links to all that are offered. They are given in minutes. */
+export function chosenWindow(
+  visit: Visit,
+  offered: readonly number[],
+  byDefault: number,
+): { windowMs: number; links: Content } {
+  const minutes = offered.find((one) => String(one) === visit.query.get('minutes')) ?? byDefault
+  return {
+    windowMs: minutes * 60_000,
+    links: choices(visit, 'minutes', minutes, offered, (one) => formatDuration(one * 60_000)),
+  }
+}
+
+export function activityCharts(points: readonly ActivityPoint[], windowMs: number): Content {
+  if (points.every(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog === 0)) {
+    return empty('No activity in this period.')
+  }
+  const times = points.map(({ at }) => at)
+  const intervalMs = Number(times[1]) - Number(times[0])
+  const perMinute = (count: number): number => (count * 60_000) / intervalMs
+  const unit = unitOf(Math.max(...points.map(({ oldestAgeMs }) => oldestAgeMs)))
+  const shownMs = intervalMs * points.length
+  return [
+    tag(
+      'div.columns',
+      chart('Throughput/min', times, [
+        { name: 'succeeded', tone: 'good', values: points.map(({ succeeded }) => perMinute(succeeded)) },
+        {
+          name: 'dead letters',
+          tone: 'bad',
+          values: points.map(({ deadLettered }) => perMinute(deadLettered)),
+        },
+      ]),
+      chart('Backlog', times, [
+        { name: 'messages', tone: 'info', values: points.map(({ backlog }) => backlog) },
+      ]),
+      chart('Oldest message', times, [
+        {
+          name: `age in ${unit.name}`,
+          tone: 'warning',
+          values: points.map(({ oldestAgeMs }) => oldestAgeMs / unit.ms),
+        },
+      ]),
+    ),
+    shownMs < windowMs &&
+      detail(
+        `Showing the last ${formatDuration(shownMs)}: the full period has too many messages to read quickly.`,
+      ),
+  ]
+}
