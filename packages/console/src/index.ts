@@ -4,6 +4,7 @@ export type {
   Access,
   ConsoleOptions,
   ConsoleService,
+  DataPermission,
   NodeRequest,
   NodeResponse,
   OperationsConsole,

@@ -18,16 +18,16 @@ import { stallsPage } from './pages/stalls.ts'
 import { workersPage } from './pages/workers.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
-import type { Permission } from './types.ts'
+import type { Permissions } from './http/access.ts'
 import type { View, Visit } from './visit.ts'
 
 interface PageRoute {
-  readonly needs: readonly Permission[]
+  readonly needs: Permissions
   readonly render: (visit: Visit) => View | Promise<View>
 }
 
 interface ActionRoute {
-  readonly needs: readonly Permission[]
+  readonly needs: Permissions
   readonly maxBodyBytes?: number
   /** Makes a change, and returns the URL to show next. */
   readonly perform: (visit: Visit, form: URLSearchParams) => Promise<string>

@@ -33,10 +33,11 @@ export async function serveConsole({
   port = 0,
   actor,
   permissions,
+  dataPermissions,
   permissionsByService,
   ...options
 }: ServeOptions): Promise<ConsoleServer> {
-  const access = checkAccess({ actor, permissions, permissionsByService })
+  const access = checkAccess({ actor, permissions, dataPermissions, permissionsByService })
   // Not a cookie, which the browser would also send to every other port of this host.
   const path = `/${randomBytes(24).toString('hex')}`
   const hasToken = ({ url }: Request): boolean => {

@@ -5,7 +5,7 @@ import {
   type Operations,
   type ServiceOperations,
 } from '@litebus/operations'
-import { accessTo } from './http/access.ts'
+import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import { createRuns, type Runs } from './redrive/runs.ts'
 import type { Access, ConsoleService } from './types.ts'
@@ -43,7 +43,7 @@ export function chooseService(
   all: readonly Service[],
   user: Access,
   { method, url }: Request,
-): Service & { readonly access: Access; readonly services: readonly Service[] } {
+): Service & { readonly access: ServiceAccess; readonly services: readonly Service[] } {
   const services = all.filter(({ name }) => accessTo(user, name).permissions.includes('view'))
   const named = all[0]?.name === undefined ? null : new URL(url).searchParams.get('service')
   // The target of a change must not depend on who makes it.

@@ -3,10 +3,12 @@ import type { ServiceOperationsOptions } from '@litebus/operations'
 
 /**
  * What a user may do. `view` opens the pages and is required for everything else, `payloads` shows message bodies and
- * headers, and `act` allows the changes that lose no data. `edit`, together with `payloads`, allows correcting a payload,
- * and `purge` deleting messages, timers and subscriptions. None implies another.
+ * headers, and `act` allows the changes that lose no data.
  */
-export type Permission = 'view' | 'payloads' | 'act' | 'edit' | 'purge'
+export type Permission = 'view' | 'payloads' | 'act'
+
+/** `edit`, together with `payloads`, allows correcting a payload. `purge` allows deleting messages, timers and subscriptions. */
+export type DataPermission = 'edit' | 'purge'
 
 /** An authenticated user. */
 export interface Access {
@@ -14,8 +16,11 @@ export interface Access {
   readonly actor: string
   /** What the user may do. */
   readonly permissions: readonly Permission[]
-  /** Replaces `permissions` for the named services. An empty list hides a service. @defaultValue none */
-  readonly permissionsByService?: Readonly<Record<string, readonly Permission[]>> | undefined
+  /** Whether the user may change or delete data. `permissions` never implies these. @defaultValue none */
+  readonly dataPermissions?: readonly DataPermission[] | undefined
+  /** Replaces both lists for the named services. An empty list hides a service. @defaultValue none */
+  readonly permissionsByService?:
+    Readonly<Record<string, readonly (Permission | DataPermission)[]>> | undefined
 }
 
 /** One of the `otherServices`. It shares only the logger and the clock of the console. */

@@ -1,14 +1,14 @@
 import type { Page, ServiceOperations } from '@litebus/operations'
+import type { ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import type { Service } from './services.ts'
-import type { Access } from './types.ts'
 import type { Content } from './ui/elements.ts'
 
 /** An authorized request, and what pages and actions need to answer it. */
 export interface Visit extends Service {
   /** All services that the user may view. */
   readonly services: readonly Service[]
-  readonly access: Access
+  readonly access: ServiceAccess
   readonly query: URLSearchParams
   readonly now: number
   /** Limits the wait for the storage. */

@@ -1,14 +1,17 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createConsole, type Permission } from '../src/index.ts'
+import { createConsole, type DataPermission, type Permission } from '../src/index.ts'
 import { actions, pages } from '../src/routes.ts'
 import { address, openConsole, operator, sameOrigin, startService } from './arrange.ts'
 
-const without = (permission: Permission) => () => ({
+const without = (permission: Permission | DataPermission) => () => ({
   ...operator,
   permissions: operator.permissions.filter((one) => one !== permission),
+  dataPermissions: operator.dataPermissions?.filter((one) => one !== permission),
 })
+const acting = ['runNow', 'cancel', 'skip', 'moveTimer', 'runSchedule']
+const purging = ['purge', 'cancelTimer', 'unsubscribe']
 const reason = { reason: 'maintenance' }
 
 describe('options', () => {
@@ -16,6 +19,9 @@ describe('options', () => {
     [{}, 'expected authorize, found none'],
     [{ authorize: () => operator, titel: 'a' }, 'expected no option titel'],
     [{ authorize: () => operator, origins: ['http://app.test/ops'] }, 'origins without a path'],
+    [{ authorize: () => operator, otherServices: {} }, 'expected service with otherServices'],
+    [{ authorize: () => operator, service: 'a', otherServices: { a: {} } }, 'a name of its own'],
+    [{ authorize: () => operator, service: 'a', otherServices: { b: {} } }, 'expected storage'],
   ])('%j are refused', (options, fault) => {
     expect(() => createConsole({ storage: memoryStorage(), ...options } as never)).toThrow(fault)
   })
@@ -25,8 +31,21 @@ describe('permissions', () => {
   it.each([
     ['an unknown user', () => undefined, [...pages.keys()], [...actions.keys()]],
     ['a user without view', without('view'), [...pages.keys()], [...actions.keys()]],
-    ['a user without payloads', without('payloads'), ['payload'], []],
-    ['a user without act', without('act'), ['redrive', 'pause', 'resume'], [...actions.keys()]],
+    ['a user without payloads', without('payloads'), ['payload', 'correct'], ['correct']],
+    [
+      'a user without act',
+      without('act'),
+      ['redrive', 'pause', 'resume', ...acting],
+      ['redrive', 'stop', 'pause', 'resume', ...acting],
+    ],
+    [
+      'a user without dataPermissions',
+      () => ({ ...operator, dataPermissions: undefined }),
+      ['correct', ...purging],
+      ['correct', ...purging],
+    ],
+    ['a user without edit', without('edit'), ['correct'], ['correct']],
+    ['a user without purge', without('purge'), purging, purging],
   ])('refuse %s exactly the routes that need more', async (_, authorize, gets, posts) => {
     const { get, post } = openConsole({ authorize })
     const refused = { gets: [] as string[], posts: [] as string[] }
@@ -43,7 +62,7 @@ describe('permissions', () => {
     const { html } = openConsole({ storage, authorize: () => ({ actor: 'viewer', permissions: ['view'] }) })
     for (const page of pages.keys()) {
       expect(await html(`?page=${page}&axis=inbox&id=${id}&q=k`)).not.toMatch(
-        /secret|page=(?:redrive|pause|payload)/u,
+        /secret|page=(?:redrive|pause|payload|skip|purge|correct|cancel|run)/u,
       )
     }
     expect(
@@ -54,6 +73,7 @@ describe('permissions', () => {
   it.each<readonly [string, () => unknown]>([
     ['throws', () => Promise.reject(new Error('bad token secret'))],
     ['returns true', () => true],
+    ['restricts services with a Map', () => ({ ...operator, permissionsByService: new Map() })],
     ['names no actor', () => ({ ...operator, actor: ' ' })],
     ['returns its permissions as a string', () => ({ ...operator, permissions: 'view' })],
   ])('stay closed if authorize %s', async (_, authorize) => {
@@ -68,6 +88,12 @@ describe('permissions', () => {
 })
 
 describe('a change', () => {
+  it.each([...actions.keys()])('by %s is refused from another site', async (page) => {
+    expect(
+      (await openConsole().post(`?page=${page}`, reason, { 'sec-fetch-site': 'cross-site' })).status,
+    ).toBe(403)
+  })
+
   it.each<readonly [Record<string, string>, number]>([
     [{ ...sameOrigin, origin: 'https://public.test' }, 303],
     [{ origin: 'http://app.test' }, 303],

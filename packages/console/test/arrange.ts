@@ -5,7 +5,11 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../integration-tests/support/services/eventually.ts'
 import { createConsole, type Access, type ConsoleOptions } from '../src/index.ts'
 
-export const operator: Access = { actor: 'on-call', permissions: ['view', 'payloads', 'act'] }
+export const operator: Access = {
+  actor: 'on-call',
+  permissions: ['view', 'payloads', 'act'],
+  dataPermissions: ['edit', 'purge'],
+}
 export const sameOrigin = { 'sec-fetch-site': 'same-origin' }
 export const address = 'http://app.test/ops'
 
@@ -33,6 +37,19 @@ export function openConsole(options: Partial<ConsoleOptions> = {}) {
       ),
     /** The URL to which the form of a page posts. */
     action: async (query: string) => urlIn(await html(query), /action="([^"]+)"/u),
+    /** The pages that links lead to, by URL. Throws if one fails. */
+    async crawl(start: string) {
+      const found = new Map([[start, '']])
+      for (const url of found.keys()) {
+        const response = await get(url)
+        const page = await response.text()
+        if (!response.ok || page.includes('could not be')) throw new Error(`${url}: ${page}`)
+        found.set(url, page)
+        for (const [, href = ''] of page.replaceAll('&amp;', '&').matchAll(/href="(\?page=[^"]*)"/gu))
+          if (!found.has(href)) found.set(href, '')
+      }
+      return found
+    },
     /** Waits until a page has a text, and returns all its text. */
     shows: (query: string, expectation: string) =>
       eventually(
@@ -52,7 +69,7 @@ export function urlIn(html: string, pattern: RegExp): string {
   return url.replaceAll('&amp;', '&')
 }
 
-const order = defineContract({ name: 'order', version: 1 })
+export const order = defineContract({ name: 'order', version: 1 })
 
 /** A running bus whose handler rejects every message until `fix` is called. */
 export async function startService() {

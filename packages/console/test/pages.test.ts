@@ -12,11 +12,20 @@ describe('pages', () => {
     const { get } = openConsole({ storage: service.storage, places: [{ name: 'queue', open }] })
     for (const page of pages.keys()) {
       const response = await get(`?page=${page}&axis=inbox&id=${id}&q=k`)
-      expect([page, response.status]).toEqual([page, 200])
+      expect([page, response.status]).toEqual([page, /Timer|runSchedule|unsubscribe/u.test(page) ? 400 : 200])
       expect(await response.text()).not.toMatch(/(?:href|src|action)="[^?#]/u)
       await get(`?page=${page}&place=queue`)
     }
     expect(open).not.toHaveBeenCalled()
+  })
+
+  it('offer only what a storage without operations.work supports', async () => {
+    await using service = await startService()
+    const [id = ''] = await service.park(1, { orderingKey: 'k' })
+    const operations = { ...service.storage.operations, work: undefined } as never
+    const { crawl, get } = openConsole({ storage: { ...service.storage, operations } })
+    expect([...(await crawl('?page=overview')).keys()]).toContain(`?page=payload&axis=inbox&id=${id}`)
+    expect((await get('?page=messages')).status).toBe(501)
   })
 
   it('show the charts when the counts time out', async () => {
@@ -28,15 +37,18 @@ describe('pages', () => {
     expect(text).toMatch(/The counts could not be read.*within 10 s.*Backlog/u)
   })
 
-  it('divide a long list without losing a row', async () => {
-    await using service = await startService()
-    const ids = await service.park(60, { correlationId: 'a&b' })
-    const { html } = openConsole({ storage: service.storage })
-    const first = await html('?page=search&q=+a%26b+')
-    const second = await html(urlIn(first, /href="([^"]+)">Next page/u))
-    expect(ids.filter((id) => first.includes(id))).toHaveLength(50)
-    expect(ids.filter((id) => first.includes(id) === second.includes(id))).toEqual([])
-  })
+  it.each(['search&q=+a%26b+', 'cause', 'messages&state=parked&no-tenant=on&group='])(
+    'divide the list %s without losing a row',
+    async (page) => {
+      await using service = await startService()
+      const ids = await service.park(60, { correlationId: 'a&b' })
+      const { html } = openConsole({ storage: service.storage })
+      const first = await html(`?page=${page}`)
+      const second = await html(urlIn(first, /href="([^"]+)">Next page/u))
+      expect(ids.filter((id) => first.includes(id))).toHaveLength(50)
+      expect(ids.filter((id) => first.includes(id) === second.includes(id))).toEqual([])
+    },
+  )
 
   it('offer to resume the service while every group has its own pause', async () => {
     await using service = await startService()
@@ -62,6 +74,10 @@ describe('pages', () => {
     ['?page=message&axis=inbox&id=7', 404],
     ['?page=message&axis=other&id=7', 400],
     ['?page=audit&after=nonsense', 400],
+    ['?page=messages&state=other', 400],
+    ['?page=purge&tenant=', 400],
+    ['?page=purge&id=', 400],
+    ['?page=runSchedule&name=none', 409],
     ['?page=cause&before=never', 400],
   ])('answer %s with %d', async (query, status) => {
     expect((await openConsole().get(query)).status).toBe(status)

@@ -1,7 +1,10 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
@@ -16,7 +19,11 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import { eventually, startTcpProxy } from '../../../support/services/index.ts'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
-const operator: Access = { actor: 'on-call', permissions: ['view', 'payloads', 'act'] }
+const operator: Access = {
+  actor: 'on-call',
+  permissions: ['view', 'payloads', 'act'],
+  dataPermissions: ['edit', 'purge'],
+}
 const sections = ['Dead letters', 'Blocked keys', 'Workers', 'Schedules', 'Audit', 'Overview']
 
 /** Starts a Node program that prints the URL of a console. `interrupt` returns its exit code. */
@@ -174,7 +181,21 @@ await describeWithServices(
       await sees('Resume…')
       await search(text)
       await expectText()
-      for (const name of [contract.name, 'Show payload', ...sections, 'Dead letters', 'REFUSED']) {
+      for (const name of [
+        contract.name,
+        'Show payload',
+        ...sections,
+        'History',
+        'Blocked keys',
+        '1',
+        'tenant',
+        'Purge all…',
+        'Schedules',
+        'Move timer…',
+        'Stalls',
+        'Dead letters',
+        'REFUSED',
+      ]) {
         await open(name)
         await expectText()
       }
@@ -206,6 +227,45 @@ await describeWithServices(
       await sees('No bus is running')
       expect(await cli.interrupt()).toBe(0)
       await sees('This page is out of date')
+    }, 120_000)
+
+    it('is served by the CLI for several services, and edits or purges only with its flags', async () => {
+      await using database = await services.postgres.createDatabase()
+      for (const schema of ['litebus_orders', 'litebus_billing']) {
+        await using storage = postgresStorage({ connection: database.url, schema })
+        await storage.schema.migrate()
+      }
+      await using stack = new AsyncDisposableStack()
+      const config = join(
+        stack.adopt(await mkdtemp(join(tmpdir(), 'litebus-')), (path) => rm(path, { recursive: true })),
+        'shipping.json',
+      )
+      await writeFile(config, JSON.stringify({ database: database.url, service: 'shipping' }))
+      const command =
+        'packages/cli/src/main.ts console --approver me --service orders --with-service billing'.split(' ')
+      for (const [flag, statuses] of [
+        ['--allow-edit', [404, 403]],
+        ['--allow-purge', [403, 200]],
+      ] as const) {
+        await using cli = await startProgram([
+          ...command,
+          flag,
+          '--database',
+          database.url,
+          '--with-config',
+          config,
+        ])
+        const statusOf = async (name: string) =>
+          (
+            await page.goto(`${cli.url}?page=${name}&service=billing&axis=inbox&id=${crypto.randomUUID()}`)
+          )?.status()
+        expect([await statusOf('correct'), await statusOf('purge')]).toEqual(statuses)
+        await open('All services')
+        expect(await page.locator('main').innerText()).toMatch(
+          /orders.*Waiting.*billing.*Waiting.*shipping.*could not be read/su,
+        )
+        expect(await cli.interrupt()).toBe(0)
+      }
     }, 120_000)
 
     it('works behind a proxy that changes the path and the host', async () => {

@@ -1,5 +1,5 @@
 import process from 'node:process'
-import type { ConsoleService, Permission } from '@litebus/console'
+import type { ConsoleService, DataPermission, Permission } from '@litebus/console'
 import { postgresStorageDefaults, type PostgresStorage } from '@litebus/storage-postgres'
 import { Option, type Command } from 'commander'
 import { locateService } from '../catalog.ts'
@@ -68,8 +68,9 @@ async function serve(
   const permissions: Permission[] = ['view']
   if (payloads) permissions.push('payloads')
   if (!readOnly) permissions.push('act')
-  if (flags.allowEdit === true) permissions.push('edit')
-  if (flags.allowPurge === true) permissions.push('purge')
+  const dataPermissions: DataPermission[] = []
+  if (flags.allowEdit === true) dataPermissions.push('edit')
+  if (flags.allowPurge === true) dataPermissions.push('purge')
 
   await using storage = openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
@@ -84,6 +85,7 @@ async function serve(
     port,
     actor,
     permissions,
+    dataPermissions,
     ...credentialsOf(settings),
   })
   const interrupted = untilInterrupted()

@@ -1,5 +1,5 @@
 import { actionPermissions, type Action } from '@litebus/operations'
-import type { Permission } from '../types.ts'
+import type { Permissions } from '../http/access.ts'
 
 /** The name of an action, which is also that of its route. */
 export type ActionName = Action['action']
@@ -49,6 +49,6 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
 export const actionNames = Object.keys(catalog) as readonly ActionName[]
 
 /** The form of a correction shows the payload. */
-export function permissionsFor(name: ActionName): readonly Permission[] {
+export function permissionsFor(name: ActionName): Permissions {
   return name === 'correct' ? [actionPermissions[name], 'payloads'] : [actionPermissions[name]]
 }

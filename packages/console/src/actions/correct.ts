@@ -41,14 +41,17 @@ export async function correctionPage(visit: Visit): Promise<View> {
         tag(
           'label',
           'Payload',
-          element('textarea', {
-            name: 'body',
+          element(
+            'textarea',
+            {
+              name: 'body',
+              rows: 14,
+              required: true,
+              spellcheck: 'false',
+              autocomplete: 'off',
+            },
             value,
-            rows: 14,
-            required: true,
-            spellcheck: 'false',
-            autocomplete: 'off',
-          }),
+          ),
           detail('The message keeps its place in its ordering key, and the original payload is kept.'),
         ),
         reasonField(visit),

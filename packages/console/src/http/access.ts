@@ -1,40 +1,44 @@
 import { ArgumentError, isLiteBusError, type Logger } from '@litebus/core'
-import type { Access, Permission } from '../types.ts'
+import type { Access, DataPermission, Permission } from '../types.ts'
 import { HttpError } from './errors.ts'
 
-const known: readonly unknown[] = ['view', 'payloads', 'act', 'edit', 'purge'] satisfies Permission[]
+/** Permissions of both kinds. */
+export type Permissions = readonly (Permission | DataPermission)[]
 
-const isKnown = (list: unknown): boolean => Array.isArray(list) && list.every((one) => known.includes(one))
+/** What a user may do in one service. */
+export interface ServiceAccess {
+  readonly actor: string
+  readonly permissions: Permissions
+}
+
+const general: Permissions = ['view', 'payloads', 'act']
+const onData: Permissions = ['edit', 'purge']
 
 /** @throws ArgumentError unless the value names an actor and lists known permissions. */
 export function checkAccess(given: Partial<Record<keyof Access, unknown>>): Access {
-  const { actor, permissions, permissionsByService = {} } = given
+  const { actor, permissions, dataPermissions = [], permissionsByService = {} } = given
   if (typeof actor !== 'string' || actor.trim() === '') {
     throw new ArgumentError('expected actor to be the name of the user, found no name')
   }
-  if (!isKnown(permissions)) {
-    throw new ArgumentError(`expected permissions to be a list of ${known.join(', ')}, found something else`)
-  }
+  checkList('permissions', permissions, general)
+  checkList('dataPermissions', dataPermissions, onData)
   // A Map would look empty, and so lift every restriction.
-  if (
-    Object.prototype.toString.call(permissionsByService) !== '[object Object]' ||
-    !Object.values(permissionsByService as object).every(isKnown)
-  )
-    throw new ArgumentError(
-      'expected permissionsByService to be an object with lists of permissions, found something else',
-    )
+  if (Object.prototype.toString.call(permissionsByService) !== '[object Object]')
+    throw new ArgumentError('expected permissionsByService to be a plain object, found something else')
+  for (const list of Object.values(permissionsByService as object))
+    checkList('each of permissionsByService', list, [...general, ...onData])
   return given as Access
 }
 
-/** What a user may do in one service. */
-export function accessTo(
-  { actor, permissions, permissionsByService = {} }: Access,
-  service: string | undefined,
-): Access {
-  return {
-    actor,
-    permissions: Object.entries(permissionsByService).find(([name]) => name === service)?.[1] ?? permissions,
-  }
+function checkList(name: string, list: unknown, known: readonly unknown[]): void {
+  if (!Array.isArray(list) || !list.every((one) => known.includes(one)))
+    throw new ArgumentError(`expected ${name} to be a list of ${known.join(', ')}, found something else`)
+}
+
+export function accessTo(user: Access, service: string | undefined): ServiceAccess {
+  const { actor, permissions, dataPermissions = [], permissionsByService = {} } = user
+  const own = Object.entries(permissionsByService).find(([name]) => name === service)?.[1]
+  return { actor, permissions: own ?? [...permissions, ...dataPermissions] }
 }
 
 /** Calls the application's `authorize`. If that fails, the request is refused. */
@@ -57,7 +61,7 @@ export async function authenticate(authorize: () => unknown, logger: Logger): Pr
 }
 
 /** @throws HttpError if the user lacks one of the permissions. */
-export function requirePermissions({ permissions }: Access, needed: readonly Permission[]): void {
+export function requirePermissions({ permissions }: ServiceAccess, needed: Permissions): void {
   const missing = needed.find((one) => !permissions.includes(one))
   if (missing !== undefined) throw new HttpError(403, `You need the "${missing}" permission for this.`)
 }

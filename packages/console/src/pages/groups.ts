@@ -66,12 +66,15 @@ function groupCard(overview: GroupOverview, axis: 'inbox' | 'outbox', visit: Vis
           ),
         ),
       ),
-      Subscriptions: buttons(
-        ...subscriptions.map(({ contract, isHandled }) => [
-          link(list({ contract }), contract),
-          !isHandled && [badge('bad', 'No handler'), offer(visit, 'unsubscribe', { contract, group })],
-        ]),
-      ),
+      Subscriptions:
+        subscriptions.length === 0
+          ? undefined
+          : subscriptions.map(({ contract, isHandled }) =>
+              buttons(
+                link(list({ contract }), contract),
+                !isHandled && [badge('bad', 'No handler'), offer(visit, 'unsubscribe', { contract, group })],
+              ),
+            ),
     }),
   )
 }

@@ -50,7 +50,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
             ],
           Next: ({ nextAt, state }) =>
             state !== 'retired' && [relativeTime(nextAt, visit), detail(formatTime(nextAt))],
-          Last: ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
+          'Last tick': ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
           'Last message': ({ last }) =>
             last && [
               link(

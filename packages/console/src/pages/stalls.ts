@@ -8,11 +8,12 @@ import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts
 /** The stalled work, and what else `doctor` finds. */
 export async function stallsPage(visit: Visit): Promise<View> {
   const work = workOf(visit)
-  const stalls = await visit.read(work.stalls())
+  const doctor = visit.read(work.doctor())
+  const [stalls] = await Promise.all([visit.read(work.stalls()), Promise.allSettled([doctor])])
   const { items, next } = slicePage(visit, stalls)
   // The text of a problem can change between two reads.
   const remedies = new Set(stalls.map(({ remedy }) => remedy))
-  const checks = await partOf('The checks', visit.read(work.doctor()), (findings) =>
+  const checks = await partOf('The checks', doctor, (findings) =>
     table(
       findings.filter(({ remedy }) => !remedies.has(remedy)),
       'No other problems found.',

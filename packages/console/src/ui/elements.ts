@@ -19,7 +19,8 @@ export function element(selector: string, attributes: Attributes, ...children: C
     return Array.isArray(child) ? child.map(shown) : child
   }
   const all = { class: classes.join(' ') || undefined, ...attributes }
-  const content = children.map(shown)
+  // The text of a field is submitted again, so it is escaped but not altered.
+  const content = name === 'textarea' ? children : children.map(shown)
   return name === 'a' || name === 'form'
     ? scoped(name, all, content)
     : (h(name, all, content) as VNode<never>)

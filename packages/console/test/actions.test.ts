@@ -1,0 +1,144 @@
+import { describe, expect, it } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import { pages } from '../src/routes.ts'
+import { openConsole, operator, order, startService } from './arrange.ts'
+
+const reason = 'incident'
+
+describe('an action', () => {
+  it('needs its preview and count, changes no more than that, and is audited with the ids', async () => {
+    await using service = await startService()
+    await service.park(1, { tenantId: 'other' })
+    const ids = await service.park(4)
+    const { action, post, text } = openConsole({ storage: service.storage })
+    const preview = '?page=purge&state=parked&no-tenant=on'
+    const url = await action(preview)
+    await service.park(2)
+    expect((await post(preview, { reason, count: '4' })).status).toBe(400)
+    expect((await post(url, { reason, count: '6' })).status).toBe(400)
+    expect((await post(url, { count: '4' })).status).toBe(400)
+    const { headers } = await post(url, { reason, count: '4' })
+    expect((await post(url, { reason, count: '4' })).status).toBe(409)
+    expect(await service.parked()).toBe(3)
+    const audit = await text(headers.get('location') ?? '')
+    expect(audit).toMatch(/Done: 4 messages deleted.*on-call incident/u)
+    expect(ids.filter((id) => !audit.includes(id))).toEqual([])
+    expect(await text('?page=history')).toMatch(/7 dead letters.*CLOSED/u)
+  })
+
+  it('says so if it no longer applies', async () => {
+    await using service = await startService()
+    const [id = ''] = await service.park(1, { orderingKey: 'k' })
+    const { action, post, text } = openConsole({ storage: service.storage })
+    const url = await action(`?page=skip&id=${id}`)
+    expect([(await post(url, { reason })).status, (await post(url, { reason })).status]).toEqual([303, 409])
+    expect(await text(`?page=skip&id=${id}`)).toMatch(/applies only to dead letters that block(?!.*Reason)/u)
+  })
+
+  it.each(['purge', 'correct'])('%s is refused to the user of the application', async (page) => {
+    await using service = await startService()
+    const { storage } = service
+    const query = `?page=${page}&axis=inbox&id=${String(await service.park(1))}`
+    const { html, post } = openConsole({ storage, principal: 'billing' })
+    expect(await html(query)).not.toContain('method="post"')
+    expect(
+      (await post(await openConsole({ storage }).action(query), { reason, count: '1', body: '{}' })).status,
+    ).toBe(409)
+  })
+
+  it('moves a timer only to a time that exists, and cancels it', async () => {
+    await using service = await startService()
+    await service.bus.schedule(order, {}, { key: 'k', afterMs: 3_600_000 })
+    const { action, post, text } = openConsole({ storage: service.storage })
+    const url = await action('?page=moveTimer&contract=order&key=k')
+    for (const to of ['', '2099', '2099-02-30T09:00', '2099-02-03T09:00+02:00'])
+      expect((await post(url, { reason, to })).status).toBe(400)
+    await post(url, { reason, to: '2099-02-03T09:00' })
+    expect(await text('?page=search&q=k+')).toContain('2099-02-03 09:00:00.000 UTC')
+    await post(await action('?page=cancelTimer&contract=order&key=k'), { reason, count: '1' })
+    expect(await text('?page=schedules')).toContain('No pending timers')
+  })
+
+  it.each([[[]], [[order]]])(
+    'corrects a payload if it is valid and unchanged, and keeps the original (%#)',
+    async (contracts) => {
+      await using service = await startService()
+      const message = `axis=inbox&id=${String(await service.park(1))}`
+      const { action, post, text } = openConsole({ storage: service.storage, contracts })
+      const url = await action(`?page=correct&${message}`)
+      const statuses = []
+      for (const body of ['{', JSON.stringify('€'.repeat(22_000)), '{}'])
+        statuses.push((await post(url, { reason, body })).status)
+      expect(statuses).toEqual([400, 303, 409])
+      expect(await text(`?page=payload&${message}`)).toMatch(/€.*Original body.*secret/su)
+      expect(await text(`?page=correct&${message}`)).toContain('with the CLI')
+    },
+  )
+})
+
+describe('several services', () => {
+  it('are searched and changed only as far as the user may', async () => {
+    await using orders = await startService()
+    await using billing = await startService()
+    await using hidden = await startService()
+    const [causationId = ''] = await orders.park(1, { orderingKey: 'k' })
+    const [effect = ''] = await billing.park(1, { causationId })
+    const [unseen = ''] = await hidden.park(1, { causationId })
+    const { html, get, post, text } = openConsole({
+      storage: orders.storage,
+      service: 'orders',
+      otherServices: { billing: { storage: billing.storage }, payroll: { storage: hidden.storage } },
+      authorize: () => ({ ...operator, permissionsByService: { orders: ['view'], payroll: [] } }),
+    })
+    const found = await html('?page=search&q=k')
+    expect(found).toMatch(new RegExp(`${causationId}.*<ol>.*${effect}&amp;service=billing`, 'u'))
+    expect(found + (await html('?page=services'))).not.toMatch(new RegExp(`payroll|${unseen}`, 'u'))
+    for (const page of pages.keys()) expect((await get(`?page=${page}&service=payroll`)).status).toBe(403)
+    for (const service of ['', '&service=orders', '&service=payroll', '&service=unknown'])
+      expect((await post(`?page=pause${service}`, { reason })).status).toBe(403)
+    const { headers } = await post('?page=pause&service=billing', { reason })
+    expect(await text(headers.get('location') ?? '')).toContain('is paused')
+    expect(await text('?page=workers')).not.toContain('is paused')
+  })
+
+  it('stay usable while one is unavailable', async () => {
+    await using billing = await startService()
+    await billing.park(1, { orderingKey: 'k' })
+    const storage = memoryStorage()
+    const down = () => Promise.reject(new Error('down'))
+    const { text } = openConsole({
+      storage: { ...storage, operations: { ...storage.operations, find: down, instances: down } as never },
+      service: 'orders',
+      otherServices: { billing: { storage: billing.storage } },
+    })
+    expect(await text('?page=search&q=k')).toMatch(/orders could not be searched.*billing order Dead letter/u)
+    expect(await text('?page=services')).toMatch(/could not be read.*billing.*Dead letters 1/u)
+  })
+})
+
+it('links to every page within its service, and shows text as text on each', async () => {
+  const text = `"></textarea><u>&`
+  const contract = defineContract({ name: '<u>order', version: 1 })
+  const storage = memoryStorage()
+  await using bus = createBus({
+    storage,
+    handlers: [defineHandler({ contract, handle: () => reject({ code: 'REFUSED', reason: text }) })],
+    schedules: [{ name: text, contract, cron: '0 0 1 1 *', message: () => ({}) }],
+    logger: silentLogger,
+  })
+  await bus.start()
+  const ids = { orderingKey: text, tenantId: text }
+  const { id } = await bus.send(contract, { text }, ids)
+  await bus.send(contract, { text }, { ...ids, causationId: id })
+  await bus.schedule(contract, {}, { key: text, tenantId: text, afterMs: 3_600_000 })
+  const { crawl, shows, post, action } = openConsole({ storage, service: text })
+  await shows('', 'Dead letters 1')
+  await post(await action(`?page=correct&axis=inbox&id=${id}`), { reason: text, body: JSON.stringify(text) })
+  await post('?page=pause&group=default', { reason: text })
+  const found = await crawl('?page=overview')
+  const reached = [...found.keys()].map((url) => new URLSearchParams(url).get('page'))
+  expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual(['progress', 'unsubscribe'])
+  for (const html of found.values()) expect(html).not.toMatch(/<u>|="\?page=(?![^"]*service=)/u)
+})
