@@ -109,7 +109,7 @@ describe('several services', () => {
     const storage = memoryStorage()
     const down = () => Promise.reject(new Error('down'))
     const { text } = openConsole({
-      storage: { ...storage, operations: { ...storage.operations, find: down, instances: down } as never },
+      storage: { ...storage, operations: { ...storage.operations, find: down, instances: down } },
       service: 'orders',
       otherServices: { billing: { storage: billing.storage } },
     })

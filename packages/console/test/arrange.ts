@@ -38,7 +38,7 @@ export function openConsole(options: Partial<ConsoleOptions> = {}) {
     /** The URL to which the form of a page posts. */
     action: async (query: string) => urlIn(await html(query), /action="([^"]+)"/u),
     /** The pages that links lead to, by URL. Throws if one fails. */
-    async crawl(start: string) {
+    crawl: async (start: string) => {
       const found = new Map([[start, '']])
       for (const url of found.keys()) {
         const response = await get(url)

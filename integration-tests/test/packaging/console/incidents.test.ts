@@ -28,7 +28,9 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
   const handlers = [
     defineHandler({
       contract: placed,
-      handle: async (card, { send }) => void (await send(charge, { card })),
+      handle: async (card, { send }) => {
+        await send(charge, { card })
+      },
     }),
     defineHandler({ contract: report, group: 'reports', handle: () => undefined }),
     defineHandler({
@@ -150,7 +152,6 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await send('order-3', 'invalid', 'next')
     await sees(/A dead letter blocks/u)
     await open('Blocked keys')
-    await open('charge')
     await open('Correct payload…')
     expect(JSON.parse(await page.getByLabel('Payload').inputValue())).toEqual({ card: 'invalid' })
     await page.getByLabel('Payload').fill('{ "card": 7 }')

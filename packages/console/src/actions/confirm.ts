@@ -52,7 +52,8 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
           'Confirm',
           actionForm(
             `?${target.toString()}`,
-            label,
+            // A bare "Cancel" would read as leaving the form.
+            name === 'cancel' ? `${label} ${counted(count, noun)}` : label,
             name === 'moveTimer' && timeField(now),
             reasonField(visit),
             needsCount(name, count) && countField(count),

@@ -25,6 +25,7 @@ export function messageActions(visit: Visit, { message, reason }: ExplainedMessa
     return [
       redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
+      on('correct'),
     ]
   return [state !== 'leased' && Number(dueAt) > visit.now && on('runNow'), on('cancel')]
 }

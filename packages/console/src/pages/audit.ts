@@ -19,6 +19,9 @@ const tones = {
 
 const maxLinkedIds = 3
 
+/** After these actions, no stored message has the audited id. */
+const withoutMessage = new Set(['purge', 'moveTimer', 'cancelTimer'])
+
 export async function auditPage(visit: Visit): Promise<View> {
   const page = requestedPage(visit)
   const { items, next } = await visit.read(visit.work?.auditLog(page) ?? visit.operations.audit(page))
@@ -55,7 +58,8 @@ function entryScope({ action, redriveId, count = 0, group }: AuditEntry, { runs 
 function actionScope({ action, subject, axis, messageIds }: ActionRecord): Content {
   if (messageIds.length === 0) return subject
   const label = counted(messageIds.length, `${axis} message`)
-  const idLink = (id: string): Content => (action === 'purge' ? id : link(urlOf('message', { axis, id }), id))
+  const idLink = (id: string): Content =>
+    withoutMessage.has(action) ? id : link(urlOf('message', { axis, id }), id)
   return [
     messageIds.length > maxLinkedIds
       ? tag('details', tag('summary', label), tag('pre', messageIds.join(' ')))

@@ -49,7 +49,7 @@ export async function messagePage(visit: Visit): Promise<View> {
       button(urlOf('search', { q: id }), 'Causes and effects'),
       messageActions(visit, details),
       state !== 'leased' && [
-        state !== 'succeeded' && offer(visit, 'correct', { axis, id }),
+        state !== 'succeeded' && state !== 'parked' && offer(visit, 'correct', { axis, id }),
         offer(visit, 'purge', { axis, id }),
       ],
     ],

@@ -21,7 +21,8 @@ export async function searchPage(visit: Visit): Promise<View> {
   const addsToList =
     unavailable.length > 0 ||
     steps.some(
-      ({ parent, service, message }) => parent !== undefined || service !== name || message.axis === 'outbox',
+      ({ parent, service, message }) =>
+        parent !== undefined || service !== name || (services.length > 1 && message.axis === 'outbox'),
     )
   return {
     heading: 'Search',

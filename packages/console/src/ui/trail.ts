@@ -8,7 +8,8 @@ import { serviceScope } from './service-scope.ts'
 /** Draws each message below the one that led to it. */
 export function trailCard({ steps, isTruncated, unavailable }: Trail, visit: Visit): Content {
   const effects = Map.groupBy(steps.entries(), ([, { parent }]) => parent)
-  const isComplete = !isTruncated && unavailable.length === 0
+  // A console of one service cannot know who has received an event.
+  const isComplete = visit.services.length > 1 && !isTruncated && unavailable.length === 0
   const branch = (parent?: number): Content =>
     effects.has(parent) &&
     tag(
