@@ -3,6 +3,8 @@ export { serveConsole, type ConsoleServer, type ServeOptions } from './serve.ts'
 export type {
   Access,
   ConsoleOptions,
+  ConsoleService,
+  DataPermission,
   NodeRequest,
   NodeResponse,
   OperationsConsole,
