@@ -137,7 +137,10 @@ export function createOperator(
         handled: running.flatMap(({ handlers }) =>
           handlers.map(({ group, subscriber }) => `${group}/${subscriber.contract}`),
         ),
-        findings: (await operations.doctor()).map(({ problem }) => problem),
+        // The history does not delete the queue of a service that has removed its last event handler.
+        findings: (await operations.doctor())
+          .map(({ problem }) => problem)
+          .filter((text) => !text.startsWith('No instance reads')),
         rows: items.map(
           ({ message: { id, group, contractName, state, dueAt, tenantId, orderingKey = id }, reason }) => ({
             id,

@@ -74,6 +74,24 @@ describe('a stream', () => {
     expect(world.logged).toEqual([])
   })
 
+  test('is held by an instance that has not seen the loss itself', async () => {
+    await using world = arrange()
+    await world.subscriber('billing')
+    await world.subscriber('mail')
+    const storage = memoryStorage({ clock: world.clock })
+    const [witness, other] = [
+      await world.publisher({ storage, relay: { tenants: ['a'] } }),
+      await world.publisher({ storage: storage.another(), relay: { tenants: ['b'] } }),
+    ]
+    world.unbind()
+    await witness.publish(placed, 1, { tenantId: 'a' })
+    await world.clock.advance(100)
+    await world.subscriber('billing')
+    await other.publish(placed, 2, { tenantId: 'b' })
+    await world.clock.advance(30_000)
+    expect(world.got['mail']?.sort()).toEqual([1, 2])
+  })
+
   test('that loses its subscription before its first event keeps that event', async () => {
     await using world = arrange()
     await world.subscriber('billing')

@@ -342,7 +342,6 @@ export {
   type Cohort,
   type GroupBacklog,
   type LiveInstance,
-  type MessageSummary,
   type OperationsStore,
   type PendingTimer,
   type RedriveSummary,
@@ -365,3 +364,4 @@ export type {
 export type { Stall } from './stalls/find-stalls.ts'
 export type { ScheduleState } from './stalls/schedule-state.ts'
 export type { WaitReason } from './stalls/wait-reason.ts'
+export type { MessageSummary } from './ports/message-summary.ts'

@@ -58,6 +58,7 @@ export function createActions(
     const subject = subjectOf(request)
     let count = 0
     for (const change of plan.messages) count += await work.preview(change)
+    const countedAt = new Date((await context.timers?.state())?.now ?? context.clock.now())
     if (count === 0 && plan.service !== undefined && (await work.preview(plan.service)) === 0)
       throw notFound(subject)
     const notes = [consequences[request.action], plan.note].filter((note) => note !== undefined)
@@ -66,16 +67,20 @@ export function createActions(
       request.action === 'purge' || request.action === 'correct'
         ? await operations.redriveRefusal()
         : undefined
-    return { ...plan, subject, notes, refusal, count: plan.messages.length === 0 ? 1 : count }
+    return { ...plan, subject, notes, refusal, countedAt, count: plan.messages.length === 0 ? 1 : count }
   }
   return {
     async preview(action) {
-      const { count, notes, refusal } = await prepare(action)
-      return { count, notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`] }
+      const { count, countedAt, notes, refusal } = await prepare(action)
+      return {
+        count,
+        countedAt,
+        notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
+      }
     },
     async act(action, approval) {
-      const { actor, reason, limit } = readRequest('approval', approval)
-      const { service, messages, subject, notes, refusal, count: matching } = await prepare(action)
+      const { actor, reason, limit, storedBy } = readRequest('approval', approval)
+      const { service, messages, subject, notes, refusal, count: matching, countedAt } = await prepare(action)
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
       const note = { actor, reason, subject }
       const hasChanged = service !== undefined && (await work.changeService(service, note))
@@ -88,10 +93,14 @@ export function createActions(
       let count = 0
       for (const change of messages)
         for (let after: ListPosition | undefined = ['0']; after !== undefined && count < most;) {
-          const { ids, next } = await work.changeMessages(change, note, {
-            limit: Math.min(portion, most - count),
-            after,
-          })
+          const { ids, next } = await work.changeMessages(
+            { ...change, storedBy: storedBy ?? countedAt },
+            note,
+            {
+              limit: Math.min(portion, most - count),
+              after,
+            },
+          )
           count += ids.length
           after = next
         }

@@ -1,9 +1,10 @@
 import type { Listed, ListRange, RedriveAudit, RedriveSummary } from '@litebus/core/adapter'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
+import type { ReplayEntry } from './replay/types.ts'
 import type { AuditEntry } from './types.ts'
 
-/** The lists of the audit, newest first: pauses and resumes, redrives and purges, and replays. */
+/** The lists of the audit, newest first: pauses and resumes, and redrives and purges. */
 export function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
   return [
     async (range) =>
@@ -18,13 +19,6 @@ export function auditLists({ store, control, audit }: Context): readonly List<Au
           const action = target === undefined ? 'purge' : 'redrive'
           return { item: { action, at, actor, reason, redriveId, count: settled }, position }
         },
-      ),
-    async (range) =>
-      ((await store.replays?.list(range)) ?? []).map(
-        ({ item: { id, at, actor, reason, queued }, position }) => ({
-          item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
-          position,
-        }),
       ),
   ]
 }
@@ -44,4 +38,15 @@ async function summarize(
     .slice(0, Number(after?.[0] ?? Infinity))
     .slice(-limit)
     .reverse()
+}
+
+/** The replays, newest first. */
+export function replayList({ store }: Context): List<ReplayEntry> {
+  return async (range) =>
+    ((await store.replays?.list(range)) ?? []).map(
+      ({ item: { id, at, actor, reason, queued }, position }) => ({
+        item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
+        position,
+      }),
+    )
 }

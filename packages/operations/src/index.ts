@@ -19,7 +19,13 @@ export type {
 } from '@litebus/core/adapter'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions, OperationsStorage } from './options.ts'
-export type { ReplayOperations, ReplayOptions, ReplayPlan, ReplayRequest } from './replay/types.ts'
+export type {
+  ReplayEntry,
+  ReplayOperations,
+  ReplayOptions,
+  ReplayPlan,
+  ReplayRequest,
+} from './replay/types.ts'
 export type {
   ActivityPoint,
   AuditEntry,

@@ -12,6 +12,10 @@ const needed = (accepts: (value: unknown) => boolean, expected: string): typeof 
   ...optional.where(optional.any(undefined), accepts, expected),
   required: true,
 })
+const time = needed(
+  (at) => at instanceof Date && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
+  'to be a Date from 1970 to 9999',
+)
 
 const selection = {
   axis,
@@ -58,7 +62,12 @@ const shapes: Readonly<
     group: someText,
     windowMs: optional.integer(3_600_000, { min: 60_000, max: historyRetentionMs }),
   },
-  approval: { actor: text, reason: text, limit: optional.integer(undefined, { min: 0 }) },
+  approval: {
+    actor: text,
+    reason: text,
+    limit: optional.integer(undefined, { min: 0 }),
+    storedBy: { ...time, required: false },
+  },
   runNow: onMessages,
   cancel: onMessages,
   skip: onMessages,
@@ -68,10 +77,7 @@ const shapes: Readonly<
   cancelTimer: onTimer,
   moveTimer: {
     ...onTimer,
-    to: needed(
-      (to) => to instanceof Date && to.getTime() >= 0 && to.getUTCFullYear() <= 9999,
-      'to be a Date from 1970 to 9999',
-    ),
+    to: time,
   },
   runSchedule: { action: text, name: text },
   unsubscribe: { action: text, contract: text, group: text },

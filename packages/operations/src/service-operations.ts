@@ -4,12 +4,13 @@ import { findStalls, readSituation } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { readArguments } from './arguments.ts'
-import { auditLists } from './audit.ts'
+import { auditLists, replayList } from './audit.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions } from './options.ts'
 import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
+import type { ReplayEntry } from './replay/types.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry } from './types.ts'
@@ -55,8 +56,8 @@ export function createServiceOperations({
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),
     auditLog: async (page = {}) =>
-      readPage<AuditEntry | ActionRecord>(
-        [...auditLists(context), (range) => work.actions(undefined, range)],
+      readPage<AuditEntry | ReplayEntry | ActionRecord>(
+        [...auditLists(context), replayList(context), (range) => work.actions(undefined, range)],
         readArguments('page', page),
         ({ at }) => -at.getTime(),
       ),

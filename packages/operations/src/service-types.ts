@@ -15,7 +15,7 @@ import type {
   WorkFilter,
 } from '@litebus/core/adapter'
 import type { OperationsOptions } from './options.ts'
-import type { ReplayOperations } from './replay/types.ts'
+import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 
 /** Options of {@link createServiceOperations}. */
@@ -91,6 +91,8 @@ export interface ActionApproval {
   readonly reason: string
   /** The most messages to change, such as a confirmed `count`. @defaultValue those that match at the start */
   readonly limit?: number | undefined
+  /** Leaves the messages that were stored after this time, such as `countedAt` of a preview. @defaultValue the start */
+  readonly storedBy?: Date | undefined
 }
 
 /** What an action would do, or has done. */
@@ -129,15 +131,15 @@ export interface ServiceOperations extends Operations, ReplayOperations {
   /** Lists the schedules by name. */
   scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
   /** Validates an action and counts its messages, without changing anything. */
-  preview(action: Action): Promise<ActionResult>
+  preview(action: Action): Promise<ActionResult & { readonly countedAt: Date }>
   /**
    * Performs an action. Each 500 messages are changed and audited in one transaction, so it can be repeated after an error.
    *
    * @throws InvalidOperationError if its object does not exist or does not allow it, or the redrive guard refuses.
    */
   act(action: Action, approval: ActionApproval): Promise<ActionResult>
-  /** The entries of `audit` together with those of `act`, newest first. */
-  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ActionRecord>>
+  /** The entries of `audit` together with those of `act` and `replay`, newest first. */
+  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord>>
   /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
   /** Lists the dead letters of a store that were redriven or purged in the last 30 days. */

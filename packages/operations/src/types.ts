@@ -128,7 +128,7 @@ export interface Schedule {
 /** One action of an operator. */
 export interface AuditEntry {
   /** What was done. */
-  readonly action: 'redrive' | 'purge' | 'pause' | 'resume' | 'replay'
+  readonly action: 'redrive' | 'purge' | 'pause' | 'resume'
   /** When it began. */
   readonly at: Date
   /** Who did it. */
@@ -137,9 +137,9 @@ export interface AuditEntry {
   readonly reason: string
   /** The handler group of a pause or resume; absent for the whole service. */
   readonly group?: string
-  /** Id of a redrive, purge or replay. */
+  /** Id of a redrive or purge. */
   readonly redriveId?: string
-  /** Number of dead letters that a redrive or purge has removed from their place, or of messages that a replay has queued. */
+  /** Number of dead letters that a redrive or purge has removed from their place. */
   readonly count?: number
 }
 

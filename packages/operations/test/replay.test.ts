@@ -44,7 +44,7 @@ it('keeps its rate, and leaves an audit entry', async () => {
   const { id } = await operations.replay({ ...request, ratePerSecond: 20 })
   const seconds = Map.groupBy(world.published, ({ at }) => Math.floor(at / 1000))
   expect([...seconds.values()].map(({ length }) => length)).toEqual([20, 20, 10])
-  expect((await operations.audit()).items).toMatchObject([
+  expect((await operations.auditLog()).items).toMatchObject([
     { ...request, action: 'replay', redriveId: id, count: 50 },
   ])
 })
@@ -100,5 +100,5 @@ it.each<object>([
   await expect(operations.replay({ ...request, ...wrong })).rejects.toMatchObject({
     code: 'ARGUMENT_INVALID',
   })
-  expect((await operations.audit()).items).toEqual([])
+  expect((await operations.auditLog()).items).toEqual([])
 })

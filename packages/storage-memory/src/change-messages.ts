@@ -19,7 +19,9 @@ const appliesTo: Readonly<Record<MessageChange['action'], (row: Row, now: number
 
 /** The rows to which a change applies, by sequence. */
 export function changedRows(state: AxisState, change: MessageChange, now: number): Row[] {
-  return selectWork(state, filterOfChange(change), now).filter((row) => appliesTo[change.action](row, now))
+  return selectWork(state, filterOfChange(change), now).filter(
+    (row) => row.createdAt <= (change.storedBy?.getTime() ?? Infinity) && appliesTo[change.action](row, now),
+  )
 }
 
 /** Applies a change to some of its {@link changedRows}. */

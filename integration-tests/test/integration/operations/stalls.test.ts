@@ -105,6 +105,17 @@ it('says that a published event had no subscriber', async () => {
   expect(await service.operations.doctor()).toEqual([])
 })
 
+it('does not put later arrivals in the place of previewed messages', async () => {
+  await using service = await inMemory()
+  const { bus, clock, operations } = service
+  const action = { action: 'cancel', state: 'awaiting' } as const
+  await bus.send(job, 'counted', { visibility: { afterMs: 1000 } })
+  const { count: limit, countedAt: storedBy } = await operations.preview(action)
+  await clock.advance(minute)
+  await bus.send(job, 'later', { visibility: { afterMs: 1000 } })
+  expect([limit, (await operations.act(action, { ...by, limit, storedBy })).count]).toEqual([1, 0])
+})
+
 it('names the tenant of a limited backlog, which is no stall, and cancels it in portions', async () => {
   await using service = await inMemory({ worker: { rateLimit: { max: 1, perMs: minute } } })
   const { bus, clock, operations, causes } = service

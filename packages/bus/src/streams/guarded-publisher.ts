@@ -13,6 +13,8 @@ interface Guard {
   readonly streams: ReadonlyMap<string, PublishedStream>
   /** Brings the streams up to date. */
   readonly inspect: () => Promise<void>
+  /** The same, but only if another instance has recorded a loss. */
+  readonly followPeers: () => Promise<void>
   /** Whether the broker may have been replaced since then. */
   readonly hasReconnected: () => boolean
   readonly clock: Clock
@@ -33,7 +35,7 @@ function held(retryAfterMs: number): PublishOutcome {
 /** Wraps a publisher so that the events of a lost stream stay in the outbox. Other messages pass. */
 export function guardedPublisher(
   publisher: TransportPublisher,
-  { streams, inspect, hasReconnected, clock, logger, telemetry }: Guard,
+  { streams, inspect, followPeers, hasReconnected, clock, logger, telemetry }: Guard,
 ): TransportPublisher {
   const throttle = createLogThrottle(clock, remindMs)
   let hadOutage = false
@@ -80,19 +82,24 @@ export function guardedPublisher(
   return {
     async publish(messages, options) {
       const all = [...streams.values()]
+      const bounded = (work: Promise<void>): Promise<void> =>
+        withTimeoutOr(work, { clock, limitMs, signal: options?.signal }, undefined)
       if (hadOutage || all.some(isInDoubt)) {
-        await withTimeoutOr(inspect(), { clock, limitMs, signal: options?.signal }, undefined)
+        await bounded(inspect())
         hadOutage = false
-      }
+      } else if (all.length > 0) await bounded(followPeers())
       // Read before the publish: an event that was sent before the first subscriber came is no sign of a loss.
       const hadSubscribers = all.filter(({ isRouted, state }) => isRouted || (state?.subscribers ?? 0) > 0)
       const refusals = messages.map(refusalOf)
       const admitted = messages.filter((_, index) => refusals[index] === undefined)
       const outcomes = (await publisher.publish(admitted, options)).values()
-      return messages.map(
+      const reviewed = messages.map(
         (message, index) =>
           refusals[index] ?? review(message, outcomes.next().value ?? uninspected, hadSubscribers),
       )
+      // The loss is recorded before its events return to the outbox, where another instance can lease them.
+      if (admitted.length > 0 && all.some(({ symptom }) => symptom !== undefined)) await bounded(inspect())
+      return reviewed
     },
   }
 }

@@ -17,7 +17,7 @@ export type Facts = Partial<Record<Fact, { readonly value: number; readonly ageM
 export const checkMs = 20_000
 
 /** How long a problem is reported if the bus cannot see that it was resolved. */
-export const reportMs = 24 * 3_600_000
+export const reportMs: number = 24 * 3_600_000
 
 /** Reads the notes, by stream. */
 export async function readFacts(notes: StreamNotes): Promise<ReadonlyMap<string, Facts>> {

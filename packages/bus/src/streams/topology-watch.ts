@@ -28,6 +28,9 @@ export interface TopologyWatch {
   findings(): readonly Finding[]
 }
 
+/** An instance that publishes learns this soon of a loss that another one has recorded. */
+const peekMs = 1000
+
 interface WatchParts {
   readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
   readonly logger: Logger
@@ -56,6 +59,8 @@ export function createTopologyWatch<TTransaction>(
   }
   let logged = new Set<string>()
   let inspectedOn: unknown
+  let inspectedAt = Number.NEGATIVE_INFINITY
+  let peek: { readonly at: number; readonly done: Promise<void> } | undefined
   let inspecting: Promise<void> | undefined
   let mismatches = 0
 
@@ -81,6 +86,7 @@ export function createTopologyWatch<TTransaction>(
   const compareStreams = async (): Promise<void> => {
     if (notes === undefined || streams.length === 0) return
     const connection = topology.connection?.()
+    const startedAt = clock.monotonic()
     const known = await readFacts(notes)
     for (const stream of streams) {
       const state = mayLook ? await topology.inspect?.(stream.name, { marks: mode === 'create' }) : undefined
@@ -92,10 +98,21 @@ export function createTopologyWatch<TTransaction>(
     const facts = await readFacts(notes)
     for (const stream of streams) stream.load(facts.get(stream.name))
     inspectedOn = connection
+    inspectedAt = startedAt
     logFindings()
   }
   const inspect = (): Promise<void> =>
     (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
+  const inspectIfLost = async (): Promise<void> => {
+    const facts = notes && (await readFacts(notes))
+    const sinceMs = clock.monotonic() - inspectedAt
+    if (streams.some(({ name }) => (facts?.get(name)?.lost?.ageMs ?? Infinity) <= sinceMs)) await inspect()
+  }
+  const followPeers = (): Promise<void> => {
+    const at = clock.monotonic()
+    if (peek === undefined || at - peek.at >= peekMs) peek = { at, done: inspectIfLost() }
+    return peek.done
+  }
   const hasReconnected = (): boolean =>
     mayLook && streams.length > 0 && inspectedOn !== topology.connection?.()
   const lacksStream = (): boolean => streams.some(({ state }) => state?.exists === false)
@@ -161,6 +178,7 @@ export function createTopologyWatch<TTransaction>(
     publisher: guardedPublisher(transport.publisher, {
       streams: new Map(streams.map((stream) => [topology.eventRoute(stream.name, '').destination, stream])),
       inspect,
+      followPeers,
       hasReconnected,
       clock,
       logger,

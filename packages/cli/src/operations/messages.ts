@@ -80,6 +80,7 @@ function describe(
   {
     message,
     reason,
+    warning,
     causedBy,
     caused,
     redrives,
@@ -105,6 +106,7 @@ function describe(
     'caused by': causedBy === undefined ? message.causationId : `${causedBy.id} (${causedBy.contractName})`,
     payload: message.bytes === undefined ? 'deleted by retention' : `${String(message.bytes)} bytes`,
     remedy: reason?.remedy,
+    warning,
   }
   // A redriven message keeps its failures until it succeeds, so both lists can have one.
   const failures = new Map(

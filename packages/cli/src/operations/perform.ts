@@ -50,7 +50,7 @@ export async function perform(
   const print = (result: ActionResult, text: string): void => {
     terminal.out(json ? toJson(result) : text)
   }
-  const plan = await operations.preview(action)
+  const { countedAt, ...plan } = await operations.preview(action)
   const { reason, confirm, upTo: limit = plan.count } = options
   const count = Math.min(limit, plan.count)
   const intent = `${counted(count)} would be ${participle}.`
@@ -72,7 +72,7 @@ export async function perform(
     confirm,
     purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
   })
-  const result = await operations.act(action, { actor, reason, limit })
+  const result = await operations.act(action, { actor, reason, limit, storedBy: countedAt })
   print(result, `${counted(result.count)} ${participle}.`)
   if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
   return { count: result.count, isComplete: count === plan.count }

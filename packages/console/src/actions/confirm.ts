@@ -28,13 +28,14 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const work = workOf(visit)
   const { label, noun, effect, appliesTo } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
-  const [{ count, notes }, audit] = await read(
+  const [{ count, countedAt, notes }, audit] = await read(
     Promise.all([work.preview(request), work.auditLog({ limit: 1 })]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
   const isRefused = name === 'purge' && (await read(work.redriveRefusal())) !== undefined
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
+  target.set('counted', String(countedAt.getTime()))
   target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
     heading: label,
@@ -71,7 +72,7 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     read,
   } = visit
   const work = workOf(visit)
-  const { limit = '', audited = '' } = Object.fromEntries(query)
+  const { limit = '', audited = '', counted: countedAt } = Object.fromEntries(query)
   if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
     throw new HttpError(400, 'Preview the action first.')
   const reason = reasonOf(form)
@@ -94,7 +95,12 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
       409,
       'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
     )
-  const { count } = await work.act(request, { actor, reason, limit: Number(limit) })
+  const { count } = await work.act(request, {
+    actor,
+    reason,
+    limit: Number(limit),
+    storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
+  })
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
   const result = { done: name, changed: String(count) }

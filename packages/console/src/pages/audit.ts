@@ -1,4 +1,4 @@
-import { actionPermissions, type ActionRecord, type AuditEntry } from '@litebus/operations'
+import { actionPermissions, type ActionRecord, type AuditEntry, type ReplayEntry } from '@litebus/operations'
 import { catalog } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
@@ -48,7 +48,10 @@ export async function auditPage(visit: Visit): Promise<View> {
   }
 }
 
-function entryScope({ action, redriveId, count = 0, group }: AuditEntry, { runs }: Visit): Content {
+function entryScope(
+  { action, redriveId, count = 0, group }: AuditEntry | ReplayEntry,
+  { runs }: Visit,
+): Content {
   if (redriveId === undefined) return scopeOf(group)
   const url = runs.get(redriveId)?.url
   const label = counted(count, action === 'replay' ? 'message' : 'dead letter')

@@ -55,6 +55,7 @@ export async function messagePage(visit: Visit): Promise<View> {
     ],
     content: [
       resultNotice(visit),
+      details.warning && notice('warning', details.warning),
       reason &&
         notice(
           reason.remedy === undefined ? tones[reason.code] : 'bad',

@@ -1,50 +1,10 @@
-import type { Axis, MessageState } from '../messages/message-state.ts'
+import type { Axis } from '../messages/message-state.ts'
 import type { Finding, ServiceInstance } from './instance-registry.ts'
-import type { FailureRecord } from './lease.ts'
+import type { MessageSummary } from './message-summary.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
 import type { WorkStore } from './work-store.ts'
 import type { ReplayStore } from './replay-store.ts'
-
-/** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
-export interface MessageSummary {
-  /** The store that has it. */
-  readonly axis: Axis
-  /** Its id in that store. */
-  readonly id: string
-  /** Name of its contract. */
-  readonly contractName: string
-  /** Version of its contract. */
-  readonly contractVersion: number
-  /** Its handler group, or `default`. */
-  readonly group: string
-  /** Its tenant. */
-  readonly tenantId?: string
-  /** Its ordering key. */
-  readonly orderingKey?: string
-  /** Its correlation id. */
-  readonly correlationId?: string
-  /** Id of the message that caused it. */
-  readonly causationId?: string
-  /** The sender's id, if it is stored under another one. */
-  readonly sourceId?: string
-  /** Its idempotency key. */
-  readonly idempotencyKey?: string
-  /** Its processing state. */
-  readonly state: MessageState
-  /** Attempts since the last redrive; 0 once it has succeeded. */
-  readonly attempts: number
-  /** When it was stored. */
-  readonly createdAt: Date
-  /** When it is due, if it is waiting. */
-  readonly dueAt?: Date
-  /** When it succeeded or was dead-lettered. */
-  readonly endedAt?: Date
-  /** The last 20 failed attempts, oldest first. They are deleted when it succeeds. */
-  readonly failures: readonly FailureRecord[]
-  /** Size of its payload; absent if retention has deleted it. */
-  readonly bytes?: number
-}
 
 /** A field by which messages can be found. */
 export type SearchField = 'id' | 'sourceId' | 'orderingKey' | 'correlationId' | 'causationId'

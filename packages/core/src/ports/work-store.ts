@@ -1,7 +1,7 @@
 import type { Axis, MessageState } from '../messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
-import type { MessageSummary } from './operations-store.ts'
+import type { MessageSummary } from './message-summary.ts'
 import type { TimerKey } from './timer-store.ts'
 
 /** Selects messages. All given fields must match. */
@@ -88,8 +88,8 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to messages. */
-export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter } & (
+/** A change to messages. It leaves those that were stored after `storedBy`. */
+export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; readonly storedBy?: Date } & (
   | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )

@@ -1,5 +1,5 @@
 import type { Axis } from '../messages/message-state.ts'
-import type { MessageSummary } from '../ports/operations-store.ts'
+import type { MessageSummary } from '../ports/message-summary.ts'
 import type { WorkStore } from '../ports/work-store.ts'
 import { scheduleStateOf } from './schedule-state.ts'
 import { overdueMs, standstillMs, type Situation } from './situation.ts'

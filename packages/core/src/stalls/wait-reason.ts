@@ -1,4 +1,5 @@
-import type { LiveInstance, MessageSummary } from '../ports/operations-store.ts'
+import type { MessageSummary } from '../ports/message-summary.ts'
+import type { LiveInstance } from '../ports/operations-store.ts'
 import type { WorkItem } from '../ports/work-store.ts'
 import { pauseOf } from '../stores/control-log.ts'
 import {

@@ -2,7 +2,7 @@ import { defaultGroup } from '../messages/group-copy.ts'
 import type { Axis } from '../messages/message-state.ts'
 import { definedOptions } from '../options/defined-options.ts'
 import type { MessageRecord } from '../ports/message-query.ts'
-import type { MessageSummary } from '../ports/operations-store.ts'
+import type { MessageSummary } from '../ports/message-summary.ts'
 
 /** A record without its payload and headers. `bytes` is the size of the body, which need not be loaded. */
 export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): MessageSummary {

@@ -1,4 +1,5 @@
 import type { Replay, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
+import type { AuditEntry } from '../types.ts'
 
 /** The result of a dry run. */
 export interface ReplayPlan extends ReplaySurvey {
@@ -37,4 +38,10 @@ export interface ReplayOperations {
   replay(request: ReplayRequest): Promise<Replay>
   /** Continues a replay where it has stopped. The audit lists the ids. */
   resumeReplay(id: string, options?: ReplayOptions): Promise<Replay>
+}
+
+/** A replay in the audit. `redriveId` is its id, and `count` the number of messages that it has queued. */
+export interface ReplayEntry extends Omit<AuditEntry, 'action'> {
+  /** What was done. */
+  readonly action: 'replay'
 }

@@ -20,7 +20,9 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
 /** The messages to which a change applies. */
 export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof workSql> {
   const sql = workSql(names, filterOfChange(change))
-  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]}` }
+  const storedBy =
+    change.storedBy && `and m.created_at <= ${sql.bind(change.storedBy.toISOString(), 'timestamptz')}`
+  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]} ${storedBy ?? ''}` }
 }
 
 /**
