@@ -87,16 +87,20 @@ export function createScheduler<TTransaction>(
     const fired = await timers.fire(rowsOf, { isCancellable: inbox.startTimers !== undefined, onDeadLetter })
     return fired > 0 ? 0 : lockedMs
   }
+  const failedWhileUp = new Set<string>()
   /** Logs a failure, unless the whole store is unavailable: the worker reports that. */
   const report = async (error: unknown, subject: LogFields = {}): Promise<number> => {
-    const count = throttle(JSON.stringify(subject))
-    if (
-      count > 0 &&
-      (await inbox.probe().then(
-        () => true,
-        () => false,
-      ))
-    )
+    const name = JSON.stringify(subject)
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
+      const isUp = await inbox.probe().then(() => true, () => false)
+      // The store may have returned since the failure, so only a second one proves a fault of its own.
+      const isRepeat = isUp && failedWhileUp.has(name)
+      if (isUp) failedWhileUp.add(name)
+      else failedWhileUp.clear()
+      if (!isRepeat) return pollMs
+    }
+    const count = throttle(name)
+    if (count > 0)
       logger.error('timers or schedules could not be run: trying again', {
         ...subject,
         ...stackFrames(error),

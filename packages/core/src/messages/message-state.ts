@@ -16,7 +16,7 @@ export type Axis = 'inbox' | 'outbox'
  */
 export type MessageState = 'awaiting' | 'leased' | 'succeeded' | 'retryScheduled' | 'parked'
 
-/** Every {@link MessageState}. */
+/** Every `MessageState`. */
 export const messageStates: readonly MessageState[] = Object.freeze([
   'awaiting',
   'leased',

@@ -5,7 +5,7 @@ import { scheduleStateOf } from './schedule-state.ts'
 import { overdueMs, standstillMs, type Situation } from './situation.ts'
 import { reasonOf } from './wait-reason.ts'
 
-/** Every cause of a {@link Stall}. */
+/** Every cause of a stall. */
 export const stallCauses: readonly Stall['cause'][] = [
   'blocked',
   'paused',

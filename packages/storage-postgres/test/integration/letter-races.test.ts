@@ -45,7 +45,7 @@ describe('a dead letter that comes between the steps of a lease', () => {
     const first = await leaseFirst()
     await store.storage.inbox.append(messagesOf('key', 1))
     const { envelopes } = await store.during(
-      { before: /v_window := least/u },
+      { before: /select k\.\*/u },
       () => store.storage.inbox.lease(request('slow')),
       () => deadLetter(first),
     )
