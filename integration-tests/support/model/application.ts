@@ -1,6 +1,14 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import { createBus, type BusOptions, type BusStorage, type GroupOptions, type LiteBus } from '@litebus/bus'
+import {
+  createBus,
+  publishBatch,
+  sendBatch,
+  type BusOptions,
+  type BusStorage,
+  type GroupOptions,
+  type LiteBus,
+} from '@litebus/bus'
 import {
   defineBatchHandler,
   defineContract,
@@ -140,12 +148,41 @@ export class Instance {
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
-    const { send: name, key, once, tenantId } = operation
-    const { label, context } = place
+    const { send: name, key, once, batchOf } = operation
     const { service, handlers } = this.release
-    const { scripts } = this.#environment
     if (place.isRepeat && once === undefined) return
     if (name === 'newJob' && !handlers.some(({ subscriber }) => subscriber.contract === name)) return
+    const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
+    const what = { method: 'send', contract: name, key, receivers } as const
+    const sender = place.context ?? this.bus
+    const contract = contractOf(name, this.#next)
+    if (batchOf === undefined) {
+      const { message, options } = this.#entry(operation, place)
+      const write = sender[isEvent(name) ? 'publish' : 'send']
+      return this.#call(what, place, async () => (await write(contract, message, options)).outcome)
+    }
+    this.process.assertAlive()
+    const places = Array.from({ length: batchOf }, (_, n) => ({
+      ...place,
+      label: `${place.label}.${String(n)}`,
+    }))
+    const entries = places.map((own, n) =>
+      this.#entry(n === 0 ? operation : { ...operation, followUps: [], fails: [], busyMs: 0 }, own),
+    )
+    // The journal gets all calls before the write starts.
+    const receipts = Promise.withResolvers<readonly { outcome: string }[]>()
+    const calls = places.map((own, n) =>
+      this.#call(what, own, async () => String((await receipts.promise)[n]?.outcome)),
+    )
+    receipts.resolve(
+      isEvent(name) ? publishBatch(sender, contract, entries) : sendBatch(sender, contract, entries),
+    )
+    await Promise.all(calls)
+  }
+
+  #entry(operation: Send, { label, context }: Place) {
+    const { key, once, tenantId } = operation
+    const { scripts } = this.#environment
     const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
     scripts.set(label, script)
     const body =
@@ -160,13 +197,7 @@ export class Instance {
       ...(tenantId && { tenantId }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
-    const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
-    const write = (context ?? this.bus)[isEvent(name) ? 'publish' : 'send']
-    await this.#call(
-      { method: 'send', contract: name, key, receivers },
-      place,
-      async () => (await write(contractOf(name, this.#next), body, options)).outcome,
-    )
+    return { message: body, options }
   }
 
   async #call(

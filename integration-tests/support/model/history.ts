@@ -19,6 +19,8 @@ export interface Send extends Script {
   readonly tenantId?: string
   /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
   readonly once?: 'idempotency' | 'messageId'
+  /** Sends this many messages as one batch. Only the first follows the script. */
+  readonly batchOf?: number
 }
 
 export type Operation =
@@ -135,6 +137,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
+    batchOf: maybe(fc.constantFrom(2, 3), 5),
     followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),
     busyMs: maybe(fc.constantFrom(100, 3000), 4),
     fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),

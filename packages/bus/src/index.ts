@@ -1,5 +1,6 @@
 export { type SendReceipt } from '@litebus/core'
 export { type Backlog } from './backlog.ts'
+export { publishBatch, sendBatch, type BatchEntry, type SendBatch } from './batches/send-batch.ts'
 export { createBus, type Bus, type BusStopReport, type LiteBus } from './bus.ts'
 export {
   type BusOptions,

@@ -13,12 +13,14 @@ import {
   createMessageWriter,
   encodeMessage,
   isolateLogger,
+  isolateTelemetry,
   toCaller,
   type MessageWriter,
   type ServiceRoute,
   type ServiceTopology,
 } from '@litebus/core/adapter'
 import { createLogThrottle, defaultMaxMessageBytes, streamTopic } from '@litebus/core/internal'
+import { batchSlot, type Slotted } from './batches/write-rounds.ts'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
@@ -47,7 +49,7 @@ function maxBytesOf<TTransaction>(topic: string, { options, topology }: BusPlan<
 }
 
 /** Stores an outgoing message. */
-export type Write<TTransaction> = (outgoing: OutgoingMessage<TTransaction>) => Promise<SendReceipt>
+export type Write<TTransaction> = (outgoing: Slotted<OutgoingMessage<TTransaction>>) => Promise<SendReceipt>
 
 /** Creates the write of a bus: it passes the middleware, and goes to the inbox or the outbox as the plan says. */
 export function createWrite<TTransaction>(
@@ -89,6 +91,7 @@ function createRoutedWrite<TTransaction>(
   const { options, storage, jobs, commands, routed } = plan
   const { publishes, transport } = options
   const { groupsOf, lineageOf } = subscriptions
+  const store = createStore(plan)
   // Even a bus with one group reads them once: its handlers may have moved there.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     plan.sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
@@ -194,12 +197,33 @@ export function notSendable(
   )
 }
 
-async function store<TTransaction>(
+/** Creates the last step of a write: it gives a message to a writer, alone or with the others of its batch. */
+export function createStore<TTransaction>({
+  options: { clock, telemetry },
+}: BusPlan<TTransaction>): (
   writer: MessageWriter<TTransaction>,
-  { contract, message, options }: OutgoingMessage<TTransaction>,
-): Promise<SendReceipt> {
-  const { receipt, status } = await writer.writeOne(contract, message, options)
-  return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+  outgoing: Slotted<OutgoingMessage<TTransaction>>,
+) => Promise<SendReceipt> {
+  const isolated = telemetry && isolateTelemetry(telemetry)
+  return async (writer, outgoing) => {
+    const { contract, message, options, [batchSlot]: slot } = outgoing
+    // A batch is written outside of the span that middleware has started for this message.
+    const trace = slot && (options.trace ?? isolated?.currentTrace?.())
+    const { receipt, status } = await (slot === undefined
+      ? writer.writeOne(contract, message, options)
+      : slot(writer, { ...outgoing, options: { ...options, ...(trace && { trace }) } }, clock))
+    return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+  }
+}
+
+/** Takes the slot out of the options, which middleware may reuse for a message of its own. */
+function liftSlot<TTransaction>(
+  outgoing: OutgoingMessage<TTransaction>,
+): Slotted<OutgoingMessage<TTransaction>> {
+  const given = Object(outgoing.options) as Slotted<typeof outgoing.options>
+  if (given[batchSlot] === undefined) return outgoing
+  const { [batchSlot]: slot, ...options } = given
+  return { ...outgoing, options, [batchSlot]: slot }
 }
 
 /** `send` and `publish` of a bus or, with `from`, of a handler's context. */
@@ -211,7 +235,9 @@ export function sendersOf<TTransaction>(
     (kind: OutgoingMessage['kind']): SendMessage<TTransaction> =>
     (contract, message, options = {}) =>
       toCaller(
-        write({ kind, contract, message, options: from === undefined ? options : { from, ...options } }),
+        write(
+          liftSlot({ kind, contract, message, options: from === undefined ? options : { from, ...options } }),
+        ),
       )
   return { send: method('send'), publish: method('publish') }
 }

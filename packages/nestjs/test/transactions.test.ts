@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
+import { sendBatch } from '@litebus/bus'
 import {
   postpone,
   reject,
@@ -211,4 +212,21 @@ it.each([
   const { builder } = application([], { options: { storage: { ...memoryStorage(), timers } } })
   const running = start(builder).then((app) => app.close())
   expect(await running.then(() => 'started', String)).toMatch(outcome)
+})
+
+it('joins a batch to the transaction of the host, and writes it at once', async () => {
+  const { storage, start } = application([Billing])
+  const append = jest.spyOn(storage.outbox, 'append')
+  await using app = await start()
+  const host = app.get<TransactionHostLike>(TransactionHost)
+  const send = (...ids: string[]) =>
+    sendBatch(
+      app.get(Billing).bus,
+      invoiced,
+      ids.map((id) => ({ message: { id } })),
+    )
+  await host.withTransaction(() => send('a', 'b'))
+  expect(append).toHaveBeenCalledTimes(1)
+  await expect(host.withTransaction(() => send('c', 'd').then(fail))).rejects.toThrow('failed')
+  expect((await getTestBus(app).sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['a', 'b'])
 })

@@ -29,7 +29,7 @@ import { createWorkers } from '../engines.ts'
 import { distinct, planBus } from '../plan.ts'
 import { createScheduler } from '../scheduling/scheduler.ts'
 import { createTimers } from '../scheduling/timers.ts'
-import { createWrite, notSendable, sendersOf, withSendMiddleware } from '../sending.ts'
+import { createStore, createWrite, notSendable, sendersOf, withSendMiddleware } from '../sending.ts'
 import { createSubscriptions } from '../subscriptions.ts'
 
 /** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
@@ -122,7 +122,9 @@ export async function createTestBus<TTransaction>(
     store: storage.outbox,
     contracts: distinct([...plan.jobs, ...options.publishes]),
   })
-  const record: SendMiddleware<TTransaction> = async ({ kind, contract, message, options: write }, next) => {
+  const store = createStore(plan)
+  const record: SendMiddleware<TTransaction> = async (outgoing, next) => {
+    const { kind, contract } = outgoing
     // With a broker, an event has to be listed and published.
     const listed = (kind === 'publish' ? options.publishes : options.sends).some(
       ({ name }) => name === contract.name,
@@ -134,8 +136,7 @@ export async function createTestBus<TTransaction>(
       plan.handled.some(({ name }) => name === contract.name) ||
       !options.sends.some(({ name }) => name === contract.name)
     if (isLocal) await next()
-    const { receipt, status } = await outbox.writeOne(contract, message, write)
-    return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+    return store(outbox, outgoing)
   }
   const write = withSendMiddleware(
     [...sendMiddleware, toDelay, record],

@@ -171,7 +171,12 @@ export function createMessageWriter<TTransaction>(
       : store.appendWhenReady(messages, options)
   }
   return {
-    write,
+    async write(items, batch) {
+      const results = await write(items, batch)
+      for (const [index, item] of items.entries())
+        if (results[index]?.status === 'existing') warnOfRepeat(item, warn)
+      return results
+    },
     prepare: (item) => prepareNow(item, settings),
     async writeOne(contract, message, options = {}) {
       refuseMisspelt(axis, options, writeNames)
