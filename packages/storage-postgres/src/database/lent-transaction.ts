@@ -1,6 +1,7 @@
 import { InvalidOperationError, TransactionEndedError, type Clock } from '@litebus/core'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { PostgresTransaction } from './postgres-client.ts'
+import { isPromise, QueryQueue } from './query-queue.ts'
 import { statement, type Row } from './statement.ts'
 import { sqlStateOf, translateError } from './translate-error.ts'
 
@@ -50,7 +51,7 @@ export function lendTransaction(
   const { promise: settled, resolve: settle } = Promise.withResolvers<undefined>()
   let isOver = false
   let failure: unknown
-  const send = client.query.bind(client) as (...values: unknown[]) => unknown
+  const queue = new QueryQueue(client.query.bind(client) as (...values: unknown[]) => unknown)
   const readAfterwards = async (text: string): Promise<Row | undefined> => {
     await settled
     return statement(client, text).then(
@@ -62,8 +63,9 @@ export function lendTransaction(
   let savepoints = 0
   const beginSavepoint = async (): Promise<Savepoint> => {
     const name = `litebus_${String((savepoints += 1))}`
+    const queued = { query: (...values: unknown[]) => queue.query(values) } as PostgresTransaction
     const run = (text: string): Promise<unknown> =>
-      statement(client, text).catch((error: unknown) => {
+      statement(queued, text).catch((error: unknown) => {
         throw (
           (sqlStateOf(error) === '25P02' ? failure : undefined) ??
           translateError(error, 'run a nested transaction')
@@ -76,8 +78,9 @@ export function lendTransaction(
     }
   }
   const sendInTurn = (values: readonly unknown[]): unknown => {
-    if (nested === undefined) return send(...values)
-    const answer = nested.admit(async () => await send(...values))
+    if (nested === undefined && queue.running === undefined) return queue.query(values)
+    const send = async (): Promise<unknown> => await queue.query(values)
+    const answer = nested?.admit(send) ?? send()
     const [first] = values
     if (!isSubmittable(first) && !values.some((value) => typeof value === 'function')) return answer
     answer.catch((error: unknown) => refuse(values, error as Error))
@@ -105,6 +108,7 @@ export function lendTransaction(
       if (name === 'query') return query
       if (name === 'getTransactionStatus' && isOver) return () => 'I'
       const value: unknown = Reflect.get(target, name, target)
+      if (name === 'readyForQuery' && value === true) return queue.running === undefined
       return typeof value === 'function' && name !== 'constructor' ? (value.bind(target) as unknown) : value
     },
   })
@@ -119,8 +123,8 @@ export function lendTransaction(
       isOver = handler === 'failed'
       if (isOver) nested?.abort()
       else if (nested !== undefined) await nested.finish()
-      while (underWay.size > 0) {
-        await Promise.allSettled(underWay)
+      while (underWay.size > 0 || queue.running !== undefined) {
+        await Promise.allSettled([...underWay, queue.running])
         // Let code that awaited those statements send its next one.
         await new Promise(setImmediate)
       }
@@ -147,11 +151,6 @@ function refuse(values: readonly unknown[], error: Error): unknown {
     return first
   }
   return Promise.reject(error)
-}
-
-/** Avoids `instanceof`: a client can be configured with another Promise implementation. */
-function isPromise(value: unknown): value is Promise<unknown> {
-  return typeof (value as { readonly then?: unknown } | undefined)?.then === 'function'
 }
 
 interface Submittable {
