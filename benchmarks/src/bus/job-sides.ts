@@ -37,6 +37,7 @@ export async function compareOneInsertJobs(
     [
       scope.use(bareSide(url, round.invoices, jobs.length)),
       busSide('LiteBus, defaults', round, invoiceHandler()),
+      busSide('LiteBus, shared commits', round, { ...invoiceHandler(), maxPerCommit: 20 }),
       busSide('LiteBus, batch handler', round, invoiceBatchHandler()),
       // With defaults it fetches one job every two seconds.
       await bossSide('pg-boss, defaults', { ...round, jobs: jobs.slice(0, 3) }, {}),

@@ -265,13 +265,18 @@ export class Instance {
 
   #handler(subscriber: Subscriber, group: string) {
     const { journal, world, scripts } = this.#environment
+    const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
     const handleAll = async (
       items: readonly { readonly message: string; readonly context: HandlerContext & BusContext }[],
     ): Promise<HandlerResult> => {
-      const timeMs = world.clock.monotonic()
       const transaction = items[0]?.context.transaction
-      const scope = transaction === undefined ? undefined : this.#begin()
-      if (scope) await world.writeRow(subscriber.service, transaction, scope.start)
+      const shared = begun.get(transaction as object)
+      const timeMs = shared?.timeMs ?? world.clock.monotonic()
+      const scope = transaction === undefined ? undefined : (shared?.scope ?? this.#begin())
+      if (scope && !shared) {
+        begun.set(transaction as object, { timeMs, scope })
+        await world.writeRow(subscriber.service, transaction, scope.start)
+      }
       for (const { message, context } of items) {
         this.process.assertAlive()
         const { messageId, headers } = context
@@ -312,7 +317,7 @@ export class Instance {
         const failure = fails[count]
         run.succeeded = failure === undefined
         if (run.succeeded) continue
-        if (items.length === 1) failed?.set(subscriber, count + 1)
+        if (items.length === 1 && !shared) failed?.set(subscriber, count + 1)
         if (scope) scope.result = 'rejected'
         if (failure === 'throw') throw scripted
         if (failure === 'reject') return reject({ code: 'SCRIPTED' })
@@ -325,7 +330,11 @@ export class Instance {
       return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
     const define =
       subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
-    return define({ ...common, handle: (message, context) => handleAll([{ message, context }]) })
+    return define({
+      ...common,
+      ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
+      handle: (message, context) => handleAll([{ message, context }]),
+    })
   }
 
   /** Records an error, unless a crash explains it, or transactions that lock two timers in opposite orders. */

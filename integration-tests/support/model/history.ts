@@ -38,7 +38,7 @@ export type Operation =
 export interface HandlerSpec {
   readonly contract: ContractName
   readonly group: string
-  readonly kind: 'plain' | 'transactional' | 'batch'
+  readonly kind: 'plain' | 'transactional' | 'batch' | 'sharedCommit'
 }
 
 export type Change =
@@ -160,7 +160,7 @@ const handler = (...contracts: ContractName[]) =>
   record<HandlerSpec>({
     contract: fc.constantFrom(...contracts),
     group,
-    kind: fc.constantFrom('transactional', 'plain', 'batch'),
+    kind: fc.constantFrom('transactional', 'plain', 'batch', 'sharedCommit'),
   })
 
 const change = weighted<Change>(

@@ -128,7 +128,8 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplac
     for (const a of path)
       for (const b of path) {
         // The items of a batch start together, and a run that has lost its lease may have no effect.
-        const { start } = isCalm && b.effect.subscriber.kind !== 'batch' ? b.started : b.effect
+        const { start } =
+          isCalm && !['batch', 'sharedCommit'].includes(b.effect.subscriber.kind) ? b.started : b.effect
         if (isBefore(a.call, b.call) && start < a.effect.end)
           yield `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
       }

@@ -13,7 +13,8 @@ import {
   type RegisteredHandler,
 } from '@litebus/core/adapter'
 import { isPostponed, reasonOfResult } from '@litebus/core/internal'
-import type { BatchDispatcher, DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
@@ -31,7 +32,7 @@ export interface HandlerDispatcherOptions<TTransaction> {
     MessageStore<TTransaction>,
     'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction' | 'startTimers' | 'forgetTimerCalls'
   >
-  /** The highest `maxMessages` of the batch handlers; 0 without any. */
+  /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
   readonly largestBatch?: number
   /** Decides on messages without a handler. */
   readonly onUnknownContract: UnknownContractPolicy
@@ -140,10 +141,10 @@ export function createHandlerDispatcher<TTransaction>({
   const decode = ({ message }: LeasedEnvelope): DecodedMessage | Promise<DecodedMessage> =>
     registry.contracts.decodeNow(message.contractName, message.contractVersion, message.text ?? message.body)
   const completeBatch = store.completeBatchInTransaction?.bind(store)
-  const batches: BatchDispatcher | undefined = completeBatch && {
+  const batches: HandlerBatches | undefined = completeBatch && {
     largest: largestBatch,
-    of: (message) => handlerOf(registry, message)?.batch,
-    async dispatch(envelopes, context) {
+    of: (message) => batchingOf(handlerOf(registry, message)),
+    async dispatch(envelopes, context, spans) {
       const [{ lease, message: first }] = envelopes
       const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
       const decoded = await Promise.all(
@@ -162,9 +163,10 @@ export function createHandlerDispatcher<TTransaction>({
               .map(({ envelope, message }) => ({
                 message,
                 context: new MessageContext(handler, envelope, parts),
+                span: spans?.get(envelope),
               }))
             if (items.length === 0) return { kind: 'succeeded' }
-            return outcomeOf((await handler.batch.handle(items)) as HandlerResult)
+            return outcomeOf(await handleTogether(handler, items))
           },
           onNoTransaction,
         }),

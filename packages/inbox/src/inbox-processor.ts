@@ -34,6 +34,7 @@ import {
   type Processor,
   type ProcessorTuning,
 } from '@litebus/processing'
+import { batchingOf } from './batching.ts'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
@@ -119,7 +120,11 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     clock,
   })
   const { classifier, store } = options
-  const largestBatch = Math.max(...handlers.map(({ batch }) => batch?.maxMessages ?? 0))
+  const largestBatch = Math.max(
+    ...handlers.map(
+      ({ contract }) => batchingOf(registry.find(contract.name, contract.version))?.maxMessages ?? 0,
+    ),
+  )
   if (largestBatch > 0 && store.completeBatchInTransaction === undefined) {
     throw new OptionsError('inbox processor', [
       'expected a store that supports batch handlers, found one without completeBatchInTransaction: upgrade the storage package',

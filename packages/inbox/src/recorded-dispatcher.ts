@@ -1,6 +1,7 @@
 import { noTelemetry, type Telemetry } from '@litebus/core'
 import { errorType, type LeasedEnvelope, type Span } from '@litebus/core/adapter'
 import type { BatchDispatcher, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import type { HandlerBatches } from './batching.ts'
 
 /** Records a span for each run of a handler, which then sends within it. Without telemetry the dispatcher is passed through. */
 export function recordedDispatcher(dispatcher: Dispatcher, telemetry: Telemetry): Dispatcher {
@@ -42,18 +43,18 @@ function startSpan(telemetry: Telemetry, envelope: LeasedEnvelope): Span {
   })
 }
 
-/** Each message gets a span in its own trace. None is active, since the handler runs for all of them. */
-function recordedBatches(batches: BatchDispatcher, telemetry: Telemetry): BatchDispatcher {
+/** Each message gets a span in its own trace. None is active in a batch handler, which runs for all of them. */
+function recordedBatches(batches: HandlerBatches, telemetry: Telemetry): BatchDispatcher {
   return {
     ...batches,
     async dispatch(envelopes, context) {
-      const spans = envelopes.map((envelope) => startSpan(telemetry, envelope))
+      const spans = new Map(envelopes.map((envelope) => [envelope, startSpan(telemetry, envelope)]))
       try {
-        const outcome = await batches.dispatch(envelopes, context)
-        for (const span of spans) ended(span, outcome)
+        const outcome = await batches.dispatch(envelopes, context, spans)
+        for (const span of spans.values()) ended(span, outcome)
         return outcome
       } catch (error) {
-        for (const span of spans) {
+        for (const span of spans.values()) {
           span.fail(errorType(error))
           span.end()
         }

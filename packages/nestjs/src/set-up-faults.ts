@@ -33,10 +33,14 @@ export function methodFaults(method: HandlerMethod, module: LiteBusModuleOptions
 }
 
 function transactionFaults(
-  { implementation, options: { transactional }, isBatch }: HandlerMethod,
+  { implementation, options: { transactional, maxPerCommit = 1 }, isBatch }: HandlerMethod,
   { storage, transactionHost = false, sendOnly }: LiteBusModuleOptions,
 ): string[] {
   if (sendOnly === true) return []
+  if (maxPerCommit > 1 && transactionHost !== false)
+    return [
+      'expected no maxPerCommit beside transactionHost, which opens one transaction per message; remove it, or use @OnBatch',
+    ]
   const needsLending = isBatch || (transactional === true && transactionHost === false)
   if (needsLending && storage.lendsTransactions === false) {
     const remedy = isBatch

@@ -230,3 +230,18 @@ it('joins a batch to the transaction of the host, and writes it at once', async 
   await expect(host.withTransaction(() => send('c', 'd').then(fail))).rejects.toThrow('failed')
   expect((await getTestBus(app).sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['a', 'b'])
 })
+
+it('shares commits in transactions of the storage, and refuses that for those of the host', async () => {
+  const transactions = new Set<unknown>()
+  class Sharing {
+    @OnMessage(placed, { transactional: true, maxPerCommit: 5 })
+    issue(_: Order, { transaction }: { transaction?: unknown }) {
+      transactions.add(transaction)
+    }
+  }
+  await expect(application([Sharing]).start()).rejects.toThrow(/Sharing.issue.*no maxPerCommit/)
+  await using app = await application([Sharing], { options: { transactionHost: false } }).start()
+  for (const id of ['a', 'b']) await getTestBus(app).send(placed, { id })
+  await getTestBus(app).runUntilIdle()
+  expect(transactions.size).toBe(1)
+})

@@ -53,7 +53,10 @@ export function createTimers<TTransaction>({
     contracts: jobs,
   })
   const recordsCalls = storage.inbox.forgetTimerCalls !== undefined
-  const hasBatches = options.handlers.some(({ batch }) => batch !== undefined)
+  const sharingCommits = new Set(
+    options.handlers.filter(({ maxPerCommit = 1 }) => maxPerCommit > 1).map(({ contract }) => contract.name),
+  )
+  const hasBatches = sharingCommits.size > 0 || options.handlers.some(({ batch }) => batch !== undefined)
   /** The ordering key of each message that a transaction handles, until that transaction is serialized. */
   const orderingKeys = new WeakMap<object, (string | undefined)[]>()
 
@@ -166,7 +169,9 @@ export function createTimers<TTransaction>({
   }
   return (from) => {
     if (hasBatches && from?.transaction != null) {
-      const keys = orderingKeys.get(from.transaction) ?? []
+      // The first message of a shared commit has to expect others, whose keys are not known yet.
+      const keys =
+        orderingKeys.get(from.transaction) ?? (sharingCommits.has(from.contract.name) ? [undefined] : [])
       keys.push(from.orderingKey)
       orderingKeys.set(from.transaction, keys)
     }

@@ -27,7 +27,7 @@ export type BatchContext<TTransaction = unknown> = Pick<
 /** Options of {@link defineBatchHandler}. */
 export interface BatchHandlerOptions<T, TTransaction = unknown> extends Omit<
   MessageHandler<T, TTransaction>,
-  'handle' | 'batch' | 'transactional'
+  'handle' | 'batch' | 'transactional' | 'maxPerCommit'
 > {
   /** Maximum number of messages per call, from 1 to 1000. A batch never waits for more. @defaultValue 100 */
   readonly maxMessages?: number

@@ -14,12 +14,20 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),
+  maxPerCommit: optional.integer(undefined, { min: 1, max: 1000 }),
   batch: 'any?',
   handle: 'function',
 }
 
 /** Options whose names the class of a handler may also use for its own methods. */
-const methodNames: ReadonlySet<string> = new Set(['group', 'maxAttempts', 'backoff', 'timeoutMs', 'batch'])
+const methodNames: ReadonlySet<string> = new Set([
+  'group',
+  'maxAttempts',
+  'backoff',
+  'timeoutMs',
+  'maxPerCommit',
+  'batch',
+])
 
 /** The rules of one handler, without those whose name is a method of its class. */
 function shapeOf(given: unknown): OptionShape<object> {

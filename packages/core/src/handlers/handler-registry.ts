@@ -52,7 +52,11 @@ export function createHandlerRegistry<TTransaction>(
   const faults: string[] = []
   if (named.length === 0) faults.push('expected at least one handler, found none')
   const versionsByName = new Map<string, Set<string>>()
-  for (const { name, contract } of named) {
+  for (const { name, contract, transactional, maxPerCommit = 1 } of named) {
+    if (maxPerCommit > 1 && transactional !== true)
+      faults.push(
+        `expected maxPerCommit on a transactional handler, found it on ${name}; use defineTransactionalHandler`,
+      )
     const contracts = versionsByName.get(name) ?? new Set()
     versionsByName.set(name, contracts.add(contract.name))
     if (contracts.size > 1)

@@ -29,6 +29,12 @@ export interface MessageHandler<T, TTransaction = unknown> {
   readonly timeoutMs?: number
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
+  /**
+   * For a transactional handler: up to this many waiting messages, at most 1000, run one after another in one transaction.
+   * They share its locks, `SET LOCAL` values and `timeoutMs`. Inbox only.
+   * @defaultValue 1
+   */
+  readonly maxPerCommit?: number
   /** Set by `defineBatchHandler`. `handle` then gets only the messages that run alone. */
   readonly batch?: HandlerBatching<TTransaction>
   /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
