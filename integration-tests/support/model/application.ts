@@ -1,6 +1,14 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import { createBus, type BusOptions, type BusStorage, type GroupOptions, type LiteBus } from '@litebus/bus'
+import {
+  createBus,
+  publishBatch,
+  sendBatch,
+  type BusOptions,
+  type BusStorage,
+  type GroupOptions,
+  type LiteBus,
+} from '@litebus/bus'
 import {
   defineBatchHandler,
   defineContract,
@@ -140,12 +148,41 @@ export class Instance {
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
-    const { send: name, key, once, tenantId } = operation
-    const { label, context } = place
+    const { send: name, key, once, batchOf } = operation
     const { service, handlers } = this.release
-    const { scripts } = this.#environment
     if (place.isRepeat && once === undefined) return
     if (name === 'newJob' && !handlers.some(({ subscriber }) => subscriber.contract === name)) return
+    const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
+    const what = { method: 'send', contract: name, key, receivers } as const
+    const sender = place.context ?? this.bus
+    const contract = contractOf(name, this.#next)
+    if (batchOf === undefined) {
+      const { message, options } = this.#entry(operation, place)
+      const write = sender[isEvent(name) ? 'publish' : 'send']
+      return this.#call(what, place, async () => (await write(contract, message, options)).outcome)
+    }
+    this.process.assertAlive()
+    const places = Array.from({ length: batchOf }, (_, n) => ({
+      ...place,
+      label: `${place.label}.${String(n)}`,
+    }))
+    const entries = places.map((own, n) =>
+      this.#entry(n === 0 ? operation : { ...operation, followUps: [], fails: [], busyMs: 0 }, own),
+    )
+    // The journal gets all calls before the write starts.
+    const receipts = Promise.withResolvers<readonly { outcome: string }[]>()
+    const calls = places.map((own, n) =>
+      this.#call(what, own, async () => String((await receipts.promise)[n]?.outcome)),
+    )
+    receipts.resolve(
+      isEvent(name) ? publishBatch(sender, contract, entries) : sendBatch(sender, contract, entries),
+    )
+    await Promise.all(calls)
+  }
+
+  #entry(operation: Send, { label, context }: Place) {
+    const { key, once, tenantId } = operation
+    const { scripts } = this.#environment
     const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
     scripts.set(label, script)
     const body =
@@ -160,13 +197,7 @@ export class Instance {
       ...(tenantId && { tenantId }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
-    const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
-    const write = (context ?? this.bus)[isEvent(name) ? 'publish' : 'send']
-    await this.#call(
-      { method: 'send', contract: name, key, receivers },
-      place,
-      async () => (await write(contractOf(name, this.#next), body, options)).outcome,
-    )
+    return { message: body, options }
   }
 
   async #call(
@@ -234,13 +265,18 @@ export class Instance {
 
   #handler(subscriber: Subscriber, group: string) {
     const { journal, world, scripts } = this.#environment
+    const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
     const handleAll = async (
       items: readonly { readonly message: string; readonly context: HandlerContext & BusContext }[],
     ): Promise<HandlerResult> => {
-      const timeMs = world.clock.monotonic()
       const transaction = items[0]?.context.transaction
-      const scope = transaction === undefined ? undefined : this.#begin()
-      if (scope) await world.writeRow(subscriber.service, transaction, scope.start)
+      const shared = begun.get(transaction as object)
+      const timeMs = shared?.timeMs ?? world.clock.monotonic()
+      const scope = transaction === undefined ? undefined : (shared?.scope ?? this.#begin())
+      if (scope && !shared) {
+        begun.set(transaction as object, { timeMs, scope })
+        await world.writeRow(subscriber.service, transaction, scope.start)
+      }
       for (const { message, context } of items) {
         this.process.assertAlive()
         const { messageId, headers } = context
@@ -281,7 +317,7 @@ export class Instance {
         const failure = fails[count]
         run.succeeded = failure === undefined
         if (run.succeeded) continue
-        if (items.length === 1) failed?.set(subscriber, count + 1)
+        if (items.length === 1 && !shared) failed?.set(subscriber, count + 1)
         if (scope) scope.result = 'rejected'
         if (failure === 'throw') throw scripted
         if (failure === 'reject') return reject({ code: 'SCRIPTED' })
@@ -294,7 +330,11 @@ export class Instance {
       return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
     const define =
       subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
-    return define({ ...common, handle: (message, context) => handleAll([{ message, context }]) })
+    return define({
+      ...common,
+      ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
+      handle: (message, context) => handleAll([{ message, context }]),
+    })
   }
 
   /** Records an error, unless a crash explains it, or transactions that lock two timers in opposite orders. */

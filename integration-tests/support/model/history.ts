@@ -19,6 +19,8 @@ export interface Send extends Script {
   readonly tenantId?: string
   /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
   readonly once?: 'idempotency' | 'messageId'
+  /** Sends this many messages as one batch. Only the first follows the script. */
+  readonly batchOf?: number
 }
 
 export type Operation =
@@ -36,7 +38,7 @@ export type Operation =
 export interface HandlerSpec {
   readonly contract: ContractName
   readonly group: string
-  readonly kind: 'plain' | 'transactional' | 'batch'
+  readonly kind: 'plain' | 'transactional' | 'batch' | 'sharedCommit'
 }
 
 export type Change =
@@ -135,6 +137,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
+    batchOf: maybe(fc.constantFrom(2, 3), 5),
     followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),
     busyMs: maybe(fc.constantFrom(100, 3000), 4),
     fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),
@@ -157,7 +160,7 @@ const handler = (...contracts: ContractName[]) =>
   record<HandlerSpec>({
     contract: fc.constantFrom(...contracts),
     group,
-    kind: fc.constantFrom('transactional', 'plain', 'batch'),
+    kind: fc.constantFrom('transactional', 'plain', 'batch', 'sharedCommit'),
   })
 
 const change = weighted<Change>(
