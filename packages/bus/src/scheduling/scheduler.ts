@@ -92,7 +92,10 @@ export function createScheduler<TTransaction>(
   const report = async (error: unknown, subject: LogFields = {}): Promise<number> => {
     const name = JSON.stringify(subject)
     if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
-      const isUp = await inbox.probe().then(() => true, () => false)
+      const isUp = await inbox.probe().then(
+        () => true,
+        () => false,
+      )
       // The store may have returned since the failure, so only a second one proves a fault of its own.
       const isRepeat = isUp && failedWhileUp.has(name)
       if (isUp) failedWhileUp.add(name)
