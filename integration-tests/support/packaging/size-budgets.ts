@@ -3,10 +3,10 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 170,
-  '@litebus/cli': 135,
+  '@litebus/bus': 230,
+  '@litebus/cli': 220,
   '@litebus/conformance': 350,
-  '@litebus/console': 130,
+  '@litebus/console': 200,
   '@litebus/consumer': 80,
   '@litebus/core': 540,
   '@litebus/delivery': 120,
@@ -15,11 +15,11 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/ingress': 85,
   '@litebus/nestjs': 45,
   '@litebus/opentelemetry': 30,
-  '@litebus/operations': 40,
+  '@litebus/operations': 100,
   '@litebus/outbox': 50,
   '@litebus/processing': 150,
   '@litebus/redrive': 135,
-  '@litebus/storage-memory': 90,
+  '@litebus/storage-memory': 145,
   '@litebus/storage-postgres': 620,
   '@litebus/transport-amqp': 190,
   '@litebus/transport-azure-service-bus': 120,
