@@ -1375,10 +1375,10 @@ begin
           select k.*, t.run_to, p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) as is_blocked into v_key
           from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane cross join lateral (
             select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
-              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.attempts) as attempts,
+              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
               max(r.seq) filter (where r.state in ('leased', 'lost')) as running
             from (
-              select q.seq, q.ctid as tid, q.attempts, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+              select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
@@ -1428,7 +1428,7 @@ begin
           elsif v_key.running is null and v_key.states[1] = v_leasable
             and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
             -- A retried row runs alone: if it failed again, the rows behind it would have to be released.
-            if v_key.attempts[1] > 0 then v_window := 1; end if;
+            if v_key.has_failed[1] then v_window := 1; end if;
             v_locked := array[v_row.tid];
             if v_key.tids <> v_locked then
               v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);

@@ -87,10 +87,7 @@ function* effects({ runs, isCalm }: Journal, facts: Facts) {
 }
 
 /** `messageId` can serve as an idempotency key: it names one message for one handler. */
-function* identity({ runs: all, actions }: Journal) {
-  // After a purge, a repeated request is a new message.
-  const purged = actions.filter(({ action }) => action === 'purge')
-  const runs = all.filter(({ label }) => !purged.some((one) => label.startsWith(one.label)))
+function* identity({ runs }: Journal) {
   const nameOf = ({ label, subscriber }: Run): string => `${label} in ${subscriber.name}`
   for (const [name, same] of Map.groupBy(runs, nameOf))
     if (new Set(same.map(({ messageId }) => messageId)).size > 1) yield `${name} had several ids`
@@ -214,7 +211,7 @@ function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
   const runsOf = (service: string, group: string): Run[] =>
     runs.filter((run) => run.subscriber.service === service && run.group === group)
   for (const [service, limit] of limitOf) {
-    const own = runsOf(service, 'mail')
+    const own = runsOf(service, 'mail').sort((a, b) => a.timeMs - b.timeMs)
     for (const [index, run] of own.entries()) {
       if (limit === 'concurrency' && own.slice(0, index).some((other) => overlap(other, run)))
         yield `${run.label} exceeded the concurrency of ${service}`

@@ -145,7 +145,9 @@ export async function runHistory(history: History, world: World): Promise<string
       await request(instance.operate(backlogOf(command, label), { label: `${label} backlog` }))
     } else if ('repeatRequests' in command) {
       for (const [first, operations] of service.requests)
-        await request(instance.perform(operations, { label: first, isRepeat: true }))
+        // After a purge, the repeat would be a new message under the same label.
+        if (!journal.actions.some((one) => one.action === 'purge' && one.label.startsWith(`${first}.`)))
+          await request(instance.perform(operations, { label: first, isRepeat: true }))
     } else if ('conflictingTimer' in command) {
       await request(instance.operate({ send: 'job', once: 'idempotency' }, { label }))
       await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))

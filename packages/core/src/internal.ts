@@ -57,7 +57,12 @@ export {
 export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
 export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
 export { summaryOf } from './stores/message-summary.ts'
-export { cancelledByOperator, filterOfChange, historyRetentionMs } from './stores/work-rules.ts'
+export {
+  cancelledByOperator,
+  filterOfChange,
+  historyRetentionMs,
+  isNewestFirst,
+} from './stores/work-rules.ts'
 export { messageStates } from './messages/message-state.ts'
 export { stackFrames } from './errors/stack-frames.ts'
 export { findStalls, stallCauses } from './stalls/find-stalls.ts'
@@ -86,3 +91,4 @@ export { NestedTransactions, type Savepoint } from './stores/nested-transactions
 export { alignedClock, coalesce } from './time/shared-polling.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
 export { streamTopic } from './messages/stream-topic.ts'
+export { RecreatedSources } from './deliveries/recreated-sources.ts'

@@ -92,7 +92,7 @@ export function createActions(
       const most = limit ?? matching
       let count = 0
       for (const change of messages)
-        for (let after: ListPosition | undefined = ['0']; after !== undefined && count < most;) {
+        for (let after: ListPosition | undefined; count < most;) {
           const { ids, next } = await work.changeMessages(
             { ...change, storedBy: storedBy ?? countedAt },
             note,
@@ -102,6 +102,7 @@ export function createActions(
             },
           )
           count += ids.length
+          if (next === undefined) break
           after = next
         }
       return { count, notes }
@@ -157,7 +158,11 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
         throw new ArgumentError(
           `expected a selection for ${action}, found none: pass ids, state, group, contract, tenant or orderingKey`,
         )
-      return { messages: [{ action, axis, filter }] }
+      const note =
+        filter.state === 'leased'
+          ? 'This state includes the messages that a worker has leased, but not started.'
+          : undefined
+      return { messages: [{ action, axis, filter }], note }
     }
   }
 }

@@ -99,6 +99,6 @@ async function unroutedWarning(
   const note = notes.find(({ stream }) => streamTopic + stream === topic)
   return (
     note &&
-    `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Check that the subscribers use this name and have started, then run litebus replay --stream ${note.stream}.`
+    `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Start its subscribers; if the name is wrong, give their contract movedFrom: '${note.stream}'. Then run litebus replay --stream ${note.stream}.`
   )
 }

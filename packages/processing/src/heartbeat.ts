@@ -13,6 +13,8 @@ export interface Heartbeat {
    * expiry. Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
    */
   renewExpired(): Promise<void>
+  /** Starts a renewal, unless one is under way. */
+  renewNow(): void
   /** Stops the heartbeat. */
   stop(): void
 }
@@ -48,12 +50,15 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   let renewing = false
   let stopped = false
 
+  const renewNow = (): void => {
+    if (!renewing && !stopped) void renew().catch(() => undefined)
+  }
   const beat = (): void => {
     timer = undefined
     // A late heartbeat means that this process stalled: try to renew before expiring leases locally.
     const stoodStill = clock.monotonic() - dueAt > heartbeatMs
     if (!stoodStill) expireLocally()
-    if (!renewing) void renew().catch(() => undefined)
+    renewNow()
     ensureBeating()
   }
   /** Local lease expiry: a lease that was not renewed in time counts as lost, even if the store is unreachable. */
@@ -123,6 +128,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   renewals.set(store, renewalsOfStore.add(renewOwnExpired))
   return {
     ensureBeating,
+    renewNow,
     async renewExpired() {
       await Promise.all([...renewalsOfStore].map((renewOf) => renewOf()))
     },

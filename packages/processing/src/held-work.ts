@@ -59,6 +59,8 @@ export class HeldWork {
   endsAt = 0
   /** True once the dispatch had used up its execution budget. */
   overdue = false
+  /** True if it was leased for lack of a handler, so that its own `maxAttempts` is unknown. */
+  isUnhandled = false
   /** What its dispatch threw. */
   error: unknown
   /** Its index among the held rows. */
@@ -98,7 +100,11 @@ export class HeldWork {
   /** True if lost leases have used up its attempts, which the store cannot tell if other messages have more. */
   get isExhausted(): boolean {
     const { maxAttempts } = this.policy
-    return this.envelope.attempt > maxAttempts && maxAttempts < this.#terms.policies.mostAttempts
+    return (
+      !this.isUnhandled &&
+      this.envelope.attempt > maxAttempts &&
+      maxAttempts < this.#terms.policies.mostAttempts
+    )
   }
 
   /** True if losing this lease would make it a dead letter. */

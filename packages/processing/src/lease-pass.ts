@@ -108,6 +108,7 @@ export async function leasePass<TTransaction>(
   if (guard !== undefined) abortOnRevocation(guard, pass, held)
   for (const envelope of envelopes) {
     const work = new HeldWork(envelope, pass, { deadline, guard, terms })
+    work.isUnhandled = except !== undefined
     held.add(work)
     queue.push(work)
   }

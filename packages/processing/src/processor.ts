@@ -174,6 +174,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
     onNeedsOtherInstance: (message, delayMs) => unhandled?.waits(message, delayMs) ?? delayMs,
+    onRefused: () => {
+      heartbeat.renewNow()
+    },
     onDeferred: progress.deferred,
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)

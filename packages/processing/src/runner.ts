@@ -67,6 +67,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called when a message is released because its destination is unavailable. */
   readonly onDeferred: (message: StoredMessage, delayMs: number) => void
+  /** Called when the store has refused an outcome. Other held rows may have lost their leases too. */
+  readonly onRefused: () => void
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
@@ -137,6 +139,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (work.stage !== 'settling') return
     if (!work.leasedAgain) {
       done(work, 'leaseLost')
+      options.onRefused()
       return
     }
     work.leasedAgain = false
@@ -303,7 +306,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const announceRelease = (message: StoredMessage, outcome: DispatchOutcome, delayMs: number): number => {
     if (outcome.kind !== 'unavailable' || outcome.isPostponed === true) return delayMs
     if (outcome.needsOtherInstance === true) return options.onNeedsOtherInstance(message, delayMs)
-    options.onDeferred(message, delayMs)
+    if (delayMs > 0) options.onDeferred(message, delayMs)
     return delayMs
   }
   const release: Runner['release'] = (works) => {

@@ -7,7 +7,7 @@ import type {
   SubscriptionStore,
   WorkStore,
 } from '@litebus/core/adapter'
-import { controlRetentionMs } from '@litebus/core/internal'
+import { controlRetentionMs, isNewestFirst } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
@@ -80,11 +80,13 @@ export function createMemoryWork({ axes, timers, subscriptions, clock }: Parts):
     changeMessages(change, note, { limit, after }) {
       const { axis, action } = change
       const { state, signal } = axes[axis]
+      const sign = isNewestFirst(change) ? -1 : 1
       const rows = changedRows(state, change, clock.now())
-        .filter(({ sequence }) => sequence > Number(after?.[0] ?? 0))
+        .filter(({ sequence }) => after === undefined || sign * (sequence - Number(after[0])) > 0)
+        .sort((a, b) => sign * (a.sequence - b.sequence))
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
-      const ids = rows.map(({ message }) => message.id)
+      const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
       if (ids.length > 0) audit({ ...note, action, axis, messageIds: ids })
       signal.raise()
       return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })

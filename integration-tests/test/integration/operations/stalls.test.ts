@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
-import { manualClock } from '@litebus/conformance'
 import {
   defineContract,
   defineHandler,
@@ -23,32 +22,7 @@ import {
   writeGrants,
 } from '../../../support/operations/installation.ts'
 import { postgresStorage } from '@litebus/storage-postgres'
-
-const by = { actor: 'on-call', reason: 'incident' }
-const idle = defineHandler({ contract: job, handle: () => undefined })
-const minute = 60_000
-
-async function inMemory(options: Partial<BusOptions<unknown>> = {}) {
-  const clock = manualClock()
-  const bus = createBus<unknown>({
-    storage: memoryStorage({ clock }),
-    clock,
-    handlers: [idle],
-    logger: silentLogger,
-    ...options,
-  })
-  await bus.start()
-  const operations = createServiceOperations({ storage: bus.storage, clock })
-  return {
-    bus,
-    clock,
-    operations,
-    causes: async () => (await operations.stalls()).map(({ cause }) => cause),
-    async [Symbol.asyncDispose]() {
-      await Promise.all([bus.stop(), clock.advance(minute)])
-    },
-  }
-}
+import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
 
 it('reports work that nobody takes in doctor, health and the gauge, and stays ready', async () => {
   const gauges = new Map<unknown, () => number | undefined>()
@@ -255,7 +229,9 @@ it('follows an ordering key through services that do not inherit it', async () =
       defineHandler({
         contract: placed,
         group: 'invoices',
-        handle: async (text, { send }) => void (await send(job, text)),
+        handle: async (text, { send }) => {
+          await send(job, text)
+        },
       }),
       defineHandler({
         contract: job,

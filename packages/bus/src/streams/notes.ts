@@ -6,9 +6,10 @@ import type { StreamNotes } from '@litebus/core/adapter'
  * - `routed`: 1 if an event has reached a subscriber since the last loss, and 0 if only before it.
  * - `lost`: written at a loss, with the number of subscribers before it.
  * - `unrouted`: the events that reached no subscriber, since the last loss if there was one. Operations read it too.
+ * - `replayed`: written by operations when a replay of the stream has finished.
  * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
  */
-export type Fact = 'subscribers' | 'marked' | 'routed' | 'lost' | 'unrouted' | 'subscribed'
+export type Fact = 'subscribers' | 'marked' | 'routed' | 'lost' | 'unrouted' | 'replayed' | 'subscribed'
 
 /** The notes on one stream. */
 export type Facts = Partial<Record<Fact, { readonly value: number; readonly ageMs: number }>>

@@ -95,6 +95,8 @@ export class PublishedStream {
     const unrouted = this.#facts.unrouted?.value ?? 0
     const absent = this.#absent() ?? 0
     const isHeld = this.waitMs > 0
+    const isOpen = isHeld || absent > 0 || (unrouted > 0 && !this.isRouted)
+    if (!isOpen && this.#ageOf('replayed') < this.#ageOf('lost')) return []
     const parts = [
       `The broker has lost the stream ${this.name}, or a subscription to it, within the last day.`,
     ]
@@ -104,7 +106,7 @@ export class PublishedStream {
     return [
       {
         check: 'queues',
-        severity: isHeld || absent > 0 || (unrouted > 0 && !this.isRouted) ? 'error' : 'warning',
+        severity: isOpen ? 'error' : 'warning',
         problem: parts.join(' '),
         remedy: `Unless that was intended, start all subscribers, and then restore their events with litebus replay --stream ${this.name}.`,
       },

@@ -8,7 +8,7 @@ import {
   type ServiceInstance,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { RecreatedSources, withTimeoutOr } from '@litebus/core/internal'
 import { valuesOf, type BusPlan } from '../plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
@@ -57,6 +57,7 @@ export function createTopologyWatch<TTransaction>(
     abandoned: [],
     readers: [],
   }
+  const recreated = new RecreatedSources(clock)
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
@@ -67,6 +68,7 @@ export function createTopologyWatch<TTransaction>(
   const findings = (): Finding[] => [
     ...streams.flatMap((stream) => stream.findings()),
     ...(topology.findings?.() ?? []),
+    ...recreated.findings(),
     ...Object.values(found).flat(),
   ]
   const logFindings = (): void => {
@@ -108,9 +110,11 @@ export function createTopologyWatch<TTransaction>(
     const sinceMs = clock.monotonic() - inspectedAt
     if (streams.some(({ name }) => (facts?.get(name)?.lost?.ageMs ?? Infinity) <= sinceMs)) await inspect()
   }
+  /** Where subscribers cannot be counted, only the mark shows that one of them has recreated a stream. */
   const followPeers = (): Promise<void> => {
     const at = clock.monotonic()
-    if (peek === undefined || at - peek.at >= peekMs) peek = { at, done: inspectIfLost() }
+    if (peek === undefined || at - peek.at >= peekMs)
+      peek = { at, done: mayLook && topology.mark !== undefined ? inspect() : inspectIfLost() }
     return peek.done
   }
   const hasReconnected = (): boolean =>
@@ -126,6 +130,25 @@ export function createTopologyWatch<TTransaction>(
     }
     return true
   }
+  /** Records the subscriptions that a mismatch names, directly or by their stream. */
+  const noteMissing = (error: unknown, among: readonly string[]): void => {
+    if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) return
+    const words = error.message.split(/[\s,;]+/u)
+    for (const stream of among) {
+      const source = topology.eventSources[plan.subscribed.indexOf(stream)] ?? stream
+      if ([source, topology.eventRoute(stream, '').destination].some((name) => words.includes(name)))
+        recreated.add(source)
+    }
+  }
+  const create = async (): Promise<void> => {
+    const facts = notes && (await readFacts(notes))
+    const earlier = plan.subscribed.filter((stream) => facts?.get(stream)?.subscribed?.value === 1)
+    if (earlier.length > 0)
+      await topology.verify().catch((error: unknown) => {
+        noteMissing(error, earlier)
+      })
+    await topology.apply()
+  }
   const checkObjects = async (): Promise<void> => {
     try {
       await topology.verify()
@@ -139,6 +162,7 @@ export function createTopologyWatch<TTransaction>(
       await inspect()
       if (!(await mayRepair())) return
       await topology.apply()
+      noteMissing(error, plan.subscribed)
       logger.info('the topology is restored')
       await inspect()
     }
@@ -166,7 +190,7 @@ export function createTopologyWatch<TTransaction>(
   return {
     async start(signal) {
       await inspect()
-      if (mayLook) await (mode === 'create' ? topology.apply() : topology.verify())
+      if (mayLook) await (mode === 'create' ? create() : topology.verify())
       if (lacksStream()) await inspect()
       await checkSubscriptions().catch(skip)
       logFindings()

@@ -46,7 +46,7 @@ export function addReplayCommand(
     .option('--before <time>', 'stored before this time, or age such as 7d')
     .option('--dry-run', 'show what would happen and change nothing')
     .addOption(atLeast(1, '--rate <n>', 'maximum messages per second, unlimited by default'))
-    .addOption(seconds('--watch <seconds>', 'how long to wait while nothing is published, 60 by default'))
+    .addOption(seconds('--watch <seconds>', 'how long to wait while nothing is published, 120 by default'))
     .option('--approver <name>', 'who requests it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(

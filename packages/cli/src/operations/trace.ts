@@ -164,6 +164,6 @@ function isUnreceived(step: Step, steps: readonly Step[]): boolean {
 function replayAdvice({ scope }: Service, { message: { id, contractName, createdAt } }: Step): string {
   // The stored time is more precise, and may have been rounded up.
   const from = timeOf(new Date(createdAt.getTime() - 1))
-  return `\n${id}: No searched service has received it. Check the stream and start the subscriber; if it is still missing:
+  return `\n${id}: No searched service has received it. Start the subscriber, with movedFrom if the stream was misspelt; if it is still missing:
   ${commandLine('replay', undefined, { contract: contractName, from, reason: 'TEXT', ...scope })}`
 }

@@ -146,7 +146,10 @@ export interface WorkStore {
   firedTimers(key: string): Promise<readonly string[]>
   /** The number of messages, timers, schedules or subscriptions to which a change applies. */
   preview(change: MessageChange | ServiceChange): Promise<number>
-  /** Atomically changes and audits a range of the messages to which a change applies. Without `next`, none are left. */
+  /**
+   * Atomically changes and audits a range of the messages to which a change applies. Without `next`, none are left.
+   * `cancel` and `purge` take the newest first, and the others the oldest.
+   */
   changeMessages(
     change: MessageChange,
     note: ActionNote,

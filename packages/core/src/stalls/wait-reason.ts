@@ -118,7 +118,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }
     : {
         code: 'delayed',
-        text: `It is delayed until ${dueAt.toISOString()}${axis === 'inbox' ? ' by its sender or handler' : ', by its sender or because the broker is unavailable'}.`,
+        text: `It is delayed until ${dueAt.toISOString()}${axis === 'inbox' ? ' by its sender or handler' : ', by its sender or because the broker is unavailable or has lost its stream'}.`,
       }
 }
 
@@ -140,7 +140,11 @@ function runningReason({ message, owner }: WorkItem, { instances }: Situation): 
   const { id: instanceId, host = instanceId, seenAt } = processor.instance
   const run = processor.running.find(({ id }) => id === message.id)
   if (run === undefined)
-    return { code: 'running', text: `A worker on ${host} has leased it.`, runsOn: { instanceId, host } }
+    return {
+      code: 'running',
+      text: `A worker on ${host} has leased it. It may not have started yet.`,
+      runsOn: { instanceId, host },
+    }
   const since = new Date(seenAt.getTime() - run.elapsedMs)
   const deadline = run.timeoutMs === undefined ? undefined : new Date(since.getTime() + run.timeoutMs)
   return {

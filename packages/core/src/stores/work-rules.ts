@@ -11,3 +11,8 @@ export const cancelledByOperator: Failure = { category: 'CANCELLED', code: 'CANC
 export function filterOfChange({ action, filter }: MessageChange): WorkFilter {
   return action === 'skip' ? { ...filter, state: filter.state ?? 'parked' } : filter
 }
+
+/** Removing the first message of a key lets the next one start, so a change in several steps has to remove it last. */
+export function isNewestFirst({ action }: MessageChange): boolean {
+  return action === 'cancel' || action === 'purge'
+}

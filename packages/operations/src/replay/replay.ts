@@ -19,12 +19,27 @@ const mostPending = 2000
 const pollMs = 50
 
 /** Creates the replay operations of a storage. */
-export function createReplayOperations({ store, clock }: Context): ReplayOperations {
+export function createReplayOperations({ store, storage, clock }: Context): ReplayOperations {
   const replays = (): ReplayStore => {
     if (store.replays !== undefined) return store.replays
     throw new InvalidOperationError(
       'expected a storage with operations.replays, found none: upgrade the storage package',
     )
+  }
+  /** A finished replay of a whole stream ends the report of a loss that came before it. */
+  const finish = async (id: string, options: ReplayOptions): Promise<Replay> => {
+    const replay = await run(replays(), clock, id, options)
+    const { streams, contracts, before } = replay.filter
+    const notes = storage.subscriptions?.streams
+    if (notes === undefined || !replay.isFinished || (contracts ?? before) !== undefined) return replay
+    for (const { stream, fact, ageMs } of await notes.list())
+      if (
+        fact === 'lost' &&
+        (streams?.includes(stream) ?? true) &&
+        clock.now() - ageMs <= replay.at.getTime()
+      )
+        await notes.set({ stream, fact: 'replayed', value: 1 })
+    return replay
   }
   return {
     async planReplay(given) {
@@ -41,9 +56,9 @@ export function createReplayOperations({ store, clock }: Context): ReplayOperati
         reason,
         filter: definedOptions<ReplayFilter>({ streams, contracts, from, before }),
       })
-      return run(replays(), clock, id, options)
+      return finish(id, options)
     },
-    resumeReplay: async (id, options = {}) => run(replays(), clock, id, readShape(optionsShape, options)),
+    resumeReplay: async (id, options = {}) => finish(id, readShape(optionsShape, options)),
   }
 }
 
@@ -52,7 +67,7 @@ async function run(
   replays: ReplayStore,
   clock: Clock,
   id: string,
-  { ratePerSecond = Infinity, idleTimeoutMs = 60_000, signal, onProgress }: ReplayOptions,
+  { ratePerSecond = Infinity, idleTimeoutMs = 120_000, signal, onProgress }: ReplayOptions,
 ): Promise<Replay> {
   const limit = Math.min(largestStep, Math.ceil(ratePerSecond / 10))
   // A relay that returns after an outage finds about one second of messages.

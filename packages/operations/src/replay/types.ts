@@ -11,7 +11,7 @@ export interface ReplayPlan extends ReplaySurvey {
 export interface ReplayOptions {
   /** Maximum messages per second. @defaultValue as fast as the relay publishes */
   readonly ratePerSecond?: number | undefined
-  /** The call returns an unfinished replay if none of its messages is published for this long. @defaultValue 60 000 */
+  /** The call returns an unfinished replay if none of its messages is published for this long. @defaultValue 120 000 */
   readonly idleTimeoutMs?: number | undefined
   /** Makes the call return after its current step. Messages that are already queued are still published. */
   readonly signal?: AbortSignal | undefined

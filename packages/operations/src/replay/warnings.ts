@@ -17,7 +17,7 @@ export function replayWarnings(
     )
   if (retained === undefined) return warnings
   warnings.push(
-    `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${retained.firstAt.toISOString()}.`,
+    `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${retained.firstAt.toISOString()}. A message that was purged from an inbox is handled again.`,
   )
   const relays = instances.filter(
     ({ processors, sends }) => processors?.some(({ axis }) => axis === 'outbox') ?? sends.length > 0,

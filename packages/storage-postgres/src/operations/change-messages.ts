@@ -1,5 +1,5 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
-import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
+import { cancelledByOperator, filterOfChange, isNewestFirst } from '@litebus/core/internal'
 import { deleteRows } from '../admin/purge.ts'
 import { lockLanes } from '../admin/rewind-lanes.ts'
 import { textArray } from '../database/array-literal.ts'
@@ -36,19 +36,29 @@ export async function changeMessages(
   { limit, after }: ListRange,
 ): ReturnType<WorkStore['changeMessages']> {
   const all = changedRows(names, change)
+  const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
+  const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
   const chosen = await run(
-    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} and ${all.seq} > ${all.bind(after?.[0] ?? '0', 'bigint')}
-    order by ${all.seq} limit ${all.bind(limit, 'integer')}`,
+    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} ${rest}
+    order by ${all.seq} ${direction} limit ${all.bind(limit, 'integer')}`,
     all.values,
   )
-  const lock = (table: string): ReturnType<Run> =>
+  const lock = (table: string, more: typeof chosen = []): ReturnType<Run> =>
     run(`select t.seq::text from ${table} t where t.seq = any ($1::bigint[]) order by t.seq for update`, [
-      chosen.map(([seq]) => seq),
+      [...chosen, ...more].map(([seq]) => seq),
     ])
   const lanes = [...new Set(chosen.flatMap(([, lane]) => lane ?? []))]
   const letters = await lock(names.dead)
   await lockLanes(run, names, textArray(lanes))
-  const locked = [...letters, ...(await lock(names.queue)), ...(await lock(names.done))].map(([seq]) => seq)
+  // A wake-up locks the first remaining row of its key. Out of sequence order, that could deadlock with a worker.
+  const heads = await run(
+    `select f.seq::text from unnest($1::text[]) u(lane), lateral (select q.seq from ${names.queue} q
+      where ${rowsOfLane('u.lane', '0')} and q.seq <> all ($2::bigint[]) order by q.lane, q.seq limit 1) f`,
+    [lanes, chosen.map(([seq]) => seq)],
+  )
+  const locked = [...letters, ...(await lock(names.queue, heads)), ...(await lock(names.done))]
+    .map(([seq]) => seq)
+    .filter((seq) => !heads.some(([head]) => head === seq))
   // A row may have changed before it was locked.
   const still = changedRows(names, change)
   const rows = await run(

@@ -90,7 +90,7 @@ it.each([2, 10])('recovers a lost run of up to %d rows that had slept', async (m
   const [second] = (await lease({ maxPerKey })) as [LeasedEnvelope]
   await store.storage.inbox.settle([{ kind: 'succeeded', lease: second.lease }])
   await sql('update inbox_queue set lease_expires_at = now() where lease_expires_at is not null')
-  expect(idsOf(await lease())).toEqual([ids[2]])
+  expect(idsOf(await lease())).toEqual(ids.slice(2))
 })
 
 it('resumes a key whose anchor the functions of version 3 have handled', async () => {
@@ -104,6 +104,14 @@ it('resumes a key whose anchor the functions of version 3 have handled', async (
 it('resumes ready rows after the clock was set back', async () => {
   await store.storage.inbox.release([first.lease], { delayMs: 0 })
   await sql("update inbox_queue set queued_at = queued_at + interval '1 hour'")
+  await using other = postgresStorage({ connection: databaseUrl(), schema: store.schema, listen: false })
+  expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids)
+})
+
+it('leases a lost run as one run again', async () => {
+  await store.storage.inbox.release([first.lease])
+  await lease()
+  await sql('update inbox_queue set lease_expires_at = now()')
   await using other = postgresStorage({ connection: databaseUrl(), schema: store.schema, listen: false })
   expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids)
 })

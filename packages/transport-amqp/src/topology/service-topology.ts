@@ -30,7 +30,7 @@ type Declarations = Required<Omit<AmqpTopology, 'mode'>>
 interface ServiceTopologySetup {
   readonly options: ResolvedAmqpOptions
   readonly connection: AmqpConnection
-  readonly state: Pick<TopologyState, 'keep'>
+  readonly state: Pick<TopologyState, 'keep' | 'recreated'>
 }
 
 const maxRoutingKeyLength = 255
@@ -106,6 +106,7 @@ export function amqpServiceTopology(
     },
     apply: () => run('assert'),
     verify: () => run('verify'),
+    findings: () => state.recreated.findings(),
     ...streamMarks(description.service, onBroker),
     rebind: () => run('assert', { bindings: declarations.bindings }),
     connection: () => connection.current ?? Symbol('disconnected'),

@@ -1,7 +1,8 @@
 import type { Clock, Logger, TopologyMismatchError } from '@litebus/core'
-import { withTimeout } from '@litebus/core/internal'
+import { RecreatedSources, withTimeout } from '@litebus/core/internal'
 import type { AmqpDriverConnection } from '../driver.ts'
 import type { AmqpConnectionRole } from '../options.ts'
+import { readServerClose } from '../server-close.ts'
 import { applyTopology, waysTo, type TopologyPart, type TopologyProblems } from './apply-topology.ts'
 import { createHarmfulDeclarations } from './harmful-declarations.ts'
 import type { AmqpTopology } from './topology.ts'
@@ -16,6 +17,8 @@ export interface TopologyState {
   keep(declarations: AmqpTopology): void
   /** Repeats the kept declarations of a queue and its bindings, since it may have been deleted. */
   restore(driver: AmqpDriverConnection, queue: string): Promise<void>
+  /** The kept queues that were missing when their declarations were repeated. */
+  readonly recreated: RecreatedSources
   /** The error of a declaration that is currently skipped because it makes the broker close the connection. */
   harmOf(name: string): TopologyMismatchError | undefined
   /** Whether the broker has refused any declaration. */
@@ -61,8 +64,16 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     },
   })
 
+  const recreated = new RecreatedSources(clock)
   const kept = new Set<AmqpTopology>()
   const redeclare = async (driver: AmqpDriverConnection, declarations: AmqpTopology): Promise<void> => {
+    const { queues = [] } = declarations
+    for (const [name, { cause }] of await applyTopology(
+      driver,
+      { mode: 'verify', queues },
+      partFor('publish'),
+    ))
+      if (readServerClose(cause).code === 404) recreated.add(name)
     const found = await applyTopology(driver, declarations, partFor('publish'))
     for (const problem of found.values()) logger.error(problem.message, { code: problem.code })
   }
@@ -87,6 +98,7 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
       for (const problem of problems.values()) logger.error(problem.message, { code: problem.code })
       if (role === 'publish') for (const declarations of kept) await redeclare(driver, declarations)
     },
+    recreated,
     keep(declarations) {
       kept.add(declarations)
     },

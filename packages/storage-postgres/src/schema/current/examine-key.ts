@@ -147,10 +147,10 @@ function readKey(names: AxisNames): string {
           select k.*, t.run_to, ${isBlocked} as is_blocked into v_key
           ${withPosition} cross join lateral (
             select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
-              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.attempts) as attempts,
+              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
               max(r.seq) filter (where r.state in ('leased', 'lost')) as running
             from (
-              select q.seq, q.ctid as tid, q.attempts, m.bytes, ${stateOfRow} as state,
+              select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, ${stateOfRow} as state,
                 case when not q.is_asleep then ${place} end as place
               ${rowsOfKey} limit v_window + 1) r) k;
           if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
@@ -164,7 +164,7 @@ function readKey(names: AxisNames): string {
 /** Takes the first rows of the key, up to one that cannot run or is locked. The row after them becomes the anchor. */
 function takeRun({ queue }: AxisNames): string {
   return `-- A retried row runs alone: if it failed again, the rows behind it would have to be released.
-            if v_key.attempts[1] > 0 then v_window := 1; end if;
+            if v_key.has_failed[1] then v_window := 1; end if;
             v_locked := array[v_row.tid];
             if v_key.tids <> v_locked then
               v_locked := array(select q.ctid from ${queue} q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
