@@ -1,7 +1,7 @@
 import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
 import type { Service } from '../services.ts'
-import { activityCharts, chosenWindow } from '../ui/activity.ts'
+import { activityCharts, chosenWindow, hasActivity } from '../ui/activity.ts'
 import { card, link, linkedStat, notice, stat, unavailable, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatDuration } from '../ui/format.ts'
@@ -15,17 +15,15 @@ const maxStalls = 3
 export async function overviewPage(visit: Visit): Promise<View> {
   const { operations, work, read } = visit
   const { windowMs, links } = chosenWindow(visit, [5, 60, 360, 1440], 60)
-  // The stored history is too coarse for a few minutes.
-  const points = (axis: 'inbox' | 'outbox'): Promise<readonly ActivityPoint[]> =>
-    read(
-      work === undefined || windowMs < 3_600_000
-        ? operations.activity(axis, windowMs)
-        : work.history({ axis, windowMs }),
-    )
+  // The stored history is too coarse for a few minutes, and it is empty if no bus has run.
+  const points = async (axis: 'inbox' | 'outbox'): Promise<readonly ActivityPoint[]> => {
+    const stored = work === undefined || windowMs < 3_600_000 ? [] : await work.history({ axis, windowMs })
+    return hasActivity(stored) ? stored : operations.activity(axis, windowMs)
+  }
   const [overview, inbox, outbox, stalls] = await Promise.allSettled([
     read(operations.overview()),
-    points('inbox'),
-    points('outbox'),
+    read(points('inbox')),
+    read(points('outbox')),
     work && read(work.stalls()),
   ])
   if (overview.status === 'rejected' && inbox.status === 'rejected' && outbox.status === 'rejected')

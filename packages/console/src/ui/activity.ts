@@ -18,8 +18,12 @@ export function chosenWindow(
   }
 }
 
+export function hasActivity(points: readonly ActivityPoint[]): boolean {
+  return points.some(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog > 0)
+}
+
 export function activityCharts(points: readonly ActivityPoint[], windowMs: number): Content {
-  if (points.every(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog === 0)) {
+  if (!hasActivity(points)) {
     return empty('No activity in this period.')
   }
   const times = points.map(({ at }) => at)
