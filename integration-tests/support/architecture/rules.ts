@@ -58,7 +58,14 @@ export const architectureRules: ArchitectureRules = {
         'storage-adapter',
         'transport-adapter',
       ],
-      builtins: [...pureBuiltins, 'node:fs/promises', 'node:process', 'node:readline/promises', 'node:util'],
+      builtins: [
+        ...pureBuiltins,
+        'node:fs/promises',
+        'node:process',
+        'node:readline/promises',
+        'node:url',
+        'node:util',
+      ],
     },
     composition: {
       mayDependOn: ['contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
