@@ -14,6 +14,17 @@ export interface Release extends Omit<ServiceSpec, 'handlers'> {
   readonly movedFrom: Readonly<Record<string, string>>
 }
 
+/** A start of, or a rollback to, a release that removes a group also removes the handlers that a later one adds there. */
+export function removeAgain({ handlers, removed }: Release, later: Release): void {
+  for (const { group, subscriber } of later.handlers)
+    if (
+      group !== 'default' &&
+      removed.some((one) => one.group === group) &&
+      !handlers.some((one) => one.group === group || one.subscriber === subscriber)
+    )
+      subscriber.since = Infinity
+}
+
 /** Makes the releases of one service. */
 export function createReleases(service: string, journal: Journal) {
   /** Rows of a former handler may remain in its group, so no other handler of the contract takes its place. */

@@ -8,7 +8,7 @@ import type { Command, History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
 import { judge } from './model.ts'
 import { createOperator } from './operator.ts'
-import { createReleases, type Release } from './releases.ts'
+import { createReleases, removeAgain, type Release } from './releases.ts'
 import type { World } from './worlds.ts'
 
 interface Service {
@@ -65,6 +65,7 @@ export async function runHistory(history: History, world: World): Promise<string
     await work
   }
   const start = async (release: Release): Promise<void> => {
+    for (const { name, current } of services) if (name === release.service) removeAgain(release, current)
     const instance = new Instance(environment, release)
     instances.add(instance)
     await complete('start', instance.bus.start())
@@ -182,6 +183,7 @@ export async function runHistory(history: History, world: World): Promise<string
       const { current, previous } = service
       if (command.rollout === 'rollBack' && previous) {
         if (current.handlers.length > previous.handlers.length) service.postponed = current
+        removeAgain(previous, current)
         service.current = previous
       }
       await rollOut(service)

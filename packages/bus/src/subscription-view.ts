@@ -30,11 +30,17 @@ export interface ContractView {
 /** Whether the options end the subscription of a group. */
 export type IsRemoved = (subscription: GroupSubscription) => boolean
 
+interface Removals {
+  readonly isRemoved: IsRemoved
+  /** Whether it was recorded after this instance had started, by a later release or by a rollback. */
+  readonly isLater: (subscription: GroupSubscription) => boolean
+}
+
 /** Returns the view of each contract that is or was subscribed. */
 export function viewsOf(
   handlers: readonly GroupSubscription[],
   { subscriptions, lineages }: SubscriptionSnapshot,
-  isRemoved: IsRemoved,
+  removals: Removals,
 ): ReadonlyMap<string, ContractView> {
   const [own, recorded, known] = [byContract(handlers), byContract(subscriptions), byContract(lineages ?? [])]
   return new Map(
@@ -43,7 +49,7 @@ export function viewsOf(
         subscriptions: recorded.get(contract) ?? [],
         lineages: lineages && (known.get(contract) ?? []),
       }
-      return [contract, viewOf(own.get(contract) ?? [], snapshot, isRemoved)]
+      return [contract, viewOf(own.get(contract) ?? [], snapshot, removals)]
     }),
   )
 }
@@ -57,7 +63,7 @@ function byContract<Row extends GroupSubscription>(rows: readonly Row[]): Map<st
 function viewOf(
   handlers: readonly GroupSubscription[],
   { subscriptions, lineages }: SubscriptionSnapshot,
-  isRemoved: IsRemoved,
+  { isRemoved, isLater }: Removals,
 ): ContractView {
   const known = new Map(lineages?.map(({ group, lineage }) => [group, lineage]))
   const withLineage = (row: GroupSubscription): Subscription => ({
@@ -73,11 +79,13 @@ function viewOf(
   /** `movedFrom` applies to a whole group, so it may also name a group that got a handler of its own later. */
   const isMove = (from: Subscription, to: Subscription): boolean =>
     to.movedFrom === from.group && !(known.has(from.group) && from.ageMs < to.ageMs)
-  const obsolete = foreign.filter(
-    (row) => isRemoved(row) || own.some((mine) => mine.lineage === row.lineage || isMove(row, mine)),
-  )
+  const isReplaced = (row: Subscription): boolean =>
+    own.some((mine) => mine.lineage === row.lineage || isMove(row, mine))
+  const obsolete = foreign.filter((row) => isRemoved(row) || isReplaced(row))
+  // A subscription that is newer than its removal gets messages for as long as it is recorded.
+  const kept = foreign.filter((row) => !isRemoved(row) || isLater(row))
   // While a handler moves, each release writes for the group in which it has the handler, and others for the new one.
-  let others = foreign.filter((row) => !obsolete.includes(row) && !own.some((mine) => isMove(mine, row)))
+  let others = kept.filter((row) => !isReplaced(row) && !own.some((mine) => isMove(mine, row)))
   for (const row of others.toSorted((a, b) => b.ageMs - a.ageMs)) {
     const rest = others.filter((other) => other !== row)
     if (rest.some((other) => other.lineage === row.lineage || isMove(row, other))) others = rest

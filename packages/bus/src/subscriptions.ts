@@ -74,7 +74,14 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   const isRemoved: IsRemoved = ({ contract, group }) =>
     groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
 
-  let views = viewsOf(handlers, { subscriptions: [] }, isRemoved)
+  let views = viewsOf(handlers, { subscriptions: [] }, { isRemoved, isLater: () => false })
+  /** The subscriptions that every read of this instance has found. */
+  let inherited: ReadonlySet<string> | undefined
+  const update = (found: SubscriptionSnapshot): void => {
+    const keys = new Set(found.subscriptions.map(keyOf).filter((key) => inherited?.has(key) ?? true))
+    inherited = keys
+    views = viewsOf(handlers, found, { isRemoved, isLater: (row) => !keys.has(keyOf(row)) })
+  }
   let readAt = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
   const readsByTransaction = new WeakMap<object, Promise<void>>()
@@ -89,7 +96,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     const startedAt = clock.monotonic()
     const found = await snapshot()
     if (startedAt < readAt) return
-    views = viewsOf(handlers, found, isRemoved)
+    update(found)
     readAt = startedAt
   }
   const readOnce = (): Promise<void> => (reading ??= read().finally(() => (reading = undefined)))
@@ -154,7 +161,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
       const readOwn = (): Promise<void> => {
         // The snapshot of the transaction may be old, so this read does not count for later calls.
         const own = snapshot(transaction).then((found) => {
-          if (readAt <= oldest) views = viewsOf(handlers, found, isRemoved)
+          if (readAt <= oldest) update(found)
         })
         // Once the shared read has arrived, later writes no longer wait, and must not overtake this one.
         return Promise.race([own, shared.catch(() => own)])
@@ -187,6 +194,10 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
       }
     },
   }
+}
+
+function keyOf({ group, contract }: GroupSubscription): string {
+  return `${group} ${contract}`
 }
 
 function hasHandler({ subscriptions, groups, handles }: ServiceInstance, row: GroupSubscription): boolean {

@@ -7,7 +7,8 @@ it('keeps the identity of a handler that moves again before its first subscripti
     { contract: 'job', group: 'second', lineage: 'first', movedFrom: 'first', ageMs: 5000 },
   ]
   const handler = { contract: 'job', group: 'third', movedFrom: 'second' }
-  const view = viewsOf([handler], { subscriptions: rows, lineages: rows }, () => false).get('job')
+  const removals = { isRemoved: () => false, isLater: () => false }
+  const view = viewsOf([handler], { subscriptions: rows, lineages: rows }, removals).get('job')
   expect(view?.current).toMatchObject([{ group: 'third', lineage: 'first' }])
   expect(view?.obsolete).toEqual(rows)
 })

@@ -52,3 +52,20 @@ describe('generated histories keep the guarantees', () => {
     limitMs + 5 * minute,
   )
 })
+
+it('a group that returns gets the events of instances that still remove it', async () => {
+  const handler = { group: 'audit', kind: 'transactional' } as const
+  const broken = await runHistory(
+    {
+      broker: 'none',
+      services: [{ instances: 1, handlers: [{ ...handler, contract: 'paid' }] }],
+      commands: [
+        { on: 0, deploy: { remove: 0 } },
+        { on: 0, deploy: { add: { ...handler, contract: 'placed' } } },
+        { on: 0, request: [{ send: 'placed' }] },
+      ],
+    },
+    memoryWorld(),
+  )
+  expect(broken).toEqual([])
+})
