@@ -260,8 +260,11 @@ function* reasons({ inspections, actions }: Journal) {
     for (const row of rows)
       if (!truthOf(row).includes(String(row.reason)))
         yield `${row.group}/${row.contract} was ${truthOf(row)}, but its reason was ${String(row.reason)}`
+    const isUnpolled = ({ group }: Row): boolean =>
+      group !== 'default' && !handled.some((name) => name.startsWith(`${group}/`))
     const isStalled =
       paused.length > 0 ||
+      rows.some((row) => row.isDue && isUnpolled(row) && truthOf(row) === 'noWorker') ||
       rows.some((row) => row.isDue && isFirst(row) && ['blocked', 'noWorker'].includes(truthOf(row)))
     if (isStalled !== findings.length > 0)
       yield isStalled
