@@ -39,10 +39,12 @@ await describeWithServices('a bus on the stores of a library', ['postgres'], ({ 
     })
     const storage = knexStorage(postgresStorage({ connection: url }), knex)
     const bus = scope.use(createBus({ storage, handlers: [handler], logger: silentLogger }))
-    await bus.start()
+    await storage.schema.migrate()
     await knex.transaction(async (transaction) => {
       for (const id of 'abc') await bus.send(contract, { id }, { transaction })
     })
+    // A lease that is running during the commit would take only the rows that were written before it began.
+    await bus.start()
     await eventually(
       async () => {
         expect(await knex('orders').pluck('batch')).toEqual([3, 3, 3])

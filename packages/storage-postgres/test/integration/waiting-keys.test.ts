@@ -28,7 +28,7 @@ function waitingKeys(schema: string, keys: number): string {
   select setval('"${schema}".inbox_sequence', ${String(keys)})`
 }
 
-/** The buffers that the lease of one message reads, once the scan position has passed the waiting keys. */
+/** The median of the buffers that the lease of one message reads, once the scan position has passed the waiting keys. */
 async function buffersBeside(keys: number): Promise<number> {
   await using scope = new AsyncDisposableStack()
   const schema = scope.adopt(freshSchema(), dropSchema)
@@ -54,14 +54,19 @@ async function buffersBeside(keys: number): Promise<number> {
     },
     { expectation: 'the scan position to advance', timeoutMs: 60_000 },
   )
-  await inbox.append(messagesOf('measured', 1))
-  const { rows } = await pool.query<{ 'QUERY PLAN': [{ Plan: Record<string, number> }] }>(
-    `explain (analyze, buffers, format json) ${last.text}`,
-    last.values,
-  )
-  const plan = rows[0]?.['QUERY PLAN'][0].Plan ?? {}
-  expect(plan['Actual Rows']).toBe(2)
-  return Number(plan['Shared Hit Blocks']) + Number(plan['Shared Read Blocks'])
+  // DDL elsewhere on the server can reset the caches of a session, and the next call then reads the catalog.
+  const samples: number[] = []
+  for (const key of 'abcde') {
+    await inbox.append(messagesOf(key, 1))
+    const { rows } = await pool.query<{ 'QUERY PLAN': [{ Plan: Record<string, number> }] }>(
+      `explain (analyze, buffers, format json) ${last.text}`,
+      last.values,
+    )
+    const plan = rows[0]?.['QUERY PLAN'][0].Plan ?? {}
+    expect(plan['Actual Rows']).toBe(2)
+    samples.push(Number(plan['Shared Hit Blocks']) + Number(plan['Shared Read Blocks']))
+  }
+  return Number(samples.toSorted((a, b) => a - b)[2])
 }
 
 it('a lease beside 200 000 waiting keys reads at most twice the buffers that it reads beside 2 000', async () => {
