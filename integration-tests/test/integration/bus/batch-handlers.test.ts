@@ -68,13 +68,15 @@ describe.each(['memory', 'PostgreSQL'])('a batch handler in %s', (kind) => {
       }),
     ]
     const bus = scope.use(createBus({ storage, handlers, worker, logger: silentLogger }))
-    await bus.start()
+    // A lease that runs during the commit would see only a part of the backlog.
+    await bus.prepare()
     await bus.transaction(async (transaction) => {
       for (const n of range(count)) {
         const key = keys === undefined ? {} : { orderingKey: 'k', tenantId: `t${String(n % keys)}` }
         await bus.send(n === otherAt ? other : job, n, { ...key, transaction })
       }
     })
+    await bus.start()
     const until = (length: number, parked = 0) =>
       eventually(
         async () => {
@@ -172,10 +174,11 @@ it('completes the rest of a batch after one lease is lost', async () => {
   const calls: number[] = []
   const handlers = [defineBatchHandler({ contract: job, handle: ({ length }) => void calls.push(length) })]
   const bus = scope.use(createBus({ storage: { ...memory, inbox }, handlers, logger: silentLogger }))
-  await bus.start()
+  await bus.prepare()
   await bus.transaction(async (transaction) => {
     for (const n of range(4)) await bus.send(job, n, { transaction })
   })
+  await bus.start()
   await eventually(
     async () => {
       expect(await inbox.statusCounts()).toMatchObject({
