@@ -33,6 +33,7 @@ export class SimulatedProcess {
           })
         })
         return {
+          ...timer,
           cancel() {
             isCancelled = true
             timer.cancel()

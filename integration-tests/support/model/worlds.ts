@@ -36,7 +36,7 @@ export function memoryWorld(): World {
         callback: AsyncResource.bind(callback),
       }
       timers.add(timer)
-      return { cancel: () => void timers.delete(timer) }
+      return { cancel: () => void timers.delete(timer), unref: () => undefined }
     },
   }
   const storages = new Map<string, MemoryStorage>()

@@ -88,7 +88,8 @@ export async function createTestBus<TTransaction>(
 ): Promise<TestBus<TTransaction>> {
   let offsetMs = 0
   const clock: Clock = {
-    ...systemClock,
+    // Without `unref`, an advance does not look like a frozen process.
+    schedule: (delayMs, callback) => ({ cancel: systemClock.schedule(delayMs, callback).cancel }),
     now: () => systemClock.now() + offsetMs,
     monotonic: () => systemClock.monotonic() + offsetMs,
   }

@@ -3,6 +3,7 @@ import { TransactionEndedError } from '../errors/transaction-ended.ts'
 import { createLogThrottle } from '../logging/log-throttle.ts'
 import type { Clock } from '../ports/clock.ts'
 import type { Logger } from '../ports/logger.ts'
+import { createRunningTime } from '../time/running-time.ts'
 
 /** A transaction, as the code that runs in it sees it. */
 export interface ScopedTransaction<TValue> {
@@ -39,8 +40,8 @@ interface Frame<TValue> {
   readonly ended: Promise<void>
   isWorking: boolean
   isCommitted?: boolean
-  /** When the work or the transaction ended, whichever was later. */
-  endedAt: number
+  /** In running time. */
+  refusesUntil: number
 }
 
 /**
@@ -54,10 +55,15 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const frames = new AsyncLocalStorage<Frame<TValue>>()
   const throttle = createLogThrottle(clock, refusalMs)
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
+  const time = createRunningTime(clock)
+  /** The refusal counts from the end of the work or of the transaction, whichever is later. */
+  const onEnd = (frame: Frame<TValue>): void => {
+    if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)
+  }
   /** The innermost frame first. */
-  const uncommitted = (): Frame<TValue>[] => {
+  const uncommitted = (innermost = frames.getStore()): Frame<TValue>[] => {
     const found = []
-    for (let frame = frames.getStore(); frame !== undefined; frame = frame.parent)
+    for (let frame = innermost; frame !== undefined; frame = frame.parent)
       if (frame.isCommitted !== true) found.push(frame)
     return found
   }
@@ -66,7 +72,7 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     const [frame] = around
     if (!around.some(isRolledBack))
       return frame?.isWorking === false ? frame.ended.then(() => join(write)) : write(frame?.value)
-    if (around.some(({ isWorking, endedAt }) => isWorking || clock.monotonic() < endedAt + refusalMs)) {
+    if (around.some(({ isWorking, refusesUntil }) => isWorking || time.now() < refusesUntil)) {
       const count = throttle()
       if (count > 0)
         logger.warn(
@@ -90,17 +96,17 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
         value,
         parent: isNested === true ? frames.getStore() : undefined,
         isWorking: true,
-        endedAt: 0,
+        refusesUntil: Number.NEGATIVE_INFINITY,
         ended: committed.then((isCommitted) => {
           frame.isCommitted = isCommitted
-          frame.endedAt = clock.monotonic()
+          onEnd(frame)
         }),
       }
       try {
         return await frames.run(frame, work)
       } finally {
         frame.isWorking = false
-        frame.endedAt = clock.monotonic()
+        onEnd(frame)
       }
     },
     current() {

@@ -2,6 +2,8 @@
 export interface Timer {
   /** Cancels the timer; calling it twice, or after it fired, does nothing. */
   readonly cancel: () => void
+  /** Lets the process exit before the timer fires. */
+  readonly unref?: () => void
 }
 
 /** The library's source of time; injected so that tests can control it. */

@@ -11,6 +11,8 @@ export const systemClock: Clock = Object.freeze({
       cancel: () => {
         clearTimeout(timer)
       },
+      // The timers of a simulated browser are numbers.
+      unref: () => void (timer as Partial<NodeJS.Timeout>).unref?.(),
     }
   },
 })
