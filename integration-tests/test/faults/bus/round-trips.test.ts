@@ -51,10 +51,13 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
           maxAttempts: 5,
         })
         const leases = envelopes.map(({ lease }) => lease)
-        return (work: (transaction: PostgresTransaction) => unknown = () => undefined) =>
+        const next = (work: (transaction: PostgresTransaction) => unknown = () => undefined) =>
           storage.inbox.completeInTransaction(leases.shift() as (typeof leases)[number], async (own) => {
             await work(own)
           })
+        // The commit of the next one begins a chain.
+        for (let n = 0; n < 4; n++) await next()
+        return next
       }
       return { bus, pool, time, sent, complete, begins: () => sent(/"begin.*litebus\.work/) }
     }
@@ -79,16 +82,25 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
       const { pool, time, sent, complete, begins } = await open(scope, 20, 1)
       const next = await complete()
       await next()
-      await next()
       const before = sent(/./)
       for (let n = 0; n < 10; n++) await next((own) => own.query('select 1'))
-      expect([sent(/./) - before, begins()]).toEqual([20, 2])
+      expect([sent(/./) - before, begins()]).toEqual([20, 5])
       const served = jest.fn()
       await next(() => void pool.query('select 1').then(served))
       await next(() => (time.ms += 100))
       expect(served).toHaveBeenCalled()
       await next()
-      expect([begins(), sent(/"rollback/)]).toEqual([4, 0])
+      expect([begins(), sent(/"rollback/)]).toEqual([7, 0])
+    })
+
+    it('leave the transactions of the application unchained, with three round trips for one send', async () => {
+      await using scope = new AsyncDisposableStack()
+      const { bus, sent, begins } = await open(scope, 1, 1)
+      const send = () => bus.transaction(() => bus.send(job, 0))
+      await send()
+      const before = sent(/./)
+      for (let n = 0; n < 10; n++) await send()
+      expect([sent(/./) - before, begins()]).toEqual([30, 11])
     })
 
     it('share no settings, context or failures', async () => {
@@ -120,11 +132,11 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
     it('never see a now() before that of a transaction that has ended', async () => {
       await using scope = new AsyncDisposableStack()
       const { pool, complete } = await open(scope, 20)
-      const next = await complete()
       const blocker = scope.adopt(await pool.connect(), (client) => {
         client.release()
       })
       await blocker.query('begin; insert into effects values (1)')
+      const next = await complete()
       const times: number[] = []
       const stamp = () =>
         next(async (own) =>

@@ -1,5 +1,5 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
-import { isMarked, type Database, type Run } from './database.ts'
+import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
@@ -16,7 +16,7 @@ export interface CompletedWork {
    * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
    * transaction, the completion would commit independently of the handler's work.
    */
-  readonly complete: (run: Run, commitSql: () => string) => Promise<'applied' | 'lost' | 'ended'>
+  readonly complete: (run: Run, commitSql: CommitSql) => Promise<'applied' | 'lost' | 'ended'>
   /** The handler group whose share of the pool it uses. */
   readonly group?: string
   /** Aborts the work. */

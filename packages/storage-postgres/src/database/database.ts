@@ -11,6 +11,9 @@ import { sqlStateOf } from './translate-error.ts'
 
 export type { Row, Run }
 
+/** Returns the SQL of a commit. If it is `chained`, it may also begin the group's next transaction. */
+export type CommitSql = (how: 'alone' | 'chained') => string
+
 /** The store's own connections. */
 export interface Database {
   /** Runs one statement in a transaction of its own, READ COMMITTED. */
@@ -25,7 +28,7 @@ export interface Database {
    */
   transactionOf<T>(
     doing: string,
-    work: (run: Run, lent: LentTransaction, commitSql: () => string) => Promise<T>,
+    work: (run: Run, lent: LentTransaction, commitSql: CommitSql) => Promise<T>,
     signal?: AbortSignal,
     group?: string,
   ): Promise<T>
@@ -119,10 +122,10 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         })
         lentClients.set(lent.client, lent)
-        const commitSql = (): string => {
+        const commitSql: CommitSql = (how) => {
           isCommitSent = true
           // A late write reads its outcome in this session, which must not be part of the next transaction.
-          return !hasLateStatement && link.extend() ? `commit; ${beginMarked}` : 'commit'
+          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginMarked}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {

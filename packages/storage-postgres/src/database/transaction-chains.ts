@@ -24,14 +24,16 @@ interface Job extends PromiseWithResolvers<unknown> {
 }
 
 interface Lane {
-  /** Whether the last commit was followed by another transaction at once, which predicts the same for the next. */
-  isBusy: boolean
+  /** How many commits in a row were followed by another transaction at once. */
+  streak: number
   /** Set from a commit until the end of that turn of the event loop. Returns whether it has taken the job. */
   offer?: ((job: Job) => boolean) | undefined
 }
 
 /** The age at which a chain ends. Clients that wait in a pooler are not visible here, and get their turn then. */
 const longestChainMs = 100
+/** The streak that indicates a backlog. After a shorter one, unused transactions cost more round trips than chains save. */
+const backlogStreak = 4
 
 /**
  * Saves the round trip of `BEGIN` under load, by sending it with the previous commit. A transaction that nothing takes in
@@ -58,7 +60,8 @@ export function createTransactionChains(
           onBegun: () => void (own.number = lastBegun += 1),
           extend() {
             const { waitingCount } = pool as { readonly waitingCount?: unknown }
-            if (lane.isBusy && waitingCount === 0 && mayContinue()) own.extendedAfter = lastBegun
+            if (lane.streak >= backlogStreak && waitingCount === 0 && mayContinue())
+              own.extendedAfter = lastBegun
             return own.extendedAfter !== undefined
           },
         })
@@ -84,7 +87,7 @@ export function createTransactionChains(
   }
   return (doing, group, transaction) => {
     const name = `${doing}/${group ?? ''}`
-    const lane = lanes.get(name) ?? { isBusy: false }
+    const lane = lanes.get(name) ?? { streak: 0 }
     lanes.set(name, lane)
     const job: Job = { ...Promise.withResolvers(), run: AsyncLocalStorage.bind(transaction) }
     if (lane.offer?.(job) !== true) startChain(doing, lane, job)
@@ -97,7 +100,7 @@ function nextJob(lane: Lane, accepts: () => boolean): Promise<Job | undefined> {
   return new Promise((resolve) => {
     const offer = (job?: Job): boolean => {
       lane.offer = undefined
-      lane.isBusy = job !== undefined
+      lane.streak = job === undefined ? 0 : lane.streak + 1
       const isTaken = accepts()
       resolve(isTaken ? job : undefined)
       return isTaken

@@ -11,7 +11,7 @@ export function completeInTransaction(
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
   const complete: CompletedWork['complete'] = (run, commitSql) =>
-    completeAndCommit(run, axis, leases, commitSql())
+    completeAndCommit(run, axis, leases, commitSql('chained'))
   return completeWith(database, { ...work, doing: 'complete a message', complete })
 }
 
