@@ -142,6 +142,10 @@ const shape: OptionShape<ManagedSubscriptionOptions<never>> = {
 
 /** A subscription, plus the methods by which its adapter reports events. */
 export interface ManagedSubscription<Ref> extends Subscription {
+  /** The request's `maxInFlight`, or its `maxInFlightIfSmall` while that applies. */
+  readonly maxInFlight: number
+  /** Deliveries received and not handed out. */
+  readonly buffered: number
   /** Deliveries handed out and not settled. */
   readonly inFlight: number
   /** In-flight deliveries that wait for a delayed requeue without using a slot. */
@@ -221,6 +225,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
   }
   const ledger = createDeliveryLedger<Ref>({
     maxInFlight: request.maxInFlight,
+    maxInFlightIfSmall: request.maxInFlightIfSmall,
     clock,
     nativeReturnDelay: setup.nativeReturnDelay,
     maxWaitingReturns: setup.maxWaitingReturns,
@@ -379,6 +384,12 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     ended: ended.signal,
     get state() {
       return state
+    },
+    get maxInFlight() {
+      return ledger.maxInFlight
+    },
+    get buffered() {
+      return ledger.buffered
     },
     get inFlight() {
       return ledger.inFlight
