@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { ManagedSubscription, SubscribeRequest } from '@litebus/core/adapter'
+import type { DeliveryRoom, SubscribeRequest } from '@litebus/core/adapter'
 import type { ConsumeChannel } from './consume-channel.ts'
 
 /** Chooses between the `prefetch` and the `maxInFlightIfSmall` of a request. */
@@ -25,7 +25,7 @@ const settleCheckMs = 10
  */
 export function createAdaptivePrefetch(
   { prefetch: low, maxInFlightIfSmall = low }: Pick<SubscribeRequest, 'prefetch' | 'maxInFlightIfSmall'>,
-  subscription: Pick<ManagedSubscription<never>, 'maxInFlight' | 'inFlight' | 'buffered'>,
+  subscription: DeliveryRoom & { readonly inFlight: number },
   { clock, onChange }: { readonly clock: Clock; readonly onChange: (prefetch: number) => void },
 ): AdaptivePrefetch {
   const high = Math.max(low, maxInFlightIfSmall)

@@ -75,8 +75,6 @@ export const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
  * adapter's driver.
  */
 export interface DeliveryLedger<Ref> {
-  /** The limit that applies to the next delivery, given the bodies that are handed out or buffered. */
-  readonly maxInFlight: number
   /** Handed out and not settled. */
   readonly inFlight: number
   /** In-flight deliveries that wait for a delayed requeue without using a slot. */
@@ -131,8 +129,18 @@ export const maxBufferedBytes: number = 32 * 1024 * 1024
 /** Requeue delay after `onDelivery` threw, to avoid a tight redelivery loop. */
 const faultReturnDelayMs = 1000
 
+/** What an adapter needs to follow `maxInFlightIfSmall`. */
+export interface DeliveryRoom {
+  /** The limit that applies to the next delivery, given the bodies that are handed out or buffered. */
+  readonly maxInFlight: number
+  /** Deliveries received and not handed out. */
+  readonly buffered: number
+}
+
 /** Creates an empty, unpaused ledger. */
-export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
+export function createDeliveryLedger<Ref>(
+  given: DeliveryLedgerOptions<Ref>,
+): DeliveryLedger<Ref> & DeliveryRoom {
   const { options } = resolveOptions<typeof given, 'maxInFlightIfSmall' | 'onRevoked' | 'onWaitingReturns'>(
     'delivery ledger',
     given,

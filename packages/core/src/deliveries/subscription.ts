@@ -23,6 +23,7 @@ import {
   ledgerShape,
   type DeliveryFacts,
   type DeliveryLedgerOptions,
+  type DeliveryRoom,
   type SettlementDriver,
 } from './delivery-ledger.ts'
 
@@ -142,10 +143,6 @@ const shape: OptionShape<ManagedSubscriptionOptions<never>> = {
 
 /** A subscription, plus the methods by which its adapter reports events. */
 export interface ManagedSubscription<Ref> extends Subscription {
-  /** The request's `maxInFlight`, or its `maxInFlightIfSmall` while that applies. */
-  readonly maxInFlight: number
-  /** Deliveries received and not handed out. */
-  readonly buffered: number
   /** Deliveries handed out and not settled. */
   readonly inFlight: number
   /** In-flight deliveries that wait for a delayed requeue without using a slot. */
@@ -188,7 +185,9 @@ function defaultFailure(error: unknown): AttachFailure {
  *
  * @throws OptionsError naming every fault.
  */
-export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
+export function createSubscription<Ref>(
+  given: ManagedSubscriptionOptions<Ref>,
+): ManagedSubscription<Ref> & DeliveryRoom {
   const { options: setup, checks } = resolveOptions<typeof given, 'onWaitingReturns'>('subscription', given, {
     shape,
   })
