@@ -60,5 +60,4 @@ export const benchmarkOptions = {
   case: { type: 'string' },
   keys: { type: 'string' },
   messages: { type: 'string' },
-  minutes: { type: 'string' },
 } as const

@@ -22,10 +22,13 @@ import { createDiscarder } from './discard.ts'
 import { ingestDelivery, type IngestContext, type Ingesting } from './ingest-delivery.ts'
 import { createDeliveryMapping } from './map-delivery.ts'
 import { createRequeueLog } from './requeue-log.ts'
-import { hasDeliveriesToSpare, resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
+import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
 import { lossFindings, warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
 import { createWriteAhead } from './write-ahead.ts'
+
+/** If the store is down for all instances, each of them uses up one delivery of the first messages. */
+const minLimitForHandOver = 100
 
 /** Takes broker deliveries into an inbox. */
 export interface Ingress extends AsyncDisposable {
@@ -104,9 +107,11 @@ export function createIngress(given: IngressOptions): Ingress {
     lines,
   }
   const map = createDeliveryMapping(createContractRegistry(options.contracts), waiting)
-  // If the store is down for all instances, each of them uses up one delivery of the first messages.
-  const handOverMs = (): number =>
-    hasDeliveriesToSpare(options) ? options.handOverMs : Number.POSITIVE_INFINITY
+  const handOverMs = (): number => {
+    const { deliveryLimit, undeclaredDeliveryLimit } = options.transport.capabilitiesOf(options.source)
+    const limit = deliveryLimit ?? undeclaredDeliveryLimit ?? Number.POSITIVE_INFINITY
+    return limit < minLimitForHandOver ? Number.POSITIVE_INFINITY : options.handOverMs
+  }
   const context: IngestContext = {
     options,
     map,

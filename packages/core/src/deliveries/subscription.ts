@@ -23,7 +23,6 @@ import {
   ledgerShape,
   type DeliveryFacts,
   type DeliveryLedgerOptions,
-  type DeliveryRoom,
   type SettlementDriver,
 } from './delivery-ledger.ts'
 
@@ -185,9 +184,7 @@ function defaultFailure(error: unknown): AttachFailure {
  *
  * @throws OptionsError naming every fault.
  */
-export function createSubscription<Ref>(
-  given: ManagedSubscriptionOptions<Ref>,
-): ManagedSubscription<Ref> & DeliveryRoom {
+export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { options: setup, checks } = resolveOptions<typeof given, 'onWaitingReturns'>('subscription', given, {
     shape,
   })
@@ -224,7 +221,6 @@ export function createSubscription<Ref>(
   }
   const ledger = createDeliveryLedger<Ref>({
     maxInFlight: request.maxInFlight,
-    maxInFlightIfSmall: request.maxInFlightIfSmall,
     clock,
     nativeReturnDelay: setup.nativeReturnDelay,
     maxWaitingReturns: setup.maxWaitingReturns,
@@ -383,12 +379,6 @@ export function createSubscription<Ref>(
     ended: ended.signal,
     get state() {
       return state
-    },
-    get maxInFlight() {
-      return ledger.maxInFlight
-    },
-    get buffered() {
-      return ledger.buffered
     },
     get inFlight() {
       return ledger.inFlight

@@ -1,5 +1,5 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
-import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
+import { isMarked, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
@@ -16,7 +16,7 @@ export interface CompletedWork {
    * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
    * transaction, the completion would commit independently of the handler's work.
    */
-  readonly complete: (run: Run, commitSql: CommitSql) => Promise<'applied' | 'lost' | 'ended'>
+  readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
   /** The handler group whose share of the pool it uses. */
   readonly group?: string
   /** Aborts the work. */
@@ -37,7 +37,7 @@ export async function completeWith(
   try {
     await database.transactionOf(
       doing,
-      async (run, lent, commitSql) => {
+      async (run, lent) => {
         whatAborted = (error) => (isOfAborted(error) ? (lent.failure() ?? causeOf(error) ?? error) : error)
         try {
           await work(lent.client)
@@ -48,7 +48,7 @@ export async function completeWith(
           handler.error = (await isOpen(run)) ? whatAborted(error) : new TransactionEndedByHandlerError()
           throw error
         }
-        const answer = await complete(run, commitSql)
+        const answer = await complete(run)
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
       },
