@@ -12,3 +12,5 @@ export {
 } from './bus-options.ts'
 export { type Schedule } from './scheduling/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
+export { jobOf, type Job, type JobOutcome, type JobStatus } from './jobs/job.ts'
+export { reportProgress } from './jobs/progress.ts'
