@@ -137,3 +137,5 @@ export { wireHeaders } from './wire/header-names.ts'
 // eslint-disable-next-line no-restricted-syntax -- that file names each export
 export * from './deprecated.ts'
 export type { RateLimit } from './ports/lease.ts'
+export type { Priority } from './messages/priority.ts'
+export type { TenantLimit, TenantLimits } from './ports/lease.ts'

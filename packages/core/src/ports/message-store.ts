@@ -212,7 +212,9 @@ export interface MessageStore<TTransaction = unknown>
   /** Which axis this store holds. */
   readonly axis: Axis
   /** The optional members of a lease request that it supports. @defaultValue none */
-  readonly leaseFeatures?: Readonly<Partial<Record<LeaseFeature | 'handles', boolean>>>
+  readonly leaseFeatures?: Readonly<
+    Partial<Record<LeaseFeature | 'handles' | 'priority' | 'tenantLimits', boolean>>
+  >
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**
