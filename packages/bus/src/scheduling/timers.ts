@@ -33,6 +33,7 @@ const scheduleNames = {
   at: true,
   afterMs: true,
   orderingKey: true,
+  priority: true,
   correlationId: true,
   causationId: true,
   trace: true,

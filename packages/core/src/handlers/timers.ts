@@ -15,7 +15,7 @@ export interface CancelOptions<TTransaction> extends Pick<
 /** Options of {@link Timers.schedule}: the key, either `at` or `afterMs`, and the metadata of the message. */
 export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
   Visibility &
-  Pick<WriteOptions, 'orderingKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
+  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
 
 /** Confirms that a timer is stored. */
 export interface TimerReceipt {

@@ -15,6 +15,10 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
       [ms],
     )
+    await run(
+      `update ${names.inbox.tenant} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
+      [ms],
+    )
     await run(`update ${names.timer} set due_at = ${earlier} where fired_at is null`, [ms])
   })
 }
