@@ -97,6 +97,32 @@ it('gives each message its own middleware, span and asynchronous context', async
   expect([commits, seen]).toEqual([1, numbers.map((n) => [[n], true])])
 })
 
+it('completes no message whose writes the next one rolled back with a savepoint of the same name', async () => {
+  await using database = await server.createDatabase()
+  let failures = 1
+  const handler = defineTransactionalHandler<number, PostgresTransaction>({
+    contract: job,
+    maxPerCommit: 20,
+    async handle(n, { transaction }) {
+      await transaction.query('savepoint s').catch(() => transaction.query('rollback to s'))
+      await transaction.query('insert into effects values ($1)', [n])
+      if (n === 5 && failures-- > 0) await transaction.query('select 1 / 0').catch(String)
+    },
+  })
+  const storage = postgresStorage({ connection: database.url })
+  await using bus = createBus({ storage, handlers: [handler], logger: silentLogger })
+  const query = async (text: string) => (await bus.transaction((transaction) => transaction.query(text))).rows
+  await bus.prepare()
+  await query('create table effects (n int)')
+  await sendBatch(
+    bus,
+    job,
+    numbers.map((message) => ({ message })),
+  )
+  await bus.drain()
+  expect(await query('select n from effects order by n')).toEqual(numbers.map((n) => ({ n })))
+})
+
 it.each<[string, (context: Context) => unknown]>([
   ['throws', () => Promise.reject(new Error('bad'))],
   ['is rejected', () => reject({ code: 'BAD' })],

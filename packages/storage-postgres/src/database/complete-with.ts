@@ -17,6 +17,8 @@ export interface CompletedWork {
    * transaction, the completion would commit independently of the handler's work.
    */
   readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
+  /** Whether the work handles several messages, which run separately if it fails. */
+  readonly isShared?: boolean
   /** The handler group whose share of the pool it uses. */
   readonly group?: string
   /** Aborts the work. */
@@ -29,7 +31,7 @@ export interface CompletedWork {
  */
 export async function completeWith(
   database: Database,
-  { doing, work, complete, signal, group }: CompletedWork,
+  { doing, work, complete, signal, group, isShared = false }: CompletedWork,
 ): Promise<'applied' | 'leaseLost'> {
   // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
@@ -42,6 +44,9 @@ export async function completeWith(
         try {
           await work(lent.client)
           await lent.takeBack('succeeded')
+          // A message that starts in an aborted transaction can recover only by undoing the writes of an earlier one.
+          const refusal = isShared ? lent.refusal() : undefined
+          if (refusal !== undefined) throw refusal
         } catch (error) {
           handler.failed = true
           await lent.takeBack('failed')

@@ -27,6 +27,8 @@ export interface LentTransaction {
   readonly client: PostgresTransaction
   /** The last statement error, ignoring "transaction is aborted" errors (25P02). */
   readonly failure: () => unknown
+  /** The error of a statement that was sent while the transaction was aborted, if there was one. */
+  readonly refusal: () => Error | undefined
   /** Runs a nested transaction. */
   savepoint<T>(work: () => Promise<T>): Promise<T>
   /**
@@ -51,6 +53,7 @@ export function lendTransaction(
   const { promise: settled, resolve: settle } = Promise.withResolvers<undefined>()
   let isOver = false
   let failure: unknown
+  let refusal: Error | undefined
   const queue = new QueryQueue(client.query.bind(client) as (...values: unknown[]) => unknown)
   const readAfterwards = async (text: string): Promise<Row | undefined> => {
     await settled
@@ -98,7 +101,8 @@ export function lendTransaction(
       () => underWay.delete(answer),
       (error: unknown) => {
         underWay.delete(answer)
-        if (sqlStateOf(error) !== '25P02' && !(error instanceof TransactionEndedError)) failure = error
+        if (sqlStateOf(error) === '25P02') refusal = error as Error
+        else if (!(error instanceof TransactionEndedError)) failure = error
       },
     )
     return answer
@@ -115,6 +119,7 @@ export function lendTransaction(
   return {
     client: lent,
     failure: () => failure,
+    refusal: () => refusal,
     savepoint: (work) =>
       isOver
         ? Promise.reject(new TransactionEndedError())

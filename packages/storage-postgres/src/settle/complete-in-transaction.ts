@@ -11,7 +11,12 @@ export function completeInTransaction(
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
   const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> => completeAndCommit(run, axis, leases)
-  return completeWith(database, { ...work, doing: 'complete a message', complete })
+  return completeWith(database, {
+    ...work,
+    doing: 'complete a message',
+    complete,
+    isShared: leases.length > 1,
+  })
 }
 
 /**
