@@ -32,7 +32,8 @@ export function selectWork(state: AxisState, filter: WorkFilter, now: number): R
     .sort((a, b) => a.sequence - b.sequence)
 }
 
-const readyAt = (row: Row): number => row.lease?.expiresAt ?? row.queuedAt
+/** A released row keeps its place in the line, but has been ready only since its release. */
+const readyAt = (row: Row): number => row.lease?.expiresAt ?? Math.max(row.queuedAt, row.dueAt)
 
 /** A row with the facts that decide whether it can run. */
 export function itemOf(state: AxisState, row: Row, now: number): WorkItem {

@@ -69,3 +69,26 @@ it('a group that returns gets the events of instances that still remove it', asy
   )
   expect(broken).toEqual([])
 })
+
+it('a message that a stopping instance has just released is not stalled', async () => {
+  const handler = { contract: 'placed', kind: 'transactional' } as const
+  const broken = await runHistory(
+    {
+      broker: 'none',
+      services: [{ instances: 1, handlers: [] }],
+      commands: [
+        {
+          on: 0,
+          request: [{ send: 'job', key: 'k1', batchOf: 2, busyMs: 100, fails: ['reject'] }, { send: 'job' }],
+        },
+        { on: 0, deploy: { add: { ...handler, group: 'default' } } },
+        { on: 0, deploy: { add: { ...handler, group: 'audit' } } },
+        { on: 0, redrive: true },
+        { on: 0, rollout: 'finish' },
+        { on: 0, waitMs: 10 },
+      ],
+    },
+    memoryWorld(),
+  )
+  expect(broken).toEqual([])
+})

@@ -10,7 +10,7 @@ import { isBacklog, isHeld, workSql } from './work-filter.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
 const examined = '500'
-const readyAt = `coalesce(q.lease_expires_at, case when coalesce(q.queued_at, q.due_at) is null then m.created_at else ${place} end)`
+const readyAt = `coalesce(q.lease_expires_at, greatest(q.queued_at, q.due_at), m.created_at)`
 
 const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
   `(select e.seq from ${queue} e where (e.lane, e.seq) >= (${lane}, 0) and e.lane <= ${lane} order by e.lane, e.seq limit 1)`
