@@ -21,6 +21,7 @@ type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
+  ['sustained', async () => (await import('./bus/sustained-benchmark.ts')).sustainedBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
   ['store', storeBenchmark],
   ['store-held', storeHeldBenchmark],

@@ -46,7 +46,7 @@ const result = await benchmark.run({
     return space.url
   },
   rounds: Number(values.rounds),
-  options: { case: values.case, keys: values.keys, messages: values.messages },
+  options: { case: values.case, keys: values.keys, messages: values.messages, minutes: values.minutes },
   say,
 })
 const report: BenchmarkResult = { name, environment, ...result }

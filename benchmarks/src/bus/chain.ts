@@ -26,6 +26,8 @@ export interface ChainSetup {
 }
 
 export interface Chain extends Side {
+  /** Messages per second if eight senders commit them one by one, on the same cores. */
+  liveRate(): Promise<number>
   /** Publishes at a steady rate. Returns p50 and p99 of the milliseconds from the call of commit to the handler. */
   latency(perSecond: number, count: number): Promise<readonly number[]>
 }
@@ -57,6 +59,7 @@ export async function openChain(
       storage: postgresStorage({ connection }),
       transport: transport(),
       publishes: [contract],
+      ...(tuning?.relay && { relay: tuning.relay }),
     }),
   )
   await Promise.all([direct.connect(), billing.start(), orders.start()])
@@ -75,6 +78,18 @@ export async function openChain(
       await direct.query('commit')
       return invoices.untilCommitted(messages)
     },
+    async liveRate() {
+      await invoices.clear()
+      const startedAt = performance.now()
+      let next = 0
+      const send = async (): Promise<void> => {
+        for (let n = next++; n < messages; n = next++)
+          await orders.transaction((transaction) => publish(n, transaction))
+      }
+      await Promise.all(Array.from({ length: 8 }, send))
+      await invoices.untilCommitted(messages)
+      return Math.round((1000 * messages) / (performance.now() - startedAt))
+    },
     async latency(perSecond, count) {
       await invoices.clear()
       const startedAt = performance.now()
@@ -82,6 +97,8 @@ export async function openChain(
       for (let n = 0; n < count; n++) {
         const waitMs = startedAt + (n * 1000) / perSecond - performance.now()
         if (waitMs > 0) await delay(waitMs)
+        // On an overloaded machine the rate falls, instead of senders timing out in the pool.
+        await commits.at(-1000)
         commits.push(
           orders.transaction((transaction) => publish(n, transaction).then(() => performance.now())),
         )

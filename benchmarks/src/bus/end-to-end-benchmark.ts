@@ -1,10 +1,7 @@
 import type { Transport } from '@litebus/core'
-import { brokersOf } from '@litebus/integration-tests/services/kafka/kafka-client'
-import { kafka, rabbitmq } from '@litebus/integration-tests/services/services'
-import { amqpTransport } from '@litebus/transport-amqp'
-import { kafkaTransport } from '@litebus/transport-kafka'
 import type { Benchmark, BenchmarkContext } from '../harness/benchmark.ts'
 import { compare } from '../harness/compare.ts'
+import { brokers } from './brokers.ts'
 import { openChain, type ChainCase } from './chain.ts'
 import { withDelay } from './delay-proxy.ts'
 import { bareSide, createInvoices, invoiceBatchHandler } from './one-insert.ts'
@@ -19,17 +16,6 @@ const cases: readonly Case[] = [
   { name: 'batch handler', keys: Infinity, handler: invoiceBatchHandler },
   { name: 'tuned', keys: Infinity, handler: invoiceBatchHandler, tuning: { maxMessageBytes: 256 * 1024 } },
 ]
-
-const brokers: Readonly<Record<string, (scope: AsyncDisposableStack) => Promise<() => Transport>>> = {
-  async RabbitMQ(scope) {
-    const { url } = scope.use(await (await rabbitmq()).createVhost())
-    return () => amqpTransport({ url })
-  },
-  async Kafka(scope) {
-    const { url } = scope.use(await (await kafka()).createTopics())
-    return () => kafkaTransport({ brokers: brokersOf(url) })
-  },
-}
 
 /** Two buses with default options, against the bare transactions of their handler. `--case` selects by name. */
 export const endToEndBenchmark: Benchmark = {
@@ -72,12 +58,13 @@ async function runCase(one: Case, transport: () => Transport, context: Benchmark
     scope.use(bareSide(databaseUrl, invoices, setup.messages)),
     context,
   )
-  const perSecond = Math.round(product.median)
+  const livePerSecond = await chain.liveRate()
   return {
-    perSecond,
+    perSecond: Math.round(product.median),
     barePerSecond: Math.round(floor.median),
     ratio: Number(ratio.toFixed(2)),
+    livePerSecond,
     idleP50P99Ms: await chain.latency(20, 100),
-    halfLoadP50P99Ms: await chain.latency(perSecond / 2, perSecond),
+    halfLoadP50P99Ms: await chain.latency(livePerSecond / 2, 2 * livePerSecond),
   }
 }

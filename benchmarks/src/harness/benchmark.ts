@@ -60,4 +60,5 @@ export const benchmarkOptions = {
   case: { type: 'string' },
   keys: { type: 'string' },
   messages: { type: 'string' },
+  minutes: { type: 'string' },
 } as const

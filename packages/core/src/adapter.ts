@@ -17,6 +17,7 @@ export {
   type SendResult,
   type SettlementDriver,
   type DeliveryLedgerOptions,
+  type DeliveryRoom,
   type DeliveryLedger,
 } from './deliveries/delivery-ledger.ts'
 export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './time/timeout-aliases.ts'

@@ -74,6 +74,8 @@ export interface DeliveryPipelineOptions {
   readonly maxInFlight: number
   /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
+  /** A higher limit for both, while bodies are small. @defaultValue none */
+  readonly maxInFlightIfSmall?: number | undefined
   /**
    * Handles each partition sequentially; without partitions, deliveries with no ordering key share one lane.
    * @defaultValue false: sequential per ordering key, concurrent without a key
@@ -109,6 +111,7 @@ const shape: OptionShape<DeliveryPipelineOptions> = {
   source: 'text',
   maxInFlight: 'any?',
   prefetch: 'any?',
+  maxInFlightIfSmall: 'any?',
   preserveOrder: 'any?',
   contractOf: 'function?',
   maxMessageBytes: 'any?',

@@ -61,6 +61,8 @@ export interface IntakeOptions {
   readonly maxInFlight: number
   /** Deliveries that the broker may send in advance. */
   readonly prefetch: number
+  /** A higher limit for both, while bodies are small. @defaultValue none */
+  readonly maxInFlightIfSmall?: number | undefined
   /** Returns the key within which order is preserved; undefined: preserve the source's full order. */
   readonly orderOf?: SubscribeOptions['orderOf']
   /** Receives each delivery. `isStray`: the stop began while subscribing, so it would not wait for a handler. */
@@ -126,6 +128,7 @@ export function createIntake(options: IntakeOptions): Intake {
           source,
           maxInFlight: options.maxInFlight,
           prefetch: options.prefetch,
+          maxInFlightIfSmall: options.maxInFlightIfSmall,
           orderOf: options.orderOf,
           onFailure: () => {
             resolve(undefined)

@@ -97,7 +97,8 @@ export interface IngressOptions {
   /**
    * Maximum number of deliveries in flight, and so the prefetch.
    * @defaultValue as many bodies of `maxMessageBytes` as fit in 128 MiB, from 32 to 256; 32 with `batch`, or if the
-   * source has a delivery limit below 20
+   * source has a delivery limit below 20. On Kafka and ordered RabbitMQ queues, 256 while the bodies in flight take
+   * less than 32 MiB, except with `batch` or a delivery limit below 100
    */
   readonly maxInFlightMessages?: number
   /**
@@ -267,15 +268,27 @@ type Optional =
 export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional>> &
   Pick<IngressOptions, Exclude<Optional, 'batch' | 'backlog'>> & {
     readonly batchesByItself: boolean
+    readonly maxInFlightIfSmall: number | undefined
     readonly batch: Required<IngressBatchOptions>
     readonly backlog: Required<IngressBacklogOptions> | undefined
   }
+
+const largestPrefetch = 256
+
+/** Whether the source's delivery limit is so high that each instance may use up one delivery of a message. */
+export function hasDeliveriesToSpare({
+  transport,
+  source,
+}: Pick<IngressOptions, 'transport' | 'source'>): boolean {
+  const { deliveryLimit, undeclaredDeliveryLimit } = transport.capabilitiesOf(source)
+  return (deliveryLimit ?? undeclaredDeliveryLimit ?? Number.POSITIVE_INFINITY) >= 100
+}
 
 /** Brokers limit the prefetch in messages, not in bytes, and a crash counts as a delivery of each prefetched one. */
 function defaultInFlight({ transport, source, batch, maxMessageBytes = 0 }: IngressOptions): number {
   const { deliveryLimit = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
   if (batch !== undefined || deliveryLimit < 20 || !(maxMessageBytes > 0)) return 32
-  return Math.min(256, Math.max(32, Math.floor((128 * 1024 * 1024) / maxMessageBytes)))
+  return Math.min(largestPrefetch, Math.max(32, Math.floor((128 * 1024 * 1024) / maxMessageBytes)))
 }
 
 /** The hold limit if the transport declares no `maxHoldMs`. */
@@ -290,9 +303,12 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
   const { options, checks } = resolveOptions<IngressOptions, Optional>('ingress', given, {
     shape,
   })
+  const followsBodies =
+    given.maxInFlightMessages === undefined && options.batch === undefined && hasDeliveriesToSpare(options)
   const resolved: ResolvedIngressOptions = {
     ...options,
     trustTenant: options.trustTenant || options.trustApplicationHeaders,
+    maxInFlightIfSmall: followsBodies ? largestPrefetch : undefined,
     batchesByItself: options.batch === undefined,
     batch: withDefaults<Partial<IngressBatchOptions>>(options.batch ?? {}, batchShape),
     backlog: options.backlog === undefined ? undefined : withDefaults(options.backlog, backlogShape),

@@ -22,13 +22,10 @@ import { createDiscarder } from './discard.ts'
 import { ingestDelivery, type IngestContext, type Ingesting } from './ingest-delivery.ts'
 import { createDeliveryMapping } from './map-delivery.ts'
 import { createRequeueLog } from './requeue-log.ts'
-import { resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
+import { hasDeliveriesToSpare, resolveIngressOptions, type IngressOptions } from './ingress-options.ts'
 import { lossFindings, warnOfLossyDiscards } from './start-checks.ts'
 import { createUnreadableHandler } from './unreadable.ts'
 import { createWriteAhead } from './write-ahead.ts'
-
-/** If the store is down for all instances, each of them uses up one delivery of the first messages. */
-const minLimitForHandOver = 100
 
 /** Takes broker deliveries into an inbox. */
 export interface Ingress extends AsyncDisposable {
@@ -107,11 +104,9 @@ export function createIngress(given: IngressOptions): Ingress {
     lines,
   }
   const map = createDeliveryMapping(createContractRegistry(options.contracts), waiting)
-  const handOverMs = (): number => {
-    const { deliveryLimit, undeclaredDeliveryLimit } = options.transport.capabilitiesOf(options.source)
-    const limit = deliveryLimit ?? undeclaredDeliveryLimit ?? Number.POSITIVE_INFINITY
-    return limit < minLimitForHandOver ? Number.POSITIVE_INFINITY : options.handOverMs
-  }
+  // If the store is down for all instances, each of them uses up one delivery of the first messages.
+  const handOverMs = (): number =>
+    hasDeliveriesToSpare(options) ? options.handOverMs : Number.POSITIVE_INFINITY
   const context: IngestContext = {
     options,
     map,

@@ -1,4 +1,5 @@
 import { createSubscription, type ManagedSubscription, type Timer } from '@litebus/core/adapter'
+import { createAdaptivePrefetch } from './adaptive-prefetch.ts'
 import { attachFailure } from './attach-failure.ts'
 import { declaredHoldMs } from './capabilities.ts'
 import type { OpenConnection } from './connection.ts'
@@ -63,6 +64,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     channel = await openConsumeChannel(on, clock, {
       recorded: request.recorded,
       onMessage(channel, message) {
+        if (!adaptive.admits(channel, message.content.byteLength)) return
         checkOrder?.(message)
         // The client needs only the delivery tag to settle.
         const kept = request.scans ? { fields: message.fields, content: noBody, properties: {} } : message
@@ -98,7 +100,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     if (cancelled) await dropCancelledChannel()
     const receiving = channel?.open === true ? channel : await openChannel(on)
     try {
-      if (receiving.consumers === 0) await receiving.consume(source, prefetch)
+      if (receiving.consumers === 0) await receiving.consume(source, adaptive.current)
     } catch (error) {
       // Later calls on this channel would block behind the unanswered one, and the consumer may exist after all.
       await receiving.close()
@@ -156,6 +158,14 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     logger,
     clock,
     random: options.random,
+  })
+  // Replacing the channel must neither reorder nor delete the queue.
+  const mayAdapt = declared !== undefined && keepsItsOrder(declared) && !keepsQueue
+  const adaptive = createAdaptivePrefetch(mayAdapt ? request : { prefetch }, subscription, {
+    clock,
+    onChange(next) {
+      logger.info('the size of bodies has changed: subscribing again', { source, prefetch: next })
+    },
   })
   const makeRoom = createSpareRoom({
     source,

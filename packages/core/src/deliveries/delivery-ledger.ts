@@ -31,6 +31,8 @@ export interface SettlementDriver<Ref> {
 export interface DeliveryLedgerOptions<Ref> {
   /** Maximum number of deliveries handed out and not yet settled. */
   readonly maxInFlight: number
+  /** Replaces `maxInFlight` while the unsettled bodies take less than 32 MiB. @defaultValue maxInFlight */
+  readonly maxInFlightIfSmall?: number | undefined
   /** Settles at the broker; a rejection counts as `unknown`. */
   readonly driver: SettlementDriver<Ref>
   /** Receives each delivery. If it throws, the error goes to `onFault` and the delivery is requeued. */
@@ -56,6 +58,7 @@ export interface DeliveryLedgerOptions<Ref> {
 /** Validation rules for the options of a ledger. */
 export const ledgerShape: OptionShape<DeliveryLedgerOptions<never>> = {
   maxInFlight: 'any?',
+  maxInFlightIfSmall: 'any?',
   driver: 'object',
   onDelivery: 'function',
   onFault: 'function',
@@ -126,9 +129,19 @@ export const maxBufferedBytes: number = 32 * 1024 * 1024
 /** Requeue delay after `onDelivery` threw, to avoid a tight redelivery loop. */
 const faultReturnDelayMs = 1000
 
+/** What an adapter needs to follow `maxInFlightIfSmall`. */
+export interface DeliveryRoom {
+  /** The limit that applies to the next delivery, given the bodies that are handed out or buffered. */
+  readonly maxInFlight: number
+  /** Deliveries received and not handed out. */
+  readonly buffered: number
+}
+
 /** Creates an empty, unpaused ledger. */
-export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
-  const { options } = resolveOptions<typeof given, 'onRevoked' | 'onWaitingReturns'>(
+export function createDeliveryLedger<Ref>(
+  given: DeliveryLedgerOptions<Ref>,
+): DeliveryLedger<Ref> & DeliveryRoom {
+  const { options } = resolveOptions<typeof given, 'maxInFlightIfSmall' | 'onRevoked' | 'onWaitingReturns'>(
     'delivery ledger',
     given,
     { shape: ledgerShape },
@@ -139,6 +152,8 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   /** The subset of `inFlight` that waits for a delayed requeue without using a slot. */
   const waitingReturns = new Set<Entry<Ref>>()
   let waitingBytes = 0
+  let inFlightBytes = 0
+  let bufferedBytes = 0
   /** Settlements that await the broker's response. */
   const onTheirWay = createLinkedList<Entry<Ref>>()
   /** The latest group of settlements that share one driver promise. */
@@ -148,10 +163,12 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   let closed = false
   let pumping = false
 
+  const limitAt = (bytes: number): number =>
+    Math.max(options.maxInFlight, bytes < maxBufferedBytes ? (options.maxInFlightIfSmall ?? 0) : 0)
   const pump = (): void => {
     if (pumping) return
     pumping = true
-    while (!paused && !closed && inFlight.size - waitingReturns.size < options.maxInFlight) {
+    while (!paused && !closed && inFlight.size - waitingReturns.size < limitAt(inFlightBytes)) {
       const next = buffer.shift()
       if (next === undefined) break
       handOut(next.ref, next.facts)
@@ -163,6 +180,8 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
   const handOut = (ref: Ref, facts: DeliveryFacts): void => {
     const entry = new Entry(ref, facts.message.body.byteLength)
     entry.listed = inFlight.add(entry)
+    bufferedBytes -= entry.bytes
+    inFlightBytes += entry.bytes
     const delivery = deliveryOf(entry, facts)
     try {
       options.onDelivery(delivery)
@@ -190,6 +209,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     // The slot is free as soon as the settlement is sent: the next handler does not wait for the broker's response.
     entry.listed?.remove()
     entry.listed = onTheirWay.add(entry)
+    inFlightBytes -= entry.bytes
     try {
       const sending = send()
       onSent?.()
@@ -224,6 +244,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     if (result === 'notSent' && !isRevoked(entry.authority)) {
       entry.authority.giveBack()
       entry.listed = inFlight.add(entry)
+      inFlightBytes += entry.bytes
     } else {
       entry.authority.spend()
     }
@@ -270,9 +291,15 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     return Object.assign({}, facts, calls)
   }
 
-  const takeUnstarted = (): readonly Ref[] => buffer.splice(0).map(({ ref }) => ref)
+  const takeUnstarted = (): readonly Ref[] => {
+    bufferedBytes = 0
+    return buffer.splice(0).map(({ ref }) => ref)
+  }
 
   return {
+    get maxInFlight() {
+      return limitAt(inFlightBytes + bufferedBytes)
+    },
     get inFlight() {
       return inFlight.size
     },
@@ -284,6 +311,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     },
     add(ref, facts) {
       buffer.push({ ref, facts })
+      bufferedBytes += facts.message.body.byteLength
       pump()
     },
     pause() {
@@ -301,7 +329,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
     takeUnstarted,
     revokeAll() {
       const unsettled = inFlight.size
-      buffer.length = 0
+      takeUnstarted()
       for (const entry of inFlight.values()) {
         entry.authority.revoke()
         entry.hold?.abort()
@@ -309,6 +337,7 @@ export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): De
       // Pending settlements still get their result, but `notSent` no longer allows a retry.
       for (const entry of onTheirWay.values()) entry.authority.revoke()
       inFlight.clear()
+      inFlightBytes = 0
       waitingReturns.clear()
       waitingBytes = 0
       options.onRevoked?.()

@@ -23,6 +23,7 @@ import {
   ledgerShape,
   type DeliveryFacts,
   type DeliveryLedgerOptions,
+  type DeliveryRoom,
   type SettlementDriver,
 } from './delivery-ledger.ts'
 
@@ -184,7 +185,9 @@ function defaultFailure(error: unknown): AttachFailure {
  *
  * @throws OptionsError naming every fault.
  */
-export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
+export function createSubscription<Ref>(
+  given: ManagedSubscriptionOptions<Ref>,
+): ManagedSubscription<Ref> & DeliveryRoom {
   const { options: setup, checks } = resolveOptions<typeof given, 'onWaitingReturns'>('subscription', given, {
     shape,
   })
@@ -221,6 +224,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
   }
   const ledger = createDeliveryLedger<Ref>({
     maxInFlight: request.maxInFlight,
+    maxInFlightIfSmall: request.maxInFlightIfSmall,
     clock,
     nativeReturnDelay: setup.nativeReturnDelay,
     maxWaitingReturns: setup.maxWaitingReturns,
@@ -379,6 +383,12 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     ended: ended.signal,
     get state() {
       return state
+    },
+    get maxInFlight() {
+      return ledger.maxInFlight
+    },
+    get buffered() {
+      return ledger.buffered
     },
     get inFlight() {
       return ledger.inFlight

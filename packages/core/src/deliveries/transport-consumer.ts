@@ -51,6 +51,7 @@ function requestShape(maxPrefetch: number): OptionShape<SubscribeOptions> {
   return {
     source: required.text,
     maxInFlight: required.integer({ min: 1 }),
+    maxInFlightIfSmall: optional.integer(undefined, { min: 1, max: 65_535 }),
     prefetch: optional.derived(
       optional.integer(undefined, { min: 1, max: maxPrefetch }),
       ({ maxInFlight }: SubscribeOptions) => Math.min(maxInFlight, maxPrefetch),

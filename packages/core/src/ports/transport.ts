@@ -110,6 +110,11 @@ export interface SubscribeOptions {
   readonly source: string
   /** Maximum number of deliveries handed out and not yet settled; enforced by the library. */
   readonly maxInFlight: number
+  /**
+   * Replaces `maxInFlight` and `prefetch` while the unsettled bodies take less than 32 MiB. A transport may ignore it.
+   * @defaultValue the limits do not depend on the bodies
+   */
+  readonly maxInFlightIfSmall?: number | undefined
   /** Deliveries that the broker may push ahead. @defaultValue maxInFlight, up to the broker's limit */
   readonly prefetch?: number
   /**

@@ -65,6 +65,31 @@ function open(maxInFlight: number, onDelivery?: (delivery: Delivery) => void, ma
 }
 
 describe('the delivery ledger', () => {
+  it('applies the higher limit only while the unsettled bodies take less than 32 MiB', async () => {
+    const deliveries: Delivery[] = []
+    const settle = () => Promise.resolve('settled' as const)
+    const ledger = createDeliveryLedger<string>({
+      maxInFlight: 2,
+      maxInFlightIfSmall: 6,
+      clock: stoppedClock(),
+      onDelivery: (delivery) => deliveries.push(delivery),
+      onFault: () => undefined,
+      driver: { accept: settle, returnToQueue: settle, discard: settle },
+    })
+    const addEight = (bytes: number): void => {
+      const message = { ...facts('m').message, body: new Uint8Array(bytes) }
+      for (let n = 0; n < 8; n++) ledger.add('m', { redelivered: false, message })
+    }
+    addEight(8 * 1024 * 1024)
+    expect(ledger).toMatchObject({ inFlight: 4, buffered: 4, maxInFlight: 2 })
+    for (let n = 0; n < 5; n++) await deliveries[n]?.accept()
+    expect(ledger).toMatchObject({ inFlight: 3, buffered: 0, maxInFlight: 6 })
+    addEight(8 * 1024 * 1024)
+    ledger.revokeAll()
+    addEight(300)
+    expect(ledger).toMatchObject({ inFlight: 6, buffered: 2, maxInFlight: 6 })
+  })
+
   it('dispatches in order up to the in-flight limit, and frees a slot as soon as a settlement is sent', async () => {
     const { add, handed, deliveries, ledger } = open(2)
     add('1', '2', '3', '4')

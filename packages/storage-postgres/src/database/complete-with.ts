@@ -1,5 +1,5 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
-import { isMarked, type Database, type Run } from './database.ts'
+import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
@@ -16,7 +16,7 @@ export interface CompletedWork {
    * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
    * transaction, the completion would commit independently of the handler's work.
    */
-  readonly complete: (run: Run) => Promise<'applied' | 'lost' | 'ended'>
+  readonly complete: (run: Run, commitSql: CommitSql) => Promise<'applied' | 'lost' | 'ended'>
   /** Whether the work handles several messages, which run separately if it fails. */
   readonly isShared?: boolean
   /** The handler group whose share of the pool it uses. */
@@ -39,7 +39,7 @@ export async function completeWith(
   try {
     await database.transactionOf(
       doing,
-      async (run, lent) => {
+      async (run, lent, commitSql) => {
         whatAborted = (error) => (isOfAborted(error) ? (lent.failure() ?? causeOf(error) ?? error) : error)
         try {
           await work(lent.client)
@@ -53,7 +53,7 @@ export async function completeWith(
           handler.error = (await isOpen(run)) ? whatAborted(error) : new TransactionEndedByHandlerError()
           throw error
         }
-        const answer = await complete(run)
+        const answer = await complete(run, commitSql)
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
       },

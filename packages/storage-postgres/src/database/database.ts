@@ -6,9 +6,13 @@ import { createConnectionSemaphore } from './connection-semaphore.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import { createOrphans } from './orphans.ts'
 import type { Row, Run } from './statement.ts'
+import { createTransactionChains, type Link } from './transaction-chains.ts'
 import { sqlStateOf } from './translate-error.ts'
 
 export type { Row, Run }
+
+/** Returns the SQL of a commit. If it is `chained`, it may also begin the group's next transaction. */
+export type CommitSql = (how: 'alone' | 'chained') => string
 
 /** The store's own connections. */
 export interface Database {
@@ -19,11 +23,12 @@ export interface Database {
   /**
    * Runs application work in one READ COMMITTED transaction. Its own statements have no timeout; if the signal aborts,
    * the connection is closed, which rolls back, and the call rejects. Concurrency is limited to leave a connection for
-   * the store, or leases would expire while their handlers run.
+   * the store, or leases would expire while their handlers run. The work may end its last statement with the SQL of
+   * `commitSql`, and has to throw if that statement fails.
    */
   transactionOf<T>(
     doing: string,
-    work: (run: Run, lent: LentTransaction) => Promise<T>,
+    work: (run: Run, lent: LentTransaction, commitSql: CommitSql) => Promise<T>,
     signal?: AbortSignal,
     group?: string,
   ): Promise<T>
@@ -84,7 +89,11 @@ export function createDatabase(source: ConnectionSource): Database {
   const read: Database['read'] = (doing, text, values) =>
     connected(doing, async ({ run }) => (await run(text, values)).rows)
   const transaction: Database['transaction'] = (doing, work) =>
-    connected(doing, (connection) => inTransaction(connection, beginBounded, work))
+    connected(doing, async (connection) => {
+      await connection.run(beginBounded)
+      return inTransaction(connection, work)
+    })
+  const inChain = createTransactionChains(source, connected)
   return {
     read,
     transaction,
@@ -98,20 +107,36 @@ export function createDatabase(source: ConnectionSource): Database {
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
       }
-      const inConnection = (connection: OwnConnection): ReturnType<typeof work> => {
+      const inConnection = (connection: OwnConnection, link: Link): ReturnType<typeof work> => {
+        let hasLateStatement = false
+        let isCommitSent = false
         const onAbort = (): void => {
           connection.breakOff(new Error('the transaction was given up'))
         }
         if (signal?.aborted === true) onAbort()
         signal?.addEventListener('abort', onAbort, { once: true })
         const lent = lendTransaction(connection.client, source.clock, () => {
+          hasLateStatement = true
           warn(
             'statement of a handler refused: its transaction had ended; await everything that a handler starts',
           )
         })
         lentClients.set(lent.client, lent)
+        const commitSql: CommitSql = (how) => {
+          isCommitSent = true
+          // A late write reads its outcome in this session, which must not be part of the next transaction.
+          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginMarked}` : 'commit'
+        }
         return orphans
-          .watch(connection, () => inTransaction(connection, beginMarked, (run) => work(run, lent)))
+          .watch(connection, async () => {
+            if (!link.isBegun) await connection.run(beginMarked)
+            link.onBegun()
+            return inTransaction(
+              connection,
+              (run) => work(run, lent, commitSql),
+              () => isCommitSent,
+            )
+          })
           .then((result) => {
             lentClients.delete(lent.client)
             return result
@@ -124,7 +149,7 @@ export function createDatabase(source: ConnectionSource): Database {
       // The slot is freed once the caller stops waiting, even if the work never ends.
       const inSlot = (): ReturnType<typeof work> => {
         signal?.throwIfAborted()
-        return untilAborted(connected(doing, inConnection), signal)
+        return untilAborted(inChain(doing, group, inConnection), signal)
       }
       return untilAborted(semaphore.within(doing, inSlot, group), signal)
     },
@@ -147,21 +172,15 @@ export function createDatabase(source: ConnectionSource): Database {
   }
 }
 
+/** Runs work in the open transaction of a connection, and ends it. */
 async function inTransaction<T>(
   connection: OwnConnection,
-  beginning: string,
   work: (run: Run) => Promise<T>,
+  isCommitSent = (): boolean => false,
 ): Promise<T> {
-  await connection.run(beginning)
   try {
-    const last = { command: '' }
-    const result = await work(async (text, values) => {
-      const { rows, command } = await connection.run(text, values)
-      last.command = command
-      return rows
-    })
-    // The work may have sent COMMIT with its last statement.
-    if (last.command !== 'COMMIT') await commit(connection)
+    const result = await work(async (text, values) => (await connection.run(text, values)).rows)
+    if (!isCommitSent()) await commit(connection)
     return result
   } catch (error) {
     // A failure here marks the connection, which is closed then.

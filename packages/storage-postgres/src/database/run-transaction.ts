@@ -1,6 +1,10 @@
 import { completeWith } from './complete-with.ts'
-import { isMarked, type Database } from './database.ts'
+import { isMarked, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
+import { sqlStateOf } from './translate-error.ts'
+
+/** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */
+const endedEarly = 'litebus.transaction_was_ended_by_the_application'
 
 /** Runs application work in a transaction on a pooled connection, under the same rules as a transactional handler. */
 export async function runTransaction<T>(
@@ -15,7 +19,22 @@ export async function runTransaction<T>(
     async work(transaction) {
       result = await work(transaction)
     },
-    complete: async (run) => ((await run(`select ${isMarked}`, []))[0]?.[0] === 't' ? 'applied' : 'ended'),
+    // Not chained, so that `now()` never precedes the application's call.
+    complete: (run, commitSql) => checkAndCommit(run, commitSql('alone')),
   })
   return result as T
+}
+
+/** Takes one round trip: if the check fails, the server skips the commit. */
+async function checkAndCommit(run: Run, commit: string): Promise<'applied' | 'ended'> {
+  try {
+    await run(
+      `select case when ${isMarked} then null else current_setting('${endedEarly}') end; ${commit}`,
+      [],
+    )
+    return 'applied'
+  } catch (error) {
+    if (sqlStateOf(error) === '42704' && String(error).includes(endedEarly)) return 'ended'
+    throw error
+  }
 }

@@ -10,7 +10,8 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
-  const complete = (run: Run): Promise<'applied' | 'lost' | 'ended'> => completeAndCommit(run, axis, leases)
+  const complete: CompletedWork['complete'] = (run, commitSql) =>
+    completeAndCommit(run, axis, leases, commitSql('chained'))
   return completeWith(database, {
     ...work,
     doing: 'complete a message',
@@ -27,13 +28,14 @@ async function completeAndCommit(
   run: Run,
   axis: AxisNames,
   leases: readonly Lease[],
+  commit: string,
 ): Promise<'applied' | 'lost' | 'ended'> {
   const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
   const owner = `convert_from(decode('${Buffer.from(leases[0]?.owner ?? '').toString('hex')}', 'hex'), 'UTF8')`
   try {
     await run(
-      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); commit`,
+      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${commit}`,
       [],
     )
     return 'applied'

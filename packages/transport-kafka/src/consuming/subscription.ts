@@ -40,7 +40,7 @@ export async function startKafkaSubscription(
   const { clock, logger } = options
   // Longer than one attempt to connect, so that the client can try the next broker.
   const driver = boundDriver(setup.driver, { clock, limitMs: options.joinTimeoutMs })
-  const { source, maxInFlight, scans } = request
+  const { source, scans } = request
   /** The assignment to deliver from; undefined during a rebalance or while disconnected. */
   let ready: Assignment | undefined
   let pumping = false
@@ -74,7 +74,7 @@ export async function startKafkaSubscription(
 
   /** The current assignment, if the subscription is consuming and has a free slot. */
   const withRoom = (): Assignment | undefined =>
-    subscription.state === 'consuming' && subscription.inFlight < maxInFlight ? ready : undefined
+    subscription.state === 'consuming' && subscription.inFlight < subscription.maxInFlight ? ready : undefined
   const pump = (): void => {
     if (pumping || subscription.ending.aborted) return
     pumping = true

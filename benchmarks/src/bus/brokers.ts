@@ -1,0 +1,19 @@
+import type { Transport } from '@litebus/core'
+import { brokersOf } from '@litebus/integration-tests/services/kafka/kafka-client'
+import { kafka, rabbitmq } from '@litebus/integration-tests/services/services'
+import { amqpTransport } from '@litebus/transport-amqp'
+import { kafkaTransport } from '@litebus/transport-kafka'
+
+/** Each opens an empty space on its broker, and returns a factory of transports. */
+export const brokers: Readonly<
+  Record<'RabbitMQ' | 'Kafka', (scope: AsyncDisposableStack) => Promise<() => Transport>>
+> = {
+  async RabbitMQ(scope) {
+    const { url } = scope.use(await (await rabbitmq()).createVhost())
+    return () => amqpTransport({ url })
+  },
+  async Kafka(scope) {
+    const { url } = scope.use(await (await kafka()).createTopics())
+    return () => kafkaTransport({ brokers: brokersOf(url) })
+  },
+}
