@@ -99,6 +99,7 @@ export class Transactions {
       if (this.#waitsFor(turn.holder, transaction))
         throw new StoreUnavailableError(
           'expected a lock, found a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
+          { cause: { code: '40P01' } },
         )
       const wait = { transaction, name }
       this.#waits.add(wait)

@@ -76,6 +76,9 @@ function namedBy(custom: FailureClassifier, error: unknown): Failure | undefined
 }
 
 function classifyByType(error: unknown): Failure {
+  // A deadlock is no outage.
+  if (isLiteBusError(error, 'STORE_UNAVAILABLE') && codeOf(error.cause) === '40P01')
+    return { category: 'CONFLICT', code: 'SQLSTATE_40P01' }
   if (isLiteBusError(error)) return classifyOurs(error.code)
   if (typeof error !== 'object' || error === null) return { category: 'UNKNOWN', code: 'THROWN_VALUE' }
   const name = (error as Error).name

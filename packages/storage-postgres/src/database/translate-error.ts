@@ -20,6 +20,7 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['25006', 'the database is read-only'],
   ['25P03', 'the transaction was idle too long'],
   ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
+  ['40P01', 'found a deadlock with another transaction; retry, and lock timers and keys in a fixed order'],
   ['40', 'the transaction was rolled back because of a conflict'],
   [
     '42501',
