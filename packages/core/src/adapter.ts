@@ -333,8 +333,11 @@ export {
   type TimerCall,
   type TimerInbox,
   type TimerKey,
+  type TimerRules,
+  type TimerSeries,
   type TimerState,
   type TimerStore,
+  type TimerTick,
 } from './ports/timer-store.ts'
 export { type Listed, type ListPosition, type ListRange } from './ports/list-range.ts'
 export {

@@ -14,14 +14,21 @@ export interface CancelOptions<TTransaction> extends Pick<
 
 /** Options of {@link Timers.schedule}: the key, either `at` or `afterMs`, and the metadata of the message. */
 export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
-  Visibility &
-  Pick<WriteOptions, 'orderingKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
+  Visibility & {
+    /** Calls with this option move the timer to at most this many milliseconds after the first of them. */
+    readonly maxWaitMs?: number
+    /**
+     * Jobs of the key run one at a time, and at most one waits. A waiting job keeps its payload.
+     * @defaultValue false
+     */
+    readonly unique?: boolean
+  } & Pick<WriteOptions, 'orderingKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
 
 /** Confirms that a timer is stored. */
 export interface TimerReceipt {
   /** Id that its message will have. */
   readonly id: string
-  /** `rescheduled`: it replaces the time and message of a timer that has not started. */
+  /** `rescheduled`: it replaces the time and message of a timer that has not started, or joins a waiting unique job. */
   readonly outcome: 'scheduled' | 'rescheduled'
   /** An earlier attempt of the handler made this call. Nothing has changed; `id` and `outcome` are those of that call. */
   readonly isRepeat?: true

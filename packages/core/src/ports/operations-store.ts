@@ -37,6 +37,8 @@ export interface PendingTimer {
   readonly tenantId?: string
   /** When it fires. */
   readonly dueAt: Date
+  /** For a recurring timer: its interval, or its cron expression and time zone. */
+  readonly recurrence?: string
 }
 
 /** One redrive or purge. */

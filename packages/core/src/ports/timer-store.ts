@@ -66,8 +66,46 @@ export interface TimerCall {
   readonly isSerialized?: boolean
 }
 
+/** How a timer that has not started reacts to the next `set`, and whether it repeats. */
+export interface TimerRules {
+  /**
+   * Sets a deadline for the due time, which later calls with this option cannot extend. After the deadline, such a call
+   * leaves a fired message in the inbox and starts a new timer. A cancel withdraws both.
+   */
+  readonly maxWaitMs?: number | undefined
+  /**
+   * Joins a unique timer that is pending, or whose rows all wait in the inbox. That timer keeps its message, and does not
+   * start while the transaction is open. Only with `maxWaitMs` can its due time become later.
+   */
+  readonly isUnique?: boolean | undefined
+  /** Called with the message id of the timer that the call has joined. */
+  readonly onJoin?: (messageId: string) => void
+  /** Keeps the timer pending when it fires. Replacing a series of the same `recurrence` keeps its times. */
+  readonly series?: TimerSeries | undefined
+}
+
+/** The state of a recurring timer. */
+export interface TimerSeries {
+  /** Its interval, or its cron expression and time zone. Opaque to the store. */
+  readonly recurrence: string
+  /** The nominal time of its next tick, in milliseconds since the epoch. Moving the timer does not change it. */
+  readonly tickAt: number
+}
+
+/** The result of firing a recurring timer. Times are milliseconds since the epoch. */
+export interface TimerTick {
+  /** The message to append, if any. */
+  readonly message?: NewMessage
+  /** The new {@link TimerSeries.tickAt}. */
+  readonly tickAt: number
+  /** The new due time. */
+  readonly dueAt: number
+}
+
 /** Options of {@link TimerStore.fire}. */
 export interface FireOptions {
+  /** Computes the tick of a recurring timer. Without it, those do not fire. */
+  readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
   /** Called for a timer that the inbox has refused, with the message that became a dead letter in its place. */
@@ -87,9 +125,12 @@ export interface TimerInbox {
 
 /** Messages that enter the inbox later. Until then they hold no ordering key. */
 export interface TimerStore<TTransaction = unknown> {
+  /** Whether it applies {@link TimerRules} and {@link FireOptions.tickOf}. @defaultValue false */
+  readonly appliesRules?: boolean
   /** Sets a timer. `rescheduled`: it replaces one of the same contract, tenant and key that has not started. */
   set(
-    timer: { readonly key: string; readonly message: NewMessage; readonly due: Visibility } & TimerCall,
+    timer: { readonly key: string; readonly message: NewMessage; readonly due: Visibility } & TimerCall &
+      TimerRules,
     transaction?: TTransaction,
   ): Promise<'scheduled' | 'rescheduled'>
   /** Removes a timer that has not started. It does not start while the transaction is open. */

@@ -121,7 +121,7 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations:
       'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
-    functions: `citus_(mark|prepare)|timer_(change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+    functions: `citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
