@@ -338,6 +338,10 @@ CREATE TABLE litebus.timer (
   body bytea,
   set_at timestamp with time zone,
   firing_id uuid,
+  deadline_at timestamp with time zone,
+  is_unique boolean NOT NULL DEFAULT false,
+  recurrence text,
+  tick_ms bigint,
   message_id uuid,
   PRIMARY KEY (key, contract_name, tenant)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
@@ -352,7 +356,7 @@ CREATE TABLE litebus.timer_call (
 
 CREATE INDEX timer_call_age ON litebus.timer_call USING btree (called_at);
 
-CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST) WHERE (fired_at IS NULL);
+CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST) WHERE ((fired_at IS NULL) OR (fired_at = 'infinity'::timestamp with time zone));
 
 CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
 
@@ -360,10 +364,14 @@ CREATE TABLE litebus.timer_firing (
   id uuid NOT NULL,
   fired_at timestamp with time zone NOT NULL,
   is_cancelled boolean NOT NULL DEFAULT false,
+  owner bytea,
+  row_ids uuid[],
   PRIMARY KEY (id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
 CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
+
+CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
 CREATE OR REPLACE FUNCTION litebus.citus_mark()
  RETURNS trigger
@@ -2730,7 +2738,22 @@ begin
   return null;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea)
+CREATE OR REPLACE FUNCTION litebus.timer_await()
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET lock_timeout TO '250'
+AS $function$
+begin
+  perform from "litebus"."timer" t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
+  order by random() limit 1 for update;
+  return found;
+exception when lock_not_available or deadlock_detected then
+  return false;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2741,6 +2764,8 @@ declare
   v_exists boolean;
   v_is_waiting boolean;
   v_outcome text;
+  v_joins boolean;
+  v_fired_at timestamptz := case when p_recurrence is not null then 'infinity'::timestamptz end;
 begin
   if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
   if p_call is not null then
@@ -2752,38 +2777,63 @@ begin
   end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
-    select t.fired_at, t.firing_id into v_old from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
+    select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
+    into v_old from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
     v_exists := found;
     exit when v_exists;
     if p_message is null then
       exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
     else
-      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id)
-      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body, p_id) on conflict do nothing;
+      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
+      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
+        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
       exit when found;
     end if;
   end loop;
-  v_is_waiting := v_exists and v_old.fired_at is null;
-  if v_old.fired_at is not null then
-    -- The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
-    update "litebus"."timer_firing" f set is_cancelled = true
-    where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+  v_is_waiting := v_exists and (v_old.fired_at is null or v_old.fired_at = 'infinity'::timestamptz);
+  v_joins := v_exists and p_is_unique and v_old.is_unique;
+  if v_exists and not v_is_waiting then
+    if v_joins then
+      -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
+      perform from "litebus"."timer_firing" f where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q
+        where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) for update of f;
+      v_joins := found;
+    end if;
+    -- After its deadline, a message keeps its place in the inbox.
+    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
+      update "litebus"."timer_firing" f set is_cancelled = true where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
       and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
-    v_is_waiting := found;
+      v_is_waiting := found;
+    end if;
   end if;
-  if p_message is null then
+  if v_is_waiting and p_deadline is not null then
+    p_deadline := least(p_deadline, v_old.deadline_at);
+  elsif v_old.fired_at = 'infinity'::timestamptz and v_old.recurrence = p_recurrence then
+    p_due := v_old.due_at;
+    p_tick_ms := v_old.tick_ms;
+  end if;
+  if v_joins then
+    update "litebus"."timer" t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and v_is_waiting;
+    p_id := v_old.message_id;
+    v_outcome := 'rescheduled';
+  elsif p_message is null then
+    update "litebus"."timer_firing" f set is_cancelled = true, owner = null
+    where f.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
     if v_is_waiting then delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
   else
     if v_exists then
-      update "litebus"."timer" t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
+      update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
+        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
         message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
-  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome where c.id = p_call; end if;
-  return v_outcome;
+  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.timer_serialize()

@@ -1,6 +1,7 @@
 import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@litebus/core'
 import {
   assertStorable,
+  type FireOptions,
   type MessageAppender,
   type NewMessage,
   type PendingTimer,
@@ -9,6 +10,8 @@ import {
   type TimerCall,
   type TimerInbox,
   type TimerKey,
+  type TimerRules,
+  type TimerSeries,
   type TimerStore,
 } from '@litebus/core/adapter'
 import { appendTimers, timerLimits } from '@litebus/core/internal'
@@ -22,7 +25,20 @@ interface Timer {
   readonly key?: string
   readonly firingId?: string
   readonly firedMessageId?: string
-  readonly message?: NewMessage
+  readonly message?: NewMessage | undefined
+  readonly deadline?: number | undefined
+  readonly isUnique?: boolean | undefined
+  readonly series?: TimerSeries | undefined
+}
+
+/** A fired timer for which no handler has started. */
+interface Firing {
+  readonly at: number
+  readonly isCancelled: boolean
+  /** The name of its timer, if that can have several firings. */
+  readonly owner?: string
+  /** The inbox rows of a unique timer. */
+  readonly rowIds?: readonly string[]
 }
 
 /** Timers that can also be listed. */
@@ -42,6 +58,15 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
 const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
   JSON.stringify(['timer', key, contractName, tenantId])
 
+/** Applies the deadline of a timer, and the times that it inherits from the waiting one that it replaces. */
+function withTimes(next: Timer, old: Timer | undefined): Timer {
+  if (old?.series !== undefined && old.series.recurrence === next.series?.recurrence)
+    return { ...next, at: old.at, series: old.series }
+  if (next.deadline === undefined) return next
+  const deadline = Math.min(next.deadline, old?.deadline ?? Infinity)
+  return { ...next, deadline, at: Math.min(next.at, deadline) }
+}
+
 /** Creates the timers and schedules of a storage. */
 export function createMemoryTimers(
   inbox: MessageAppender<MemoryTransaction>,
@@ -50,8 +75,7 @@ export function createMemoryTimers(
   clock: Clock,
 ): MemoryTimers {
   const timers = new TransactionalMap<Timer>()
-  /** Fired timers for which no handler has started. */
-  const firings = new TransactionalMap<{ readonly at: number; readonly isCancelled: boolean }>()
+  const firings = new TransactionalMap<Firing>()
   const calls = new TransactionalMap<{
     readonly at: number
     readonly found: CancelOutcome
@@ -73,7 +97,7 @@ export function createMemoryTimers(
   }
   /** Locks a timer until the transaction ends, and cancels it. Sets `next` in its place, if given. */
   const change = async (
-    call: TimerKey & TimerCall,
+    call: TimerKey & TimerCall & TimerRules,
     next: Timer | undefined,
     handle?: MemoryTransaction,
   ): Promise<CancelOutcome> => {
@@ -90,11 +114,63 @@ export function createMemoryTimers(
     if (first?.messageId !== undefined) call.onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
     for (const id of call.undoes ?? []) calls.write(id, undefined, transaction)
-    const found = withdraw(timers.latest(name), transaction)
-    if (next !== undefined || found === 'cancelled') timers.write(name, next, transaction)
+    const joinedId = next && join(name, next, transaction)
+    let found: CancelOutcome = 'cancelled'
+    if (joinedId !== undefined) call.onJoin?.(joinedId)
+    else found = next === undefined ? remove(name, transaction) : replace(name, next, transaction)
     if (callId !== undefined)
-      calls.write(callId, { at: clock.now(), found, messageId: next?.message?.id }, transaction)
+      calls.write(callId, { at: clock.now(), found, messageId: joinedId ?? next?.message?.id }, transaction)
     return found
+  }
+  /** Returns the message id of the waiting unique timer that stands in for `next`, if there is one. */
+  const join = (name: string, next: Timer, transaction: OpenTransaction): string | undefined => {
+    const old = timers.latest(name)
+    if (next.isUnique !== true || old?.isUnique !== true) return undefined
+    const { message, firingId = '' } = old
+    if (message !== undefined) {
+      const at = next.deadline === undefined ? Math.min(old.at, next.at) : next.at
+      timers.write(name, withTimes({ ...next, at, message }, old), transaction)
+      return message.id
+    }
+    const firing = firings.latest(firingId)
+    if (firing?.rowIds?.every((id) => state.byId.get(id)?.place === 'queue') !== true) return undefined
+    // The write keeps the job from starting before the commit.
+    firings.write(firingId, firing, transaction)
+    return old.firedMessageId
+  }
+  const replace = (name: string, next: Timer, transaction: OpenTransaction): CancelOutcome => {
+    const old = timers.latest(name)
+    const keepsPlace =
+      next.deadline !== undefined &&
+      next.isUnique !== true &&
+      old?.message === undefined &&
+      (old?.deadline ?? Infinity) <= clock.now()
+    const found = keepsPlace ? 'notFound' : withdraw(old, transaction)
+    timers.write(name, withTimes(next, found === 'cancelled' ? old : undefined), transaction)
+    return found
+  }
+  const remove = (name: string, transaction: OpenTransaction): CancelOutcome => {
+    const found = withdraw(timers.latest(name), transaction)
+    if (found === 'cancelled') timers.write(name, undefined, transaction)
+    for (const [id, { at, owner }] of firings.committed)
+      if (owner === name) firings.write(id, { at, isCancelled: true }, transaction)
+    return found
+  }
+  /** Marks a timer as fired, or advances its series. Returns the message to append. */
+  const take = (
+    { name, message, ...timer }: Timer & { readonly name: string; readonly message: NewMessage },
+    fired: { readonly at: number; readonly firingId: string },
+    { tickOf }: FireOptions,
+    transaction: OpenTransaction,
+  ): NewMessage | undefined => {
+    const { series, key = '' } = timer
+    if (series === undefined || tickOf === undefined) {
+      timers.write(name, { ...timer, ...fired, firedMessageId: message.id }, transaction)
+      return message
+    }
+    const { tickAt, dueAt, message: tick } = tickOf({ ...series, key, message })
+    timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt } }, transaction)
+    return tick
   }
   const withdraw = (timer: Timer | undefined, transaction: OpenTransaction): CancelOutcome => {
     if (timer === undefined) return 'notFound'
@@ -105,10 +181,17 @@ export function createMemoryTimers(
     return 'cancelled'
   }
   return {
+    appliesRules: true,
     async set({ message, due, ...call }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
-      const found = await change({ ...message, ...call }, { at, key: call.key, message }, transaction)
+      const { key, maxWaitMs, isUnique, series } = call
+      const deadline = maxWaitMs === undefined ? undefined : clock.now() + maxWaitMs
+      const found = await change(
+        { ...message, ...call },
+        { at, key, message, deadline, isUnique, series },
+        transaction,
+      )
       return found === 'cancelled' ? 'rescheduled' : 'scheduled'
     },
     cancel: (call, transaction) => change(call, undefined, transaction),
@@ -138,10 +221,16 @@ export function createMemoryTimers(
       return Promise.resolve(false)
     },
     pending: () =>
-      [...timers.committed.values()].flatMap(({ at, key, message }) => {
+      [...timers.committed.values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []
         const { contractName, tenantId = '' } = message
-        return { contractName, key, ...(tenantId === '' ? {} : { tenantId }), dueAt: new Date(at) }
+        return {
+          contractName,
+          key,
+          ...(tenantId === '' ? {} : { tenantId }),
+          dueAt: new Date(at),
+          ...(series && { recurrence: series.recurrence }),
+        }
       }),
     fired: (key) =>
       [...timers.committed.values()]
@@ -190,21 +279,27 @@ export function createMemoryTimers(
           if (message === undefined && at < now - timerLimits.firedMs && !firings.committed.has(firingId))
             timers.committed.delete(name)
         const due = [...timers.committed]
-          .flatMap(([name, { at, message }]) =>
-            message !== undefined && at <= now && !transactions.isLocked(name) ? { name, at, message } : [],
-          )
+          .flatMap(([name, timer]) => {
+            const { at, message } = timer
+            return message !== undefined && at <= now && !transactions.isLocked(name)
+              ? { ...timer, name, message }
+              : []
+          })
+          .filter(({ series }) => series === undefined || options.tickOf !== undefined)
           .sort((a, b) => a.at - b.at)
           .slice(0, timerLimits.batchSize)
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
-        const messages = due.map(({ name, message }) => {
+        const messages = due.flatMap((timer) => {
           const firingId = uuidV7()
-          timers.write(
-            name,
-            { at: now, firingId, key: timers.latest(name)?.key ?? '', firedMessageId: message.id },
-            transaction,
-          )
-          if (!isCancellable) return message
-          firings.write(firingId, { at: now, isCancelled: false }, transaction)
+          const message = take(timer, { at: now, firingId }, options, transaction)
+          if (message === undefined || !isCancellable) return message ?? []
+          const firing = {
+            at: now,
+            isCancelled: false,
+            ...((timer.series ?? timer.deadline) !== undefined && { owner: timer.name }),
+            ...(timer.isUnique === true && { rowIds: rowsOf(message).map(({ id }) => id) }),
+          }
+          firings.write(firingId, firing, transaction)
           return { ...message, timerId: firingId }
         })
         await appendTimers(messages, {

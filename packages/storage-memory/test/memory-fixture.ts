@@ -115,6 +115,7 @@ export const memoryBusBinding: BusStorageBinding = {
     timerCalls: true,
     countTimers: true,
     pruneTimers: true,
+    timerRules: true,
   },
   open() {
     const clock = manualClock()

@@ -217,6 +217,7 @@ export const postgresBusBinding: BusStorageBinding = {
     timerCalls: true,
     countTimers: true,
     pruneTimers: true,
+    timerRules: true,
     advanceTime: true,
     redriveAudit: true,
     redriveOutcomes: true,

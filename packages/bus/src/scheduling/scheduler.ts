@@ -14,6 +14,7 @@ import type { BusPlan } from '../plan.ts'
 import type { Subscriptions } from '../subscriptions.ts'
 import { catchUpCheckMs, createCatchUp } from './catch-up.ts'
 import { readSchedules } from './schedules.ts'
+import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
 
 const pruneEveryMs = 600_000
@@ -82,9 +83,15 @@ export function createScheduler<TTransaction>(
         ...errorFields(error),
       })
   }
-  const fire = async (): Promise<number> => {
+  const fire = async (now: number, offsetMs: number): Promise<number> => {
     await subscriptions.refresh()
-    const fired = await timers.fire(rowsOf, { isCancellable: inbox.startTimers !== undefined, onDeadLetter })
+    const onError = (error: unknown, contractName: string): void => void report(error, { contractName })
+    const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
+    const fired = await timers.fire(rowsOf, {
+      isCancellable: inbox.startTimers !== undefined,
+      onDeadLetter,
+      tickOf,
+    })
     return fired > 0 ? 0 : lockedMs
   }
   const failedWhileUp = new Set<string>()
@@ -122,7 +129,7 @@ export function createScheduler<TTransaction>(
       const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
-      if (waitMs <= 0) waitMs = await fire().catch(timersFailed)
+      if (waitMs <= 0) waitMs = await fire(now, offsetMs).catch(timersFailed)
       const time = now + offsetMs
       for (const ticker of tickers) {
         const tickInMs = await ticker.tick(rows, time).then(

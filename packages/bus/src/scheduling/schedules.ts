@@ -1,7 +1,7 @@
 import { OptionsError, type MessageContract } from '@litebus/core'
 import { optional, optionFaults, rangeFaults, withDefaults, type OptionShape } from '@litebus/core/adapter'
-import { Cron } from 'croner'
-import { ambiguitiesOf, translateEventBridge } from './cron-dialects.ts'
+import { cronFault, cronTicks } from './cron.ts'
+import { ambiguitiesOf } from './cron-dialects.ts'
 
 /** A recurring message for the service's own handlers. All instances together write one message per tick. */
 export interface Schedule {
@@ -41,9 +41,6 @@ const shape: OptionShape<Schedule> = {
   overlap: optional.oneOf('allow', ['allow', 'skip']),
 }
 
-/** The next tick of an expression that has none left. */
-const never = Date.UTC(9999, 0)
-
 /**
  * Validates the schedules of a bus.
  *
@@ -66,28 +63,15 @@ export function readSchedules(
     names.add(name)
     if (!jobs.some((job) => job.name === contract.name && job.version === contract.version))
       faults.push(`expected a handler of ${contract.name} for schedule ${name}, found none`)
-    const translation = translateEventBridge(cron)
-    if (translation !== undefined) {
-      faults.push(
-        `expected five fields, or six with seconds first, for schedule ${name}, found the EventBridge expression ${JSON.stringify(cron)}; write ${JSON.stringify(translation)}`,
-      )
+    const fault = cronFault(name, cron, timeZone, now)
+    if (fault !== undefined) {
+      faults.push(fault)
       return []
     }
-    try {
-      // This rule makes fixed times run exactly once on the days of a clock change.
-      const times = new Cron(cron, { timezone: timeZone, fixedTimeRule: 'no-wildcard' })
-      const after = (time: number): number => times.nextRun(new Date(time))?.getTime() ?? never
-      if (after(now) === never)
-        faults.push(`expected schedule ${name} to have a next tick, found none for ${JSON.stringify(cron)}`)
-      return [
-        { ...schedule, expression: `${cron} ${timeZone}`, warnings: ambiguitiesOf(cron, timeZone), after },
-      ]
-    } catch (error) {
-      faults.push(
-        `expected a cron expression and an IANA time zone for schedule ${name}, such as "0 3 * * *" and "Europe/Berlin", found ${JSON.stringify(cron)} and ${JSON.stringify(timeZone)}: ${(error as Error).message}`,
-      )
-      return []
-    }
+    const after = cronTicks(cron, timeZone)
+    return [
+      { ...schedule, expression: `${cron} ${timeZone}`, warnings: ambiguitiesOf(cron, timeZone), after },
+    ]
   })
   if (faults.length > 0) throw new OptionsError('bus', faults)
   return schedules

@@ -15,31 +15,46 @@ import {
   createContractRegistry,
   createMessageWriter,
   isStorableText,
+  isolateLogger,
+  liteBusNamespace,
   storeLimits,
   toCaller,
+  uuidV5,
   type NewMessage,
   type TimerCall,
   type TimerKey,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
+import { createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
 import { pick } from '../bus-options.ts'
 import type { BusPlan } from '../plan.ts'
 import { withSendMiddleware } from '../sending.ts'
+import { ambiguitiesOf } from './cron-dialects.ts'
+import { recurs } from './schedule-recurring.ts'
+import { readSeries, type SeriesOptions } from './series.ts'
+import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 
 const cancelNames = { key: true, transaction: true, tenantId: true, from: true } as const
-const scheduleNames = {
+const messageNames = {
   ...cancelNames,
-  at: true,
-  afterMs: true,
   orderingKey: true,
   correlationId: true,
   causationId: true,
-  trace: true,
   headers: true,
 } as const
+const scheduleNames = {
+  ...messageNames,
+  at: true,
+  afterMs: true,
+  maxWaitMs: true,
+  unique: true,
+  trace: true,
+} as const
+const recurringNames = { ...messageNames, cron: true, timeZone: true, everyMs: true } as const
 
-/** Returns `schedule` and `cancel` of a bus or, with `from`, of a handler's context. */
+type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof TimingOptions>
+
+/** Returns the timer methods of a bus or, with `from`, of a handler's context. */
 export function createTimers<TTransaction>({
   options,
   storage,
@@ -52,6 +67,7 @@ export function createTimers<TTransaction>({
     store: storage.inbox,
     contracts: jobs,
   })
+  const throttle = createLogThrottle(options.clock, 60_000)
   const recordsCalls = storage.inbox.forgetTimerCalls !== undefined
   const sharingCommits = new Set(
     options.handlers.filter(({ maxPerCommit = 1 }) => maxPerCommit > 1).map(({ contract }) => contract.name),
@@ -103,23 +119,28 @@ export function createTimers<TTransaction>({
       'expected a transaction of this storage for the timer, found none; pass { transaction }. Nothing was written',
     )
   }
-  const schedule = async (
+  const setTimer = async (
     contract: MessageContract<unknown>,
     message: unknown,
-    given: ScheduleOptions<TTransaction>,
+    { key, ...rest }: MessageOptions<TTransaction>,
+    { visibility, rules }: Timing,
   ): Promise<TimerReceipt> => {
-    refuseMisspelt('timer', given, scheduleNames)
-    const { key, at, afterMs, ...rest } = given as typeof given & {
-      readonly at?: Date
-      readonly afterMs?: number
-    }
     const store = storeFor(contract, key)
-    if ((at === undefined) === (afterMs === undefined))
-      throw new ArgumentError(`expected either at or afterMs for a timer of ${contract.name}`)
+    if (rules !== undefined && store.appliesRules !== true)
+      throw new InvalidOperationError(
+        'expected a storage that supports maxWaitMs, unique and recurring timers, found one that does not; update the storage package',
+      )
+    // The ordering key makes a successor wait for the running job.
+    const order = rules?.isUnique === true && {
+      orderingKey: rest.orderingKey ?? orderingKeyOf(contract, key),
+    }
     let outcome: TimerReceipt['outcome'] = 'scheduled'
-    let repeat: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
+    let earlier: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
     const onRepeat = (id: string): void => {
-      repeat = { id, isRepeat: true }
+      earlier = { id, isRepeat: true }
+    }
+    const onJoin = (id: string): void => {
+      earlier = { id }
     }
     const write = withSendMiddleware(options.sendMiddleware, async (outgoing): Promise<SendReceipt> => {
       const transaction = transactionOf(outgoing.options)
@@ -129,21 +150,46 @@ export function createTimers<TTransaction>({
       }: NewMessage): Promise<SendReceipt> => {
         const row = recordsCalls ? asUnique(prepared, outgoing.options.messageId !== undefined) : prepared
         const call = callOf('schedule', { ...row, key }, outgoing.options.from, transaction)
-        outcome = await store.set({ key, message: row, due, ...call, onRepeat }, transaction)
-        return repeat === undefined
+        outcome = await store.set(
+          { key, message: row, due, ...call, ...rules, onRepeat, onJoin },
+          transaction,
+        )
+        return earlier === undefined
           ? { id: row.id, outcome: 'sent' }
-          : { id: repeat.id, outcome: 'alreadySent' }
+          : { id: earlier.id, outcome: 'alreadySent' }
       }
       // The key is stored as the topic, which is part of the id that a handler derives.
       // Await nothing needlessly: the store has to see the transaction before the caller can end it.
       const prepared = writer.prepare({ contract, message, options: { ...outgoing.options, topic: key } })
       return prepared instanceof Promise ? prepared.then(set) : set(prepared)
     })
-    const visibility = at === undefined ? { afterMs: afterMs ?? Number.NaN } : { at }
     const { id } = await write(
-      transactions.join({ kind: 'schedule', contract, message, options: { ...rest, visibility } }),
+      transactions.join({ kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } }),
     )
-    return { id, outcome, ...repeat }
+    return { id, outcome, ...earlier }
+  }
+  const schedule = async (
+    contract: MessageContract<unknown>,
+    message: unknown,
+    given: MessageOptions<TTransaction> & TimingOptions,
+  ): Promise<TimerReceipt> => {
+    if (recurs in Object(given)) return setSeries(contract, message, given)
+    refuseMisspelt('timer', given, scheduleNames)
+    const { at, afterMs, maxWaitMs, unique, ...rest } = given
+    return setTimer(contract, message, rest, readTiming(contract.name, { at, afterMs, maxWaitMs, unique }))
+  }
+  const setSeries = async (
+    contract: MessageContract<unknown>,
+    message: unknown,
+    given: MessageOptions<TTransaction> & SeriesOptions,
+  ): Promise<TimerReceipt> => {
+    refuseMisspelt('timer', given, recurringNames)
+    const { cron, timeZone, everyMs, ...rest } = given
+    const timing = readSeries(contract.name, { cron, timeZone, everyMs }, options.clock.now())
+    for (const warning of ambiguitiesOf(cron ?? '', timeZone ?? 'UTC'))
+      if (throttle(contract.name) > 0)
+        isolateLogger(options.logger).warn(warning, { contractName: contract.name })
+    return setTimer(contract, message, rest, timing)
   }
   const cancel: Timers<TTransaction>['cancel'] = async (contract, given) => {
     refuseMisspelt('timer', given, cancelNames)
@@ -182,6 +228,11 @@ export function createTimers<TTransaction>({
         toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
     }
   }
+}
+
+function orderingKeyOf({ name }: MessageContract<unknown>, key: string): string {
+  const readable = `unique:${name}:${key}`
+  return readable.length <= storeLimits.keyLength ? readable : `unique:${uuidV5(liteBusNamespace, readable)}`
 }
 
 /**

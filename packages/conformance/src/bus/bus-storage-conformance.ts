@@ -6,6 +6,7 @@ import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { scheduleCases } from './cases/schedules.ts'
 import { busServiceCases } from './cases/services.ts'
 import { subscriptionCases } from './cases/subscriptions.ts'
+import { timerRuleCases } from './cases/timer-rules.ts'
 import { timerCases } from './cases/timers.ts'
 import { transactionCases } from './cases/transactions.ts'
 
@@ -21,6 +22,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...subscriptionCases,
     ...groupRetentionCases,
     ...timerCases,
+    ...timerRuleCases,
     ...scheduleCases,
     ...redriveAuditCases,
   ]

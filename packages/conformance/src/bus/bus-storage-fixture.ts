@@ -80,6 +80,8 @@ export interface BusStorageCapabilities {
   readonly countTimers?: boolean
   /** Its timers have `prune`. @defaultValue false */
   readonly pruneTimers?: boolean
+  /** Its timers have `appliesRules`. @defaultValue false */
+  readonly timerRules?: boolean
   /** It has `advanceTime`. @defaultValue false */
   readonly advanceTime?: boolean
   /** It has `redriveAudit`. @defaultValue false */

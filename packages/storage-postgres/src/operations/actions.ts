@@ -10,6 +10,7 @@ import type { Run } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
+import { isPending } from '../schema/current/timer-tables.ts'
 import { changedRows, changeMessages } from './change-messages.ts'
 
 /** Runs work in a transaction. */
@@ -106,7 +107,7 @@ function serviceSql(
     }
   }
   const { key, contractName, tenantId = '' } = change.timer
-  const where = 'where key = $1::text and contract_name = $2::text and tenant = $3::text and fired_at is null'
+  const where = `where key = $1::text and contract_name = $2::text and tenant = $3::text and ${isPending}`
   const verb =
     change.action === 'moveTimer'
       ? `update ${timer} set due_at = $4::timestamptz, set_at = clock_timestamp()`

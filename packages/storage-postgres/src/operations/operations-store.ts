@@ -10,6 +10,7 @@ import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createReplayStore } from '../replay/replay-store.ts'
 import type { Names } from '../schema/names.ts'
+import { isPending } from '../schema/current/timer-tables.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
@@ -45,7 +46,7 @@ export function createOperationsStore(
       ...createHistory(read, write, names),
       async firedTimers(key) {
         const rows = await read(
-          `select t.message_id::text from ${names.timer} t where t.key = $1::text and t.fired_at is not null
+          `select t.message_id::text from ${names.timer} t where t.key = $1::text and not ${isPending}
           order by t.fired_at desc limit 100`,
           [key],
         )
@@ -96,20 +97,22 @@ export function createOperationsStore(
     async timers(key, { limit, after }) {
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
-        `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant from ${names.timer} t
-        where t.fired_at is null and ($1::text is null or t.key = $1::text) and ($2::text is null
+        `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
+          case when t.fired_at is not null then t.recurrence end from ${names.timer} t
+        where ${isPending} and ($1::text is null or t.key = $1::text) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
         order by t.due_at, t.key, t.contract_name, t.tenant limit $6::integer`,
         [key ?? null, dueMicros, lastKey, contract, tenant, limit],
       )
       return rows.map((row) => {
-        const position = row as [dueMicros: string, key: string, contract: string, tenant: string]
+        const position = row.slice(0, 4) as [dueMicros: string, key: string, contract: string, tenant: string]
         const item = definedOptions<PendingTimer>({
           contractName: position[2],
           key: position[1],
           tenantId: position[3] === '' ? undefined : position[3],
           dueAt: new Date(Number(position[0]) / 1000),
+          recurrence: row[4] ?? undefined,
         })
         return { item, position }
       })

@@ -1,4 +1,5 @@
 import type { Database } from '../database/database.ts'
+import { isPending } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
 
 /** Moves the due times of an installation back, which has the effect of advancing the database's clock. */
@@ -15,6 +16,10 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
       [ms],
     )
-    await run(`update ${names.timer} set due_at = ${earlier} where fired_at is null`, [ms])
+    await run(
+      `update ${names.timer} set due_at = ${earlier}, deadline_at = deadline_at - $1::float8 * interval '1 millisecond'
+      where ${isPending} or deadline_at is not null`,
+      [ms],
+    )
   })
 }

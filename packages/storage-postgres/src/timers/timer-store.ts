@@ -18,9 +18,11 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
-import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
-import { allInstancesStartTimers } from '../schema/current/timer-functions.ts'
+import { failureRecord } from '../schema/current/function-parts.ts'
+import { isPending } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
+import { createTakeDue } from './take-due.ts'
+import { ms, timeOf } from './time-sql.ts'
 
 interface TimerParts {
   readonly database: Database
@@ -35,10 +37,6 @@ interface TimerParts {
   readonly wake: () => void
 }
 
-/** Bytes of bodies per batch, after the first. */
-const batchBytes = 8 * 1024 * 1024
-const ms = (value: string | number): string => `${String(value)}::float8 * interval '1 millisecond'`
-const timeOf = (value: string): string => `to_timestamp(${value}::float8 / 1000)`
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
 const pruneBatch = 2000
 /** The first arguments of `timer_change`. All are sent as text, which every library passes on unchanged. */
@@ -95,26 +93,10 @@ export function createTimerStore({
     }
   }
   const setSql = evaluate(`${names.fn('timer_change')}(${callArguments},
-    coalesce(${timeOf('$7::text')}, clock_timestamp() + ${ms('$8::text')}), $9::text::uuid, $10::text, decode($11::text, 'base64'))`)
+    coalesce(${timeOf('$7::text')}, clock_timestamp() + ${ms('$8::text')}), $9::text::uuid, $10::text, decode($11::text, 'base64'),
+    clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint)`)
   const cancelSql = evaluate(`${names.fn('timer_change')}(${callArguments})`)
-  const order = 'order by due_at, set_at nulls first'
-  const fireSql = `with due as (
-      select key, contract_name, tenant, due_at, set_at, message, body from ${timer}
-      where fired_at is null and due_at <= now() ${order} limit ${String(timerLimits.batchSize)} for update skip locked
-    ), batch as (
-      select *, case when $1::boolean and ${allInstancesStartTimers(names)} then gen_random_uuid() end as firing_id
-      from (select *, sum(octet_length(body)) over (${order} rows unbounded preceding) as bytes from due) d
-      where bytes - octet_length(body) < ${String(batchBytes)}
-    ), fired as (
-      update ${timer} t set fired_at = now(), firing_id = b.firing_id, message = null, body = null from batch b
-      where (t.key, t.contract_name, t.tenant) = (b.key, b.contract_name, b.tenant)
-    ), firings as (
-      insert into ${timerFiring} (id, fired_at) select firing_id, now() from batch where firing_id is not null
-    ), forgotten as (
-      delete from ${timer} where ctid = any (array(select ctid from ${timer} t
-        where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})
-        limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
-    select message, encode(body, 'base64'), firing_id::text from batch ${order}`
+  const takeDue = createTakeDue(names)
   const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
   const parkSql = `with q as (
       delete from ${inbox.queue} where seq = any (array(select seq from ${inbox.message} where id = any ($1::uuid[]))) returning seq, lane)
@@ -131,7 +113,8 @@ export function createTimerStore({
     select greatest((select count(*) from calls), (select count(*) from firings))::text`
 
   return {
-    async set({ message, due, ...call }, transaction) {
+    appliesRules: true,
+    async set({ message, due, maxWaitMs, isUnique = false, series, ...call }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const { body, ...rest } = message
       const times = 'at' in due ? [String(due.at.getTime()), null] : [null, String(due.afterMs)]
@@ -141,9 +124,12 @@ export function createTimerStore({
         rest.id,
         JSON.stringify(rest),
         Buffer.from(body).toString('base64'),
+        ...[maxWaitMs, isUnique, series?.recurrence, series?.tickAt].map(
+          (value) => value?.toString() ?? null,
+        ),
       ]
-      const [outcome, firstId] = (await change(setSql, values, transaction)).split(' ')
-      if (firstId !== undefined) call.onRepeat?.(firstId)
+      const [outcome, firstId, joined] = (await change(setSql, values, transaction)).split(' ')
+      if (firstId !== undefined) call[joined === undefined ? 'onRepeat' : 'onJoin']?.(firstId)
       return outcome as 'scheduled' | 'rescheduled'
     },
     cancel: async (call, transaction) =>
@@ -152,7 +138,7 @@ export function createTimerStore({
     async countPending() {
       await migrated()
       const rows = await read(
-        `select contract_name, count(*)::text from ${timer} where fired_at is null group by 1`,
+        `select contract_name, count(*)::text from ${timer} where ${isPending} group by 1`,
         [],
       )
       return new Map(rows.map(([contract, count]) => [String(contract), Number(count)]))
@@ -160,7 +146,7 @@ export function createTimerStore({
     async state() {
       await migrated()
       const [[now, next, schedules] = []] = await read(
-        `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where fired_at is null),
+        `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where ${isPending}),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
             'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')},
             'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule})`,
@@ -172,16 +158,9 @@ export function createTimerStore({
         schedules: JSON.parse(schedules ?? '[]') as ScheduleRow[],
       }
     },
-    async fire(rowsOf, { isCancellable = false, ...options } = {}) {
+    async fire(rowsOf, options = {}) {
       const fired = await database.transaction('fire timers', async (run) => {
-        // One instance at a time, so that the timers of one ordering key enter it in the order of their due times.
-        const [turn] = await run('select pg_try_advisory_xact_lock(hashtextextended($1, 0))::text', [timer])
-        const rows = turn?.[0] === 'true' ? await run(fireSql, [isCancellable]) : []
-        const messages = rows.map(([message, body, timerId]) => ({
-          ...(JSON.parse(String(message)) as NewMessage),
-          body: Buffer.from(String(body), 'base64'),
-          ...(timerId == null ? {} : { timerId }),
-        }))
+        const messages = await takeDue(run, rowsOf, options)
         await appendTimers(messages, {
           ...options,
           rowsOf,

@@ -1,32 +1,11 @@
-import { deepStrictEqual, ok, rejects as rejectsAny } from 'node:assert/strict'
+import { deepStrictEqual, rejects as rejectsAny } from 'node:assert/strict'
 import { uuidV7 } from '@litebus/core'
-import type { NewMessage, TimerStore } from '@litebus/core/adapter'
+import type { NewMessage } from '@litebus/core/adapter'
 import { aMessage, idsOf, leaseAll, only, staysPending } from '../../store/support.ts'
-import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aTimer, fired, later, timerKey, unchanged } from './timer-support.ts'
 
 const concern = 'timers'
-
-type NewTimer = Parameters<TimerStore['set']>[0]
-
-const timerKey = { contractName: 'orders.placed', key: 'order-1' }
-const later = { afterMs: hourMs }
-const unchanged = (message: NewMessage): NewMessage[] => [message]
-
-/** Builds a timer that is due. */
-function aTimer(over: Partial<NewTimer> = {}): NewTimer {
-  return { key: timerKey.key, message: aMessage(), due: { at: new Date(2000) }, ...over }
-}
-
-/** Sets and fires a timer that can still be cancelled, and returns the `timerId` of its leased message. */
-async function fired(storage: StorageUnderTest): Promise<string> {
-  const { timers } = having(storage, 'timers')
-  await timers.set(aTimer())
-  await timers.fire(unchanged, { isCancellable: true })
-  const { timerId } = only(await leaseAll(storage.inbox)).message
-  ok(timerId !== undefined, 'expected the message of a cancellable timer to have a timerId')
-  return timerId
-}
 
 /** A timer enters the inbox once, unless it is cancelled before its handler starts. */
 export const timerCases: readonly BusCase[] = [

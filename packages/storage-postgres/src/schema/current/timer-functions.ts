@@ -1,6 +1,7 @@
 import { grantFunctionLike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 import { isolationGuard } from './function-parts.ts'
+import { ownerOf, recurring } from './timer-tables.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off set jit = off'
@@ -11,9 +12,12 @@ export function timerFunctions(names: Names): readonly string[] {
     serializeFunction(names),
     changeFunction(names),
     startFunction(names),
+    awaitFunction(names),
     grantFunctionLike(
       `${names.inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
-      ['timer_serialize', 'timer_change', 'timer_start'].map((name) => names.fn(name)).join(', '),
+      ['timer_serialize', 'timer_change', 'timer_start', 'timer_await']
+        .map((name) => names.fn(name))
+        .join(', '),
     ),
   ]
 }
@@ -44,13 +48,19 @@ begin
 end $litebus$`
 }
 
-/** Sets a timer or, without a message, cancels it. Returns the outcome; for a repeated set, also the first message id. */
+/**
+ * Sets a timer or, without a message, cancels it. Returns the outcome; for a repeated set, also the first message id; for a
+ * set that has joined a unique timer, also its message id and `joined`.
+ */
 function changeFunction(names: Names): string {
-  const { timer, timerFiring, timerCall } = names
+  const { timer, timerFiring, timerCall, inbox } = names
   const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
+  // The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
+  const isFiring = `f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allInstancesStartTimers(names)}`
   return `create or replace function ${names.fn('timer_change')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
-  p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null
+  p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
+  p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null
 ) returns text
 ${settings}
 as $litebus$
@@ -59,6 +69,8 @@ declare
   v_exists boolean;
   v_is_waiting boolean;
   v_outcome text;
+  v_joins boolean;
+  v_fired_at timestamptz := case when p_recurrence is not null then ${recurring} end;
 begin
   if p_is_serialized then perform ${names.fn('timer_serialize')}(); end if;
   if p_call is not null then
@@ -70,37 +82,60 @@ begin
   end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
-    select t.fired_at, t.firing_id into v_old from ${timer} t where ${isTimer} for update;
+    select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
+    into v_old from ${timer} t where ${isTimer} for update;
     v_exists := found;
     exit when v_exists;
     if p_message is null then
       exit when not exists (select from ${timer} t where ${isTimer});
     else
-      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id)
-      values (p_key, p_contract, p_tenant, p_due, clock_timestamp(), p_message, p_body, p_id) on conflict do nothing;
+      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
+      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
+        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
       exit when found;
     end if;
   end loop;
-  v_is_waiting := v_exists and v_old.fired_at is null;
-  if v_old.fired_at is not null then
-    -- The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
-    update ${timerFiring} f set is_cancelled = true
-    where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allInstancesStartTimers(names)};
-    v_is_waiting := found;
+  v_is_waiting := v_exists and (v_old.fired_at is null or v_old.fired_at = ${recurring});
+  v_joins := v_exists and p_is_unique and v_old.is_unique;
+  if v_exists and not v_is_waiting then
+    if v_joins then
+      -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
+      perform from ${timerFiring} f where ${isFiring} and cardinality(f.row_ids) = (select count(*) from ${inbox.queue} q
+        where q.seq = any (array(select m.seq from ${inbox.message} m where m.id = any (f.row_ids)))) for update of f;
+      v_joins := found;
+    end if;
+    -- After its deadline, a message keeps its place in the inbox.
+    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
+      update ${timerFiring} f set is_cancelled = true where ${isFiring};
+      v_is_waiting := found;
+    end if;
   end if;
-  if p_message is null then
+  if v_is_waiting and p_deadline is not null then
+    p_deadline := least(p_deadline, v_old.deadline_at);
+  elsif v_old.fired_at = ${recurring} and v_old.recurrence = p_recurrence then
+    p_due := v_old.due_at;
+    p_tick_ms := v_old.tick_ms;
+  end if;
+  if v_joins then
+    update ${timer} t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where ${isTimer} and v_is_waiting;
+    p_id := v_old.message_id;
+    v_outcome := 'rescheduled';
+  elsif p_message is null then
+    update ${timerFiring} f set is_cancelled = true, owner = null
+    where f.owner = ${ownerOf('p_key', 'p_contract', 'p_tenant')} and ${allInstancesStartTimers(names)};
     if v_is_waiting then delete from ${timer} t where ${isTimer}; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
   else
     if v_exists then
-      update ${timer} t set due_at = p_due, set_at = clock_timestamp(), fired_at = null, firing_id = null,
+      update ${timer} t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
+        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
         message = p_message, body = p_body, message_id = p_id where ${isTimer};
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;
-  if p_call is not null then update ${timerCall} c set outcome = v_outcome where c.id = p_call; end if;
-  return v_outcome;
+  if p_call is not null then update ${timerCall} c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
 end $litebus$`
 }
 
@@ -118,5 +153,22 @@ begin
   return to_json(array(select f.id from ${names.timerFiring} f where f.id = any (p_ids)))::text;
 exception when lock_not_available or deadlock_detected then
   return null;
+end $litebus$`
+}
+
+/**
+ * Waits briefly for the lock of one due timer that is unique or has a deadline, and returns whether it got one. Overlapping
+ * triggers pass that lock from one to the next, so a statement that skips locked rows would never fire the timer.
+ */
+function awaitFunction(names: Names): string {
+  return `create or replace function ${names.fn('timer_await')}() returns boolean
+${settings} set lock_timeout = 250
+as $litebus$
+begin
+  perform from ${names.timer} t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
+  order by random() limit 1 for update;
+  return found;
+exception when lock_not_available or deadlock_detected then
+  return false;
 end $litebus$`
 }

@@ -1,0 +1,94 @@
+import { ArgumentError } from '@litebus/core'
+import { liteBusNamespace, uuidV5, type FireOptions } from '@litebus/core/adapter'
+import { cronFault, cronTicks } from './cron.ts'
+import { graceMs } from './schedule-history.ts'
+import { assertDuration, type Timing } from './timing.ts'
+
+/** The options of `scheduleRecurring` that concern time. */
+export interface SeriesOptions {
+  readonly cron?: string | undefined
+  readonly timeZone?: string | undefined
+  readonly everyMs?: number | undefined
+}
+
+const maxLength = 512
+const retryMs = 60_000
+
+/** Validates the timing of a recurring timer. */
+export function readSeries(name: string, options: SeriesOptions, now: number): Timing {
+  const recurrence = recurrenceOf(name, options, now)
+  const tickAt = nextTick(recurrence, Math.floor(now), now)
+  return { visibility: { at: new Date(tickAt) }, rules: { series: { recurrence, tickAt } } }
+}
+
+function recurrenceOf(name: string, options: SeriesOptions, now: number): string {
+  const { cron, everyMs, timeZone = 'UTC' } = options
+  if (everyMs !== undefined && cron === undefined && options.timeZone === undefined) {
+    assertDuration(`everyMs of schedule ${name}`, everyMs, 1000)
+    return `every ${String(everyMs)} ms`
+  }
+  if (everyMs !== undefined || cron === undefined)
+    throw new ArgumentError(
+      `expected either cron, with an optional timeZone, or everyMs for schedule ${name}`,
+    )
+  for (const [option, value] of Object.entries<unknown>({ cron, timeZone }))
+    if (typeof value !== 'string' || value === '' || value.length > maxLength)
+      throw new ArgumentError(
+        `expected ${option} of schedule ${name} to be 1 to ${String(maxLength)} characters, found ${typeof value === 'string' ? String(value.length) : typeof value}`,
+      )
+  const fault = cronFault(name, cron, timeZone, now)
+  if (fault !== undefined) throw new ArgumentError(fault)
+  return `${cron} ${timeZone}`
+}
+
+/** The first tick after a time. An interval keeps the phase of `lastAt`. */
+function nextTick(recurrence: string, lastAt: number, time: number): number {
+  const everyMs = Number(/^every (\d+) ms$/u.exec(recurrence)?.[1])
+  if (everyMs > 0) return lastAt + (Math.floor((time - lastAt) / everyMs) + 1) * everyMs
+  const split = recurrence.lastIndexOf(' ')
+  return cronTicks(recurrence.slice(0, split), recurrence.slice(split + 1))(time)
+}
+
+interface TickParts {
+  readonly service: string | undefined
+  /** The time of the store. */
+  readonly now: number
+  /** How far the time of schedules is ahead of it. */
+  readonly offsetMs: number
+  readonly onError: (error: unknown, contractName: string) => void
+}
+
+/** Computes the ticks of one batch of recurring timers. */
+export function createTickOf({
+  service,
+  now,
+  offsetMs,
+  onError,
+}: TickParts): Required<FireOptions>['tickOf'] {
+  // Timers that are due together mostly share their expression, and time zones are slow to evaluate.
+  const known = new Map<string, number>()
+  return ({ key, message, recurrence, tickAt }) => {
+    const { contractName, tenantId = '' } = message
+    const name = `${String(tickAt)} ${recurrence}`
+    let nextAt = known.get(name)
+    try {
+      nextAt ??= nextTick(recurrence, tickAt, Math.max(tickAt, now + offsetMs - graceMs))
+    } catch (error) {
+      // A time zone that this runtime does not know must neither end its series nor hold up other timers.
+      onError(error, contractName)
+      return { tickAt, dueAt: now + retryMs }
+    }
+    known.set(name, nextAt)
+    const tick = {
+      ...message,
+      id: uuidV5(liteBusNamespace, JSON.stringify(['series', service, contractName, tenantId, key, tickAt])),
+      idIsNew: false,
+      idNamesSend: true,
+      headers: { ...message.headers, 'scheduled-at': new Date(tickAt).toISOString() },
+    }
+    delete tick.idempotency
+    // The trace of the call that created the series would never end.
+    delete tick.trace
+    return { message: tick, tickAt: nextAt, dueAt: nextAt - offsetMs }
+  }
+}

@@ -1,0 +1,120 @@
+import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
+import { uuidV7 } from '@litebus/core'
+import type { FireOptions } from '@litebus/core/adapter'
+import { leaseAll } from '../../store/support.ts'
+import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aTimer, fired, later, timerKey, unchanged } from './timer-support.ts'
+
+const concern = 'timer rules'
+const series = { recurrence: 'each second', tickAt: 2000 }
+const ticking: FireOptions = {
+  isCancellable: true,
+  tickOf: ({ message, tickAt }) => ({
+    message: { ...message, id: uuidV7() },
+    tickAt: tickAt + 1000,
+    dueAt: tickAt + 1000,
+  }),
+}
+
+/** Maximum waits, unique timers and recurring timers. */
+export const timerRuleCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers'),
+    title: 'a later call cannot extend the maximum wait',
+    async run(fixture) {
+      const { timers } = having(fixture.storage, 'timers')
+      const due = { afterMs: 9 * hourMs }
+      await timers.set(aTimer({ due, maxWaitMs: hourMs }))
+      const { now, nextTimerAt = Infinity } = await timers.state()
+      ok(nextTimerAt <= now + hourMs)
+      deepStrictEqual(await timers.set(aTimer({ due, maxWaitMs: 2 * hourMs })), 'rescheduled')
+      deepStrictEqual((await timers.state()).nextTimerAt, nextTimerAt)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers'),
+    title: 'after its maximum wait, only a cancel takes a message out of the inbox',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      const kept = await fired(fixture.storage, aTimer({ maxWaitMs: 0 }))
+      const cancelled = await fired(fixture.storage, aTimer({ maxWaitMs: 0 }))
+      deepStrictEqual(await timers.set(aTimer({ due: later, maxWaitMs: hourMs })), 'scheduled')
+      deepStrictEqual(await timers.fire(unchanged), 0)
+      deepStrictEqual(await having(inbox, 'startTimers').startTimers([kept]), [])
+      deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
+      deepStrictEqual(await having(inbox, 'startTimers').startTimers([cancelled]), [cancelled])
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers', 'callersTransactions'),
+    title: 'a unique timer is joined until it starts, and waits for the transaction that joins it',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      const first = aTimer({ isUnique: true, due: later })
+      const joined: string[] = []
+      const trigger = aTimer({ isUnique: true, onJoin: (id) => joined.push(id) })
+      await timers.set(first)
+      const ids = [await fired(fixture.storage, trigger)]
+      const open = await fixture.begin()
+      deepStrictEqual(await timers.set(trigger, open.transaction), 'rescheduled')
+      deepStrictEqual(await having(inbox, 'startTimers').startTimers(ids), undefined)
+      await open.commit()
+      deepStrictEqual(await timers.fire(unchanged), 0)
+      deepStrictEqual(await having(inbox, 'startTimers').startTimers(ids), [])
+      deepStrictEqual(await timers.set(trigger), 'scheduled')
+      deepStrictEqual(joined, [first.message.id, first.message.id])
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers'),
+    title: 'a unique timer whose message was purged is not joined',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      const first = aTimer({ isUnique: true })
+      await timers.set(first)
+      await timers.fire(unchanged, { isCancellable: true })
+      await inbox.purge({ ids: [first.message.id], states: ['awaiting'] })
+      await timers.set(aTimer({ isUnique: true }))
+      deepStrictEqual(await timers.fire(unchanged), 1)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers'),
+    title: 'a series advances only with its tick, and keeps its time until its recurrence changes',
+    async run(fixture) {
+      const { timers } = having(fixture.storage, 'timers')
+      await timers.set(aTimer({ series }))
+      deepStrictEqual(await timers.fire(unchanged), 0)
+      await rejects(
+        timers.fire(() => {
+          throw new Error('no rows')
+        }, ticking),
+      )
+      deepStrictEqual(await timers.fire(unchanged, ticking), 1)
+      deepStrictEqual(await timers.set(aTimer({ series })), 'rescheduled')
+      deepStrictEqual((await timers.state()).nextTimerAt, 3000)
+      await timers.set(aTimer({ series: { ...series, recurrence: 'other' } }))
+      deepStrictEqual((await timers.state()).nextTimerAt, 2000)
+    },
+  },
+  {
+    concern,
+    needs: allOf('timerRules', 'startTimers'),
+    title: 'a cancel ends a series, with all of its ticks that have not started',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      await timers.set(aTimer({ series }))
+      for (let tick = 0; tick < 3; tick += 1) await timers.fire(unchanged, ticking)
+      const ids = (await leaseAll(inbox)).map(({ message }) => String(message.timerId))
+      await having(inbox, 'startTimers').startTimers(ids.slice(0, 1))
+      deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
+      deepStrictEqual(new Set(await having(inbox, 'startTimers').startTimers(ids)), new Set([ids[1], ids[2]]))
+      deepStrictEqual((await timers.state()).nextTimerAt, undefined)
+    },
+  },
+]

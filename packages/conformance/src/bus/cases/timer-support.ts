@@ -1,0 +1,29 @@
+import { ok } from 'node:assert/strict'
+import type { NewMessage, TimerStore } from '@litebus/core/adapter'
+import { aMessage, leaseAll, only } from '../../store/support.ts'
+import type { StorageUnderTest } from '../bus-storage-fixture.ts'
+import { having, hourMs } from '../support.ts'
+
+type NewTimer = Parameters<TimerStore['set']>[0]
+
+/** The key of `aTimer`. */
+export const timerKey = { contractName: 'orders.placed', key: 'order-1' }
+/** A due time that no case reaches. */
+export const later: { readonly afterMs: number } = { afterMs: hourMs }
+/** Gives each message one row. */
+export const unchanged = (message: NewMessage): NewMessage[] => [message]
+
+/** Builds a timer that is due. */
+export function aTimer(over: Partial<NewTimer> = {}): NewTimer {
+  return { key: timerKey.key, message: aMessage(), due: { at: new Date(2000) }, ...over }
+}
+
+/** Sets and fires a timer that can still be cancelled, and returns the `timerId` of its leased message. */
+export async function fired(storage: StorageUnderTest, timer: NewTimer = aTimer()): Promise<string> {
+  const { timers } = having(storage, 'timers')
+  await timers.set(timer)
+  await timers.fire(unchanged, { isCancellable: true })
+  const { timerId } = only(await leaseAll(storage.inbox)).message
+  ok(timerId !== undefined, 'expected the message of a cancellable timer to have a timerId')
+  return timerId
+}
