@@ -12,3 +12,4 @@ export {
 } from './bus-options.ts'
 export { type Schedule } from './scheduling/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
+export { scheduleRecurring, type RecurringOptions } from './scheduling/schedule-recurring.ts'

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { scheduleRecurring } from '@litebus/bus'
 import { reject, retry, type BatchItem } from '@litebus/core'
 import { Controller, Inject, Injectable, Scope } from '@nestjs/common'
 import { REQUEST } from '@nestjs/core'
@@ -108,8 +109,9 @@ it('runs schedules and timers', async () => {
   const bus = app.get(LiteBusService)
   for (const id of ['kept', 'cancelled']) await bus.schedule(placed, { id }, { key: id, afterMs: 1000 })
   await bus.cancel(placed, { key: 'cancelled' })
+  await scheduleRecurring(bus, placed, { id: 'series' }, { key: 'series', everyMs: 30_000 })
   await app.bus.advance(60_000)
-  expect(new Set(app.get(Digest).seen)).toEqual(new Set(['kept', 'tick']))
+  expect(new Set(app.get(Digest).seen)).toEqual(new Set(['kept', 'series', 'tick']))
 })
 
 describe('the injected bus in a handler', () => {

@@ -15,6 +15,7 @@ export async function timers(invocation: Invocation): Promise<void> {
       { title: 'contract', value: ({ contractName }) => contractName },
       { title: 'key', value: ({ key }) => key },
       { title: 'tenant', value: ({ tenantId = '-' }) => tenantId },
+      { title: 'repeats', value: ({ recurrence = '-' }) => recurrence },
     ],
     ifEmpty:
       argument === undefined

@@ -96,6 +96,7 @@ export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEm
     Contract: ({ contractName }) => contractName,
     Tenant: ({ tenantId }) => tenantId,
     Due: ({ dueAt }) => [relativeTime(dueAt, visit), detail(formatTime(dueAt))],
+    Repeats: ({ recurrence }) => recurrence !== undefined && tag('code', recurrence),
     Action: ({ contractName: contract, key, tenantId: tenant }) =>
       buttons(
         offer(visit, 'moveTimer', { contract, key, tenant }),
