@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto'
 import {
   createBus,
   publishBatch,
+  scheduleRecurring,
   sendBatch,
   type BusOptions,
   type BusStorage,
@@ -28,6 +29,7 @@ import type { ContractName, Operation, Script, Send } from './history.ts'
 import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
+import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
 
 /** What all instances share. */
@@ -60,6 +62,10 @@ interface Place {
 }
 
 const scripted = new Error('scripted')
+const timerScripts: Partial<Record<string, Script>> = {
+  unique: { busyMs: 3000 },
+  series: { fails: ['reject'] },
+}
 const isEvent = (name: string): boolean => name === 'placed' || name === 'paid'
 
 function contractOf(name: ContractName, receiver: string) {
@@ -129,20 +135,31 @@ export class Instance {
     if (place.isRepeat || place.skipsTimers) return
     const { context: caller = this.bus, round = 0, run } = place
     const { service } = this.release
-    const timer = contractOf('timer', service)
     const key = 'cancel' in operation ? operation.cancel : operation.schedule
+    const timer = contractOf(key === 'series' ? 'tick' : 'timer', service)
     // A handler that cancels its own timer starts over on a retry, so these calls count per run.
     const isPerRun = 'cancel' in operation ? run?.set.has(key) : run?.cancels.includes(key)
     const label = `${place.label}${round > 0 ? ` round ${String(round)}` : ''}${isPerRun ? ` run ${String(run?.id)}` : ''}`
-    const common = { contract: 'timer', receivers: [service], key }
+    const common = { contract: timer.name, receivers: [service], key }
     if ('cancel' in operation)
       return this.#call({ ...common, method: 'cancel' }, { ...place, label }, () =>
         caller.cancel(timer, { key }),
       )
     run?.set.add(key)
-    const options = { key, afterMs: operation.afterMs, orderingKey: key, headers: { label } }
+    const { scripts } = this.#environment
+    const script = timerScripts[key]
+    if (script && !scripts.has(label)) scripts.set(label, { ...script, messageId: '', failed: new Map() })
+    const options = {
+      key,
+      afterMs: operation.afterMs,
+      headers: { label },
+      ...(key === 'unique' ? { unique: true } : { orderingKey: key }),
+      ...(key === 'debounce' && { maxWaitMs }),
+    }
     return this.#call({ ...common, method: 'schedule' }, { ...place, label }, async () => {
-      const { outcome, isRepeat } = await caller.schedule(timer, '', options)
+      const { outcome, isRepeat } = await (key === 'series'
+        ? scheduleRecurring(caller, timer, '', { key, everyMs, headers: { label } })
+        : caller.schedule(timer, '', options))
       return isPerRun && isRepeat ? 'refused' : outcome
     })
   }
@@ -267,7 +284,10 @@ export class Instance {
     const { journal, world, scripts } = this.#environment
     const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
     const handleAll = async (
-      items: readonly { readonly message: string; readonly context: HandlerContext & BusContext }[],
+      items: readonly {
+        readonly message: string
+        readonly context: HandlerContext & BusContext
+      }[],
     ): Promise<HandlerResult> => {
       const transaction = items[0]?.context.transaction
       const shared = begun.get(transaction as object)
@@ -283,7 +303,7 @@ export class Instance {
         const label = headers['label'] ?? message
         const run: Run = {
           ...journal.begin(),
-          label,
+          label: headers['label'] && headers['scheduled-at'] ? `${label}@${headers['scheduled-at']}` : label,
           subscriber,
           group,
           messageId,

@@ -25,6 +25,7 @@ export interface Send extends Script {
 
 export type Operation =
   | Send
+  /** The keys `debounce`, `unique` and `series` select that kind of timer. */
   | { readonly schedule: string; readonly afterMs: number }
   | { readonly cancel: string }
   | {
@@ -152,6 +153,14 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     [8, send],
     [2 * mix.timers, record({ schedule: key, afterMs: fc.constantFrom(0, 2000, 20_000) })],
     [2 * mix.timers, record({ cancel: key })],
+    [
+      4 * mix.timers,
+      record({
+        schedule: fc.constantFrom('debounce', 'unique', 'series'),
+        afterMs: fc.constantFrom(0, 8000),
+      }),
+    ],
+    [mix.timers, record({ cancel: fc.constant('series') })],
     [depth === 0 ? 0 : 3 * mix.transactions, transaction],
   )
 }

@@ -83,6 +83,9 @@ export class Journal {
   readonly batches: (Span & { labels: readonly string[] })[] = []
   readonly actions: RowAction[] = []
   readonly inspections: Inspection[] = []
+  readonly pendingTimers: { service: string; key: string; step: number; dueMs: number }[] = []
+  /** The services that have a recurring timer at the end. */
+  readonly remainingSeries = new Set<string>()
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []

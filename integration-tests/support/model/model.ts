@@ -1,5 +1,6 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
 import type { Call, Inspection, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+import { maxWait, series, unique } from './timer-rules.ts'
 
 /** Returns one line per broken rule. */
 export function judge(journal: Journal): string[] {
@@ -12,6 +13,9 @@ export function judge(journal: Journal): string[] {
     order,
     turns,
     timers,
+    maxWait,
+    unique,
+    series,
     ticks,
     limits,
     changes,
@@ -43,6 +47,7 @@ function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
     actions.some((one) => one.label === label && kinds.includes(one.action))
   return {
     isDisplaced: (call: Call): boolean => underwent(call, 'cancel', 'skip', 'purge'),
+    isBefore,
     commits,
     byLabel,
     effective,
@@ -158,7 +163,7 @@ function* turns({ batches }: Journal, { firsts, subscribersOf, isDisplaced }: Fa
 function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueTo, effectsOf }: Facts) {
   const startOf = (call: Call): number => runs.find(({ label }) => label === call.label)?.start ?? Infinity
   const hasRun = (call: Call): boolean => startOf(call) < Infinity
-  const timerCalls = firsts.filter(({ method }) => method !== 'send')
+  const timerCalls = firsts.filter(({ contract }) => contract === 'timer')
   for (const call of timerCalls.filter(hasRun))
     for (const subscriber of dueTo(call))
       if (effectsOf(call.label, subscriber).length === 0)
@@ -183,7 +188,7 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
       if (!others.every((other) => isBefore(other, set) || isBefore(call, other))) continue
       const isWrong = {
         cancelled: hasRun(set),
-        rescheduled: hasRun(set),
+        rescheduled: hasRun(set) && set.key !== 'unique',
         notFound: true,
         // A handler that is starting during the call can be observed just after it.
         alreadyStarted: isCalm && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
@@ -195,7 +200,7 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
 
 /** While an instance runs, ticks are written on time, and leave no gap longer than the longest period. */
 function* ticks({ runs, isCalm }: Journal) {
-  const all = runs.filter(({ subscriber }) => isCalm && subscriber.contract === 'tick')
+  const all = runs.filter(({ label }) => isCalm && label.startsWith('tick '))
   const timeOf = ({ label }: Run): number => Number(label.split(' ')[1]) * 1000
   for (const [{ name, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
     for (const [index, run] of own.sort((a, b) => timeOf(a) - timeOf(b)).entries()) {

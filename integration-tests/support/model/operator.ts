@@ -129,6 +129,13 @@ export function createOperator(
     async inspect(running: readonly Release[]): Promise<void> {
       const ids = (await unfinished()).map(({ message }) => message.id)
       const { items } = await operations.messages({ ids, limit: 1000 })
+      for (const { key, dueAt } of (await operations.timers()).items)
+        journal.pendingTimers.push({
+          service,
+          key,
+          step: journal.step(),
+          dueMs: Number(dueAt) - clock.now() + clock.monotonic(),
+        })
       journal.inspections.push({
         step: journal.step(),
         paused: journal.pauses

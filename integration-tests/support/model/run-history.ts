@@ -224,6 +224,8 @@ export async function runHistory(history: History, world: World): Promise<string
       ).flat()
       quiet = journal.unfinished.length === 0 ? quiet + 1 : 0
     }
+    for (const { name, storage } of services)
+      if ((await storage.timers?.countPending?.())?.has('tick')) journal.remainingSeries.add(name)
   } finally {
     for (const instance of instances) await stop(instance)
     await complete('stop', Promise.all(stops))
@@ -259,7 +261,7 @@ async function workOf(
   const queues = [`${name}.commands`, ...(hasEvents ? [`${name}.from.orders`] : [])].filter(
     (queue) => broker.internals.knows(queue) && Object.values(broker.count(queue)).some(Boolean),
   )
-  const timers = (await storage.timers?.state())?.nextTimerAt === undefined ? [] : [`a timer of ${name}`]
+  const timers = (await storage.timers?.countPending?.())?.has('timer') ? [`a timer of ${name}`] : []
   const { records: incoming } = await storage.inbox.query({ states, limit: 1000 })
   const isWanted = (contract: string, group = 'default'): boolean =>
     current.handlers.some((one) => one.group === group) ||
