@@ -1,5 +1,5 @@
 import type { Benchmark, BenchmarkContext, BenchmarkResult } from '../harness/benchmark.ts'
-import { besideBacklog, idleStatements, overtaking } from './scenarios.ts'
+import { besideBacklog, besideSchedules, idleStatements, overtaking } from './scenarios.ts'
 
 type CaseResult = Pick<BenchmarkResult, 'product' | 'floor' | 'unit' | 'details'>
 
@@ -16,6 +16,17 @@ const cases: Readonly<Record<string, (context: BenchmarkContext, keys: number) =
       details,
     }
   },
+  async schedules(context, keys) {
+    const small = await besideSchedules(context, 10)
+    const large = await besideSchedules(context, Math.ceil(keys / 2))
+    const details = { small, large, heapGrowth: large.heapBytes / small.heapBytes }
+    return {
+      product: large.statementsPerSecond,
+      floor: small.statementsPerSecond,
+      unit: 'statements/s',
+      details,
+    }
+  },
   async idle(context) {
     const oneGroup = await idleStatements(context, 1)
     const twentyGroups = await idleStatements(context, 20)
@@ -27,7 +38,7 @@ const cases: Readonly<Record<string, (context: BenchmarkContext, keys: number) =
 /** What a default bus costs while work waits, piles up or is absent. `--case` selects a case, `--keys` sets the size. */
 export const badDayBenchmark: Benchmark = {
   summary:
-    'latency beside 2 000 waiting keys / beside 200 000; also blocked keys, overtaking and idle groups',
+    'latency beside 2 000 waiting keys / beside 200 000; also blocked keys, overtaking, schedules and idle groups',
   bar: 1 / 1.5,
   async run(context) {
     const { case: wanted, keys = '200000' } = context.options

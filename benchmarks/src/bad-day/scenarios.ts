@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { createBus } from '@litebus/bus'
+import { queryObjects } from 'node:v8'
+import { createBus, scheduleRecurring } from '@litebus/bus'
 import {
   defineContract,
   defineHandler,
@@ -137,6 +138,34 @@ export async function idleStatements(context: BenchmarkContext, groups: number):
   return (await costOf(monitor, () => delay(context.rounds * 15_000))).statementsPerSecond
 }
 
+/** The cost of an idle bus beside this many recurring timers, none of which is due. */
+export async function besideSchedules(
+  context: BenchmarkContext,
+  count: number,
+): Promise<Readonly<Record<'count' | 'statementsPerSecond' | 'cores' | 'heapBytes', number>>> {
+  await using scope = new AsyncDisposableStack()
+  const { bus, monitor } = await startBus(scope, context, [
+    defineHandler({ contract: job, handle: () => undefined }),
+  ])
+  for (let from = 0; from < count; from += 1000)
+    await bus.transaction(async () => {
+      for (let n = from; n < Math.min(count, from + 1000); n += 1)
+        await scheduleRecurring(
+          bus,
+          job,
+          { isProbe: false },
+          { key: 'digest', tenantId: String(n), everyMs: 86_400_000 },
+        )
+    })
+  await monitor.query('vacuum analyze')
+  // The statements of the setup do not count.
+  await delay(12_000)
+  const cost = await costOf(monitor, () => delay(context.rounds * 15_000))
+  // Forces a full garbage collection.
+  queryObjects(Map)
+  return { count, ...cost, heapBytes: process.memoryUsage().heapUsed }
+}
+
 /** Starts a bus with default options on an empty database. */
 async function startBus(
   scope: AsyncDisposableStack,
@@ -156,6 +185,7 @@ async function startBus(
     options: { orderingKey },
   })
   return {
+    bus,
     monitor,
     probe: (orderingKey: string) => bus.send(job, { isProbe: true }, { orderingKey }),
     fill: async (keys: readonly string[]) => {
