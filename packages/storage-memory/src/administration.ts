@@ -123,6 +123,7 @@ export function runRetention(
 function stripPayload(row: Row): void {
   row.bodyDigest ??= digestOf(row.message.body)
   row.originalBody = undefined
+  row.result = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {
     id,

@@ -15,6 +15,7 @@ export class AxisState {
   readonly groups: Map<string, GroupQueue> = new Map<string, GroupQueue>()
   readonly history: History = new History()
   queued = 0
+  onDeadLetter: ((row: Row, now: number) => void) | undefined
   #sequence = 0
   #generation = 0
   #ticket = 0
@@ -72,6 +73,7 @@ export class AxisState {
   dequeue(row: Row, place: 'dead' | 'done' | 'gone'): void {
     this.queued -= 1
     row.place = place
+    row.progress = undefined
     row.lease = undefined
     row.lostLease = undefined
     this.queueOf(row.message).leased.delete(row)
@@ -96,6 +98,7 @@ export class AxisState {
     row.endedAt = now
     if (row.isSetAside !== true) this.history.countsAt(now, row.message.group).deadLettered += 1
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
+    this.onDeadLetter?.(row, now)
   }
 
   /** Deletes a row permanently. */

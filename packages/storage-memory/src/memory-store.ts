@@ -56,10 +56,12 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
-    forward: (lease, messages) =>
-      leaser.completeInTransaction(lease, async (transaction) => {
+    forward(lease, messages) {
+      const moved = { ...lease, movedTo: messages[0]?.id }
+      return leaser.completeInTransaction(moved, async (transaction) => {
         await appendIn(parts, messages, { transaction })
-      }),
+      })
+    },
     async lease(request) {
       signal.seen()
       return batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
@@ -143,8 +145,12 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         const { expiresAt } = row.lease
         // Keep the lease from expiring until the transaction ends.
         row.lease.expiresAt = Number.POSITIVE_INFINITY
+        const ended: PromiseWithResolvers<void> = Promise.withResolvers()
+        row.completing = ended.promise
         open.ends.push((isCommitted) => {
-          if (isCommitted && fenced(state, lease) === row) succeed(state, row, clock.now())
+          row.completing = undefined
+          ended.resolve()
+          if (isCommitted && fenced(state, lease) === row) succeed(state, row, clock.now(), lease)
           else if (row.lease !== undefined) row.lease.expiresAt = expiresAt
           signal.raise()
         })
@@ -203,7 +209,7 @@ async function complete(
     const rows = leases.map((lease) => fenced(state, lease))
     if (!rows.every((row) => row !== undefined)) return 'leaseLost'
     transaction.commit()
-    for (const row of rows) succeed(state, row, options.clock.now())
+    for (const [index, row] of rows.entries()) succeed(state, row, options.clock.now(), leases[index] ?? {})
     return 'applied'
   } finally {
     transaction.rollback()

@@ -16,6 +16,13 @@ export interface Row {
   originalBody?: Uint8Array | undefined
   /** Whether it is a dead letter that an operator has skipped or cancelled. */
   isSetAside?: boolean
+  /** Whether the application has cancelled it. */
+  isCancelled?: boolean
+  progress?: string | undefined
+  result?: string | undefined
+  movedTo?: string | undefined
+  /** Resolves when the transaction of `completeIn` has ended. */
+  completing?: Promise<void> | undefined
   place: Place
   dueAt: number
   /** The row's place in the line. */

@@ -21,7 +21,7 @@ export function fenced(state: AxisState, lease: Lease): Row | undefined {
 export function settle(state: AxisState, outcome: SettleOutcome, now: number): SettleResult {
   const row = fenced(state, outcome.lease)
   if (row === undefined) return 'leaseLost'
-  if (outcome.kind === 'succeeded') succeed(state, row, now)
+  if (outcome.kind === 'succeeded') succeed(state, row, now, outcome.lease)
   else {
     const { category, code, text } = outcome
     const failure = { category, code: failureCode(code), ...(text === undefined ? {} : { text }) }
@@ -36,8 +36,15 @@ export function settle(state: AxisState, outcome: SettleOutcome, now: number): S
 }
 
 /** Records success. */
-export function succeed(state: AxisState, row: Row, now: number): void {
+export function succeed(
+  state: AxisState,
+  row: Row,
+  now: number,
+  { result, movedTo }: Pick<Row, 'result' | 'movedTo'>,
+): void {
   state.dequeue(row, 'done')
+  row.result = result
+  row.movedTo = movedTo
   row.endedAt = now
   state.history.countsAt(now, row.message.group).succeeded += 1
 }

@@ -3,7 +3,7 @@ import { cancelledByOperator, filterOfChange, isNewestFirst } from '@litebus/cor
 import { deleteRows } from '../admin/purge.ts'
 import { lockLanes } from '../admin/rewind-lanes.ts'
 import { textArray } from '../database/array-literal.ts'
-import type { Run } from '../database/database.ts'
+import type { Row, Run } from '../database/database.ts'
 import { failureRecord, rowsOfLane, withFailure } from '../schema/current/function-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
 import type { AxisNames } from '../schema/names.ts'
@@ -26,15 +26,15 @@ export function changedRows(names: AxisNames, change: MessageChange): ReturnType
 }
 
 /**
- * Changes a range of messages in the transaction of `run`. It locks dead letters before key mutexes, as a requeue does,
+ * Locks a range of the messages of a change: dead letters before key mutexes, as a requeue does,
  * and key mutexes before queue rows, as a lease does.
  */
-export async function changeMessages(
+export async function lockChangedRows(
   run: Run,
   names: AxisNames,
   change: MessageChange,
   { limit, after }: ListRange,
-): ReturnType<WorkStore['changeMessages']> {
+): Promise<{ rows: readonly Row[]; lanes: readonly string[]; next: [string] | undefined }> {
   const all = changedRows(names, change)
   const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
   const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
@@ -65,6 +65,17 @@ export async function changeMessages(
     `select m.seq::text, (q.seq is not null)::text, m.id::text ${still.rows} and ${still.seq} = any (${still.bind(locked, 'bigint[]')}) order by m.seq`,
     still.values,
   )
+  return { rows, lanes, next: chosen.length < limit ? undefined : [String(chosen.at(-1)?.[0])] }
+}
+
+/** Changes a range of messages in the transaction of `run`. */
+export async function changeMessages(
+  run: Run,
+  names: AxisNames,
+  change: MessageChange,
+  range: ListRange,
+): ReturnType<WorkStore['changeMessages']> {
+  const { rows, lanes, next } = await lockChangedRows(run, names, change, range)
   const seqs = rows.map(([seq]) => seq)
   switch (change.action) {
     case 'runNow':
@@ -91,10 +102,7 @@ export async function changeMessages(
         [seqs, Buffer.from(change.body).toString('base64')],
       )
   }
-  return {
-    ids: rows.map(([, , id]) => String(id)),
-    next: chosen.length < limit ? undefined : [String(chosen.at(-1)?.[0])],
-  }
+  return { ids: rows.map(([, , id]) => String(id)), next }
 }
 
 /** Without its queue row, a lease can be neither renewed nor settled. The trigger `wake_key` replaces an anchor. */

@@ -3,6 +3,7 @@ import { completeWith, type CompletedWork } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import type { AxisNames } from '../schema/names.ts'
+import { endingsOf, hasEnding, recordEndings } from './endings.ts'
 
 /** Runs work and the completion of its messages in one transaction. */
 export function completeInTransaction(
@@ -32,10 +33,11 @@ async function completeAndCommit(
 ): Promise<'applied' | 'lost' | 'ended'> {
   const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
-  const owner = `convert_from(decode('${Buffer.from(leases[0]?.owner ?? '').toString('hex')}', 'hex'), 'UTF8')`
+  const owner = inDigits(leases[0]?.owner ?? '')
+  const endings = leases.some(hasEnding) ? `${recordEndings(axis, inDigits(endingsOf(leases)))}; ` : ''
   try {
     await run(
-      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${commit}`,
+      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${endings}${commit}`,
       [],
     )
     return 'applied'
@@ -45,4 +47,8 @@ async function completeAndCommit(
     if (state === 'LB006') return 'lost'
     throw error
   }
+}
+
+function inDigits(text: string): string {
+  return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
 }

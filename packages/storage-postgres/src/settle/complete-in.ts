@@ -32,7 +32,12 @@ export async function completeIn(
   const held = holdTransaction(transaction, { doing, atOnce: isReady() })
   try {
     if (!isReady()) await ready(held.run)
-    const transactionId = await held.write(completion(axis), [lease.sequence, lease.generation, lease.owner])
+    const transactionId = await held.write(completion(axis), [
+      lease.sequence,
+      lease.generation,
+      lease.owner,
+      lease.result ?? null,
+    ])
     if (transactionId === '') return undefined
     return {
       async outcome() {
@@ -69,6 +74,6 @@ function completion({ queue, done }: AxisNames): GuardedText {
       delete from ${queue} q
       where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq
     ), d as (
-      insert into ${done} (seq, ended_at) select q.seq, clock_timestamp() from q
+      insert into ${done} (seq, ended_at, result) select q.seq, clock_timestamp(), $4::text from q
     ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }

@@ -8,12 +8,13 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
+import { endingsOf, hasEnding, recordEndings } from './endings.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 
 /**
  * Records outcomes in one statement if all succeeded or all failed. A mix takes two statements in one transaction, so
- * that a failed call records nothing and its retry does not find half of its leases gone.
+ * that a failed call records nothing and its retry does not find half of its leases gone. Results take a further one.
  */
 export async function settle(
   database: Database,
@@ -23,7 +24,7 @@ export async function settle(
   const doing = 'settle messages'
   const single: Run = (text, values) => database.run(doing, text, values)
   const leases = successesOfOneOwner(outcomes)
-  if (leases !== undefined) {
+  if (leases !== undefined && !leases.some(hasEnding)) {
     const applied = await settleSucceeded(single, axis, leases)
     return applied === 'all' ? leases.map(() => 'applied') : answers(outcomes, new Set(applied))
   }
@@ -44,6 +45,8 @@ export async function settle(
   const inTurn = async (run: Run): Promise<string[]> => {
     const applied: string[] = []
     for (const part of parts) applied.push(...(await part(run)))
+    const withResult = succeeded.filter((lease) => hasEnding(lease) && applied.includes(leaseKey(lease)))
+    if (withResult.length > 0) await run(recordEndings(axis, '$1::text'), [endingsOf(withResult)])
     return applied
   }
   const together = async (run: Run): Promise<string[]> => {
@@ -54,7 +57,9 @@ export async function settle(
     )
     return inTurn(run)
   }
-  const stood = await (parts.length > 1 ? database.transaction(doing, together) : inTurn(single))
+  const stood = await (parts.length > 1 || succeeded.some(hasEnding)
+    ? database.transaction(doing, together)
+    : inTurn(single))
   return answers(outcomes, new Set(stood))
 }
 

@@ -1,0 +1,104 @@
+import {
+  InvalidOperationError,
+  isLiteBusError,
+  postpone,
+  reject,
+  type AnyMessageHandler,
+  type HandlerResult,
+  type HandlingContext,
+} from '@litebus/core'
+import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
+import { coalesce, createLogThrottle, isJob, isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import type { ResolvedBusOptions } from '../bus-options.ts'
+import type { HandlerGroup } from '../groups.ts'
+import { progressKey, progressWriter } from './progress.ts'
+import { encodeResult } from './values.ts'
+
+const heartbeatMs = 1000
+const unreadableDelayMs = 1000
+
+/** A running handler learns of a cancellation from the next renewal, so groups with jobs renew more often. */
+export function jobTuning<TTransaction>({
+  handlers,
+  options,
+}: Pick<HandlerGroup<TTransaction>, 'handlers' | 'options'>): {
+  readonly heartbeatMs?: number
+} {
+  const isSlower = (options.leaseMs ?? Infinity) / 4 > heartbeatMs
+  return isSlower && handlers.some(({ contract }) => isJob(contract)) ? { heartbeatMs } : {}
+}
+
+/** Makes the handler of a job leave its result on its lease, so that middleware and processor see an ordinary success. */
+export function asJobHandler<TTransaction>(
+  handler: AnyMessageHandler<TTransaction>,
+  store: JobStore | undefined,
+  { clock, logger }: ResolvedBusOptions<TTransaction>,
+): AnyMessageHandler<TTransaction> {
+  const { contract } = handler
+  if (store === undefined || !isJob(contract)) return handler
+  const throttle = createLogThrottle(clock)
+  const warnOf =
+    (text: string) =>
+    (error: unknown): undefined => {
+      const count = throttle(text)
+      if (count > 0)
+        isolateLogger(logger).warn(text, { contractName: contract.name, count, ...errorFields(error) })
+    }
+  const read = coalesce((ids: readonly string[]) =>
+    store.read(ids).catch(warnOf('a job waits, because its state could not be read')),
+  )
+  const handle: typeof handler.handle = async (message, given): Promise<HandlerResult> => {
+    const context = given as HandlingContext<TTransaction> & { readonly [leaseKey]?: Lease }
+    const { [leaseKey]: lease } = context
+    if (lease === undefined)
+      throw new InvalidOperationError(
+        'expected an inbox that supports jobs, found an older one; update @litebus/inbox',
+      )
+    lease.result = undefined
+    // It may have been cancelled while it was prefetched.
+    const records = await read(lease.id)
+    if (records === undefined) return postpone({ afterMs: unreadableDelayMs })
+    if (!records.some(({ id, state }) => id === lease.id && state === 'leased'))
+      return postpone({ afterMs: 0 })
+
+    const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
+    const completeIn = context.completeIn
+    const keep = async (result: unknown): Promise<void> => {
+      lease.result = await encodeResult(contract, result).catch((error: unknown) => {
+        run.refusal = error
+        throw error
+      })
+    }
+    const added = {
+      completeIn(transaction: TTransaction, result?: unknown) {
+        run.result = result
+        run.completed = keep(result).then(() => completeIn(transaction))
+        // If the handler does not await it, its error is thrown below.
+        run.completed.catch(() => undefined)
+        return run.completed
+      },
+      [progressKey]: progressWriter(clock, (text) =>
+        store.setProgress(lease, text).catch(warnOf('the progress of a job could not be stored')),
+      ),
+    }
+    Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
+    try {
+      const returned: unknown = await handler.handle(message, context)
+      if (isRetryOrReject(returned)) return returned
+      await (run.completed ?? keep(returned))
+      if (run.completed !== undefined && run.result === undefined && returned !== undefined)
+        throw new InvalidOperationError(
+          `expected the result of ${contract.name} in completeIn(transaction, result), found it only in the return value, which is too late to store`,
+        )
+      return undefined
+    } catch (error) {
+      if (!isLiteBusError(run.refusal, 'PAYLOAD_INVALID')) throw error
+      // A retry would repeat the handler's effects.
+      return reject({ code: 'RESULT_INVALID', reason: run.refusal.message })
+    } finally {
+      // Middleware may call the handler again.
+      Object.assign(context, { completeIn })
+    }
+  }
+  return { ...handler, handle }
+}

@@ -1,0 +1,57 @@
+import { ArgumentError, type FinalFailure, type JobContract, type MessageContract } from '@litebus/core'
+import type { Bus } from '../bus.ts'
+
+/**
+ * The state of a job. `waiting` includes the time between attempts. `noResult`: it has completed, but its result has
+ * expired or was never stored. `unknown`: it was never committed, or has been deleted.
+ */
+export type JobStatus<TResult> =
+  | { readonly state: 'waiting' | 'running'; readonly progress?: unknown }
+  | { readonly state: 'succeeded'; readonly result: TResult }
+  | { readonly state: 'failed'; readonly failure: FinalFailure }
+  | { readonly state: 'cancelled' | 'noResult' | 'unknown' }
+
+/** The end of a job, or of the wait for it. After `timedOut` and `stopped`, the job continues. */
+export type JobOutcome<TResult> =
+  | Exclude<JobStatus<TResult>, { readonly state: 'waiting' | 'running' }>
+  | { readonly state: 'timedOut' | 'stopped' }
+
+/** One job. Its methods join no transaction. */
+export interface Job<TResult> {
+  /** Reads its state. */
+  status(): Promise<JobStatus<TResult>>
+  /**
+   * Waits until it has ended, `timeoutMs` has passed, or the bus has stopped. Rejects when `signal` aborts.
+   *
+   * @throws InvalidOperationError inside a transaction.
+   */
+  wait(options: { readonly timeoutMs: number; readonly signal?: AbortSignal }): Promise<JobOutcome<TResult>>
+  /** Ends it for good. If its handler is running, the signal aborts, and the transaction cannot commit. */
+  cancel(): Promise<'cancelled' | 'alreadyEnded' | 'notFound'>
+}
+
+/** A method of the bus would break the applications' own implementations of its interface. */
+export const jobKey: unique symbol = Symbol.for('litebus.job')
+
+/** The part of a bus that {@link jobOf} calls. */
+export interface JobSource {
+  readonly [jobKey]: (contract: MessageContract<unknown>, id: string) => Job<unknown>
+}
+
+/**
+ * The job with the `id` that `send` returned, through any bus or `LiteBusService` of its service.
+ *
+ * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
+ */
+export function jobOf<TResult, TTransaction>(
+  bus: Bus<TTransaction> | { readonly unwrap: () => Bus<TTransaction> },
+  contract: JobContract<unknown, TResult, unknown, never>,
+  id: string,
+): Job<TResult> {
+  const open = (('unwrap' in bus ? bus.unwrap() : bus) as Partial<JobSource>)[jobKey]
+  if (open === undefined)
+    throw new ArgumentError(
+      'expected a bus from createBus or createTestBus, found another value; if it is one, update its @litebus/bus',
+    )
+  return open(contract, id) as Job<TResult>
+}

@@ -1,0 +1,80 @@
+import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { optionFaults, type JobRecord } from '@litebus/core/adapter'
+import { coalesce, isJob } from '@litebus/core/internal'
+import type { BusPlan } from '../plan.ts'
+import { jobKey, type Job, type JobOutcome, type JobSource } from './job.ts'
+import { isUnfinished, readJobs, statusOf } from './records.ts'
+import { createWaiters } from './waiters.ts'
+
+const longestWaitMs = 2 ** 31 - 1
+
+/** The jobs of one bus. */
+export interface Jobs {
+  readonly source: JobSource
+  /** Answers the callers that still wait. */
+  stop(limitMs: number): Promise<void>
+}
+
+/** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
+export function createJobs<TTransaction>(
+  { storage, options, jobs, transactions, foreignSends }: BusPlan<TTransaction>,
+  runHandlers?: () => Promise<void>,
+): Jobs {
+  const { jobs: store } = storage.inbox
+  const waiters = store && createWaiters(store, options.clock)
+  const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
+
+  const open: JobSource[typeof jobKey] = (contract, given) => {
+    const { name: contractName } = contract
+    if (!isJob(contract))
+      throw new ArgumentError(
+        `expected the contract of a job, found ${contractName}; declare it with defineJob`,
+      )
+    if (store === undefined || waiters === undefined || !jobs.some(({ name }) => name === contractName))
+      throw new ArgumentError(
+        `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
+      )
+    if (typeof given !== 'string')
+      throw new ArgumentError(`expected the id from the receipt of send, found ${typeof given}`)
+    const id = given.toLowerCase()
+    const read = async (): Promise<JobRecord | undefined> => (await readJobs(store, [id])).get(id)
+    /** The row can end or move between the read and the cancellation. */
+    const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
+      const record = await read()
+      if (record?.contractName !== contractName) return 'notFound'
+      if (record.state === 'cancelled') return 'cancelled'
+      if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
+      return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
+    }
+    return {
+      status: async () => statusOf(contract, await read()),
+      cancel: () => cancel(),
+      async wait(limits) {
+        checkLimits(limits)
+        if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
+        const waiting = waiters.wait({ id, contractName }, limits)
+        const [answer] = await Promise.all([waiting, run?.()])
+        if (typeof answer === 'string') return { state: answer }
+        if (answer === undefined && foreignSends.has(id))
+          throw beforeCommit('that the transaction which sent it is open or has rolled back')
+        return (await statusOf(contract, answer)) as JobOutcome<unknown>
+      },
+    }
+  }
+  return { source: { [jobKey]: open }, stop: async (limitMs) => waiters?.stop(limitMs) }
+}
+
+function beforeCommit(found: string): Error {
+  return new InvalidOperationError(
+    `expected a wait for a job after the commit, found ${found}; return the id from the transaction, and wait outside`,
+  )
+}
+
+function checkLimits(given: unknown): void {
+  const limits = Object(given) as { readonly timeoutMs?: unknown; readonly signal?: unknown }
+  const { timeoutMs } = limits
+  const faults = [...optionFaults('', limits, { shape: { timeoutMs: 'any?', signal: 'object?' } })]
+  if (!(typeof timeoutMs === 'number' && timeoutMs >= 1 && timeoutMs <= longestWaitMs))
+    faults.push(`expected timeoutMs from 1 to ${String(longestWaitMs)}, found ${String(timeoutMs)}`)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+}

@@ -1,0 +1,109 @@
+import { isLiteBusError, type Clock } from '@litebus/core'
+import { untilAborted, type JobRecord, type JobStore, type Timer } from '@litebus/core/adapter'
+import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
+import type { Job } from './job.ts'
+import { isUnfinished, readJobs } from './records.ts'
+
+const shortestPauseMs = 10
+const longestPauseMs = 250
+/** Keeps the rows that are read per second bounded. */
+const pauseMsPerWaiter = 0.1
+
+type Answer = JobRecord | undefined | 'timedOut' | 'stopped'
+
+interface Waiter extends PromiseWithResolvers<Answer> {
+  readonly id: string
+  readonly contractName: string
+  /** The error of its latest read. */
+  outage?: unknown
+}
+
+/** The callers of one bus that wait for jobs. */
+export interface Waiters {
+  /** Resolves with the row once it has ended, or with undefined if there is none. */
+  wait(
+    job: Pick<Waiter, 'id' | 'contractName'>,
+    options: Parameters<Job<unknown>['wait']>[0],
+  ): Promise<Answer>
+  /** Reads all awaited jobs now. Never rejects. */
+  poll(): Promise<void>
+  /** Answers all callers, after a last read of at most `limitMs`. */
+  stop(limitMs: number): Promise<void>
+}
+
+/**
+ * One loop reads the state of all awaited jobs. Unlike a notification, a state cannot be missed, costs the completion
+ * nothing, and also shows what released packages and operators have done.
+ */
+export function createWaiters(store: JobStore, clock: Clock): Waiters {
+  const waiters = new Set<Waiter>()
+  let timer: Timer | undefined
+  let isReading = false
+  let isStopped = false
+  let joinedAt = 0
+  let readAt = Number.NEGATIVE_INFINITY
+
+  const poll = async (): Promise<void> => {
+    // A caller that joins during the read may have committed its job after the snapshot.
+    const asking = [...waiters]
+    try {
+      const records = await readJobs(
+        store,
+        asking.map(({ id }) => id),
+      )
+      for (const waiter of asking) {
+        const record = records.get(waiter.id)
+        waiter.outage = undefined
+        if (record?.contractName !== waiter.contractName || !isUnfinished(record)) waiter.resolve(record)
+      }
+    } catch (error) {
+      for (const waiter of asking)
+        if (isLiteBusError(error, 'STORE_UNAVAILABLE')) waiter.outage = error
+        else waiter.reject(error)
+    }
+  }
+  const read = async (): Promise<void> => {
+    isReading = true
+    await poll()
+    isReading = false
+    readAt = clock.monotonic()
+    plan()
+  }
+  const plan = (): void => {
+    timer?.cancel()
+    if (isReading || waiters.size === 0) return
+    const now = clock.monotonic()
+    const byAge = Math.min(longestPauseMs, (now - joinedAt) / 4)
+    const pauseMs = Math.max(shortestPauseMs, byAge, waiters.size * pauseMsPerWaiter)
+    const delayMs = readAt + pauseMs - now
+    if (delayMs <= 0) void inFreshContext(read)
+    else timer = clock.schedule(delayMs, () => void inFreshContext(read))
+  }
+  return {
+    poll,
+    async wait(job, { timeoutMs, signal }) {
+      if (isStopped) return 'stopped'
+      const waiter: Waiter = { ...job, ...Promise.withResolvers<Answer>() }
+      const timeout = clock.schedule(timeoutMs, () => {
+        if (waiter.outage === undefined) waiter.resolve('timedOut')
+        else waiter.reject(waiter.outage)
+      })
+      waiters.add(waiter)
+      joinedAt = clock.monotonic()
+      plan()
+      try {
+        // A derived signal adds no listener to one that thousands of waits share.
+        return await untilAborted(waiter.promise, signal && AbortSignal.any([signal]))
+      } finally {
+        timeout.cancel()
+        waiters.delete(waiter)
+        if (waiters.size === 0) timer?.cancel()
+      }
+    },
+    async stop(limitMs) {
+      isStopped = true
+      if (waiters.size > 0) await withTimeoutOr(poll(), { clock, limitMs }, undefined)
+      for (const { resolve } of waiters) resolve('stopped')
+    },
+  }
+}

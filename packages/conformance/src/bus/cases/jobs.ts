@@ -1,0 +1,131 @@
+import { deepStrictEqual, ok } from 'node:assert/strict'
+import { defineContract, failureOf, type MessageStore } from '@litebus/core'
+import { createContractRegistry, type JobRecord, type Lease } from '@litebus/core/adapter'
+import { aMessage, at, deadLettered, idsOf, leaseAll, messages, only, retried } from '../../store/support.ts'
+import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+
+const concern = 'jobs'
+const nothing = (): Promise<void> => Promise.resolve()
+const awkward = 'it\'s "$1" \\ \0 é'
+const withResult = (lease: Lease): Lease => ({ ...lease, result: JSON.stringify([lease.id, awkward]) })
+const read = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<Partial<JobRecord>> =>
+  (await having(inbox, 'jobs').jobs.read([id]))[0] ?? {}
+const failed = failureOf(defineContract({ name: 'charge', version: 1 }))
+
+/** Results, progress, cancellation, and the messages of `failureOf`. */
+export const jobCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('jobs', 'batchCompletion', 'completeIn', 'transaction'),
+    title: 'each kind of completion stores its result, unless its lease is lost',
+    async run({ storage }) {
+      const { inbox } = storage
+      const completions: ((leases: Lease[]) => unknown)[] = [
+        (leases) => inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease }))),
+        (leases) => Promise.all(leases.map((lease) => inbox.completeInTransaction(lease, nothing))),
+        (leases) => inbox.completeBatchInTransaction?.(leases, nothing),
+        (leases) =>
+          storage.transaction?.(async (transaction) => {
+            for (const lease of leases) await inbox.completeIn?.(lease, transaction)
+          }),
+      ]
+      for (const complete of completions) {
+        await inbox.append(messages(2))
+        const lost = (await leaseAll(inbox)).map(({ lease }) => ({ ...lease, result: '"stale"' }))
+        await inbox.release(lost)
+        const leases = (await leaseAll(inbox)).map(({ lease }) => withResult(lease))
+        deepStrictEqual(leases.length, 2)
+        for (const some of [lost, leases, lost]) await complete(some)
+        for (const lease of leases) deepStrictEqual((await read(inbox, lease)).result, lease.result)
+      }
+    },
+  },
+  {
+    concern,
+    needs: allOf('jobs'),
+    title: 'progress is fenced and outlasts a retry; a result expires with the payload',
+    async run({ storage }) {
+      const inbox = having(storage.inbox, 'jobs')
+      await inbox.append([aMessage()])
+      const first = only(await leaseAll(inbox))
+      await inbox.jobs.setProgress(first.lease, '1')
+      await inbox.settle([{ ...retried(first), lease: withResult(first.lease) }])
+      const { lease } = only(await leaseAll(inbox))
+      await inbox.jobs.setProgress(first.lease, '2')
+      const course = async (): Promise<unknown[]> => {
+        const { state, progress, result } = await read(inbox, lease)
+        return [state, progress, result]
+      }
+      deepStrictEqual(await course(), ['leased', '1', undefined])
+      await inbox.settle([{ kind: 'succeeded', lease: { ...lease, result: '' } }])
+      deepStrictEqual(await course(), ['succeeded', undefined, ''])
+      await inbox.runRetention({ retentionMs: 0, dedupRetentionMs: hourMs })
+      deepStrictEqual(await course(), ['succeeded', undefined, undefined])
+      await inbox.purge({ ids: [lease.id] })
+      deepStrictEqual(await read(inbox, lease), {})
+    },
+  },
+  {
+    concern,
+    needs: allOf('jobs'),
+    title: 'a cancellation fences the lease, frees the key and leaves no dead letter',
+    async run({ storage }) {
+      const inbox = having(storage.inbox, 'jobs')
+      const rows = messages(3, () => ({ orderingKey: 'k' }))
+      await inbox.append(rows)
+      const { lease } = only(await leaseAll(inbox, { maxPerKey: 1 }))
+      for (const { id } of [at(rows, 1), lease]) ok(await inbox.jobs.cancel(id))
+      deepStrictEqual(await inbox.completeInTransaction(lease, nothing), 'leaseLost')
+      deepStrictEqual(idsOf(await leaseAll(inbox)), [at(rows, 2).id])
+      deepStrictEqual((await read(inbox, lease)).state, 'cancelled')
+      deepStrictEqual([await inbox.jobs.cancel(lease.id), (await inbox.statusCounts()).parked], [false, 0])
+    },
+  },
+  {
+    concern,
+    needs: allOf('jobs', 'forward'),
+    title: 'a forwarded row names its successor',
+    async run({ storage: { inbox } }) {
+      const lease = await aLease(inbox)
+      const successor = aMessage({ group: 'mail' })
+      await inbox.forward?.(lease, [successor])
+      deepStrictEqual((await read(inbox, lease)).movedTo, successor.id)
+    },
+  },
+  {
+    concern,
+    needs: allOf('jobs', 'lineages'),
+    title: 'each dead letter writes one message per handler of its failure',
+    async run({ storage }) {
+      const { inbox, subscriptions } = having(storage, 'subscriptions')
+      for (const group of ['before', 'after'])
+        await subscriptions.add([{ contract: failed.name, group, lineage: 'before' }])
+      const inherited = { tenantId: 't', correlationId: awkward, headers: { originalId: awkward } }
+      const { id: messageId } = aMessage()
+      const charge = aMessage({
+        ...inherited,
+        contractName: 'charge',
+        contractVersion: 1,
+        body: Buffer.from('\n7'),
+        orderingKey: 'k',
+        originalId: messageId,
+      })
+      await inbox.append([charge])
+      for (const code of ['FIRST', 'SECOND']) {
+        await inbox.requeue({ ids: [charge.id] })
+        const outcome = { ...deadLettered(only(await leaseAll(inbox)), code), text: 'a\n"b"' }
+        await inbox.settle([outcome])
+        await inbox.settle([outcome])
+        const reaction = only(await leaseAll(inbox, { group: 'after' }))
+        const { tenantId, correlationId, headers, causationId, orderingKey, lineage, body } = reaction.message
+        const { message } = await createContractRegistry([failed]).decode(failed.name, 1, body)
+        const failure = { category: 'VALIDATION', code, text: outcome.text }
+        deepStrictEqual(message, { message: 7, messageId, group: 'default', attempts: 1, failure })
+        deepStrictEqual({ tenantId, correlationId, headers }, inherited)
+        deepStrictEqual([causationId, orderingKey, lineage], [messageId, undefined, 'before'])
+        await inbox.settle([deadLettered(reaction)])
+      }
+      deepStrictEqual((await inbox.query({})).records.length, 3)
+    },
+  },
+]

@@ -1,0 +1,40 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec'
+import { defineContract } from '../contracts/define-contract.ts'
+import type { ContractWithInput, MessageContract } from '../contracts/message-contract.ts'
+import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
+import type { HandlerReturn } from '../handlers/message-handler.ts'
+
+/** A contract whose handler returns `TReturned`, which callers read as `TResult`. */
+export interface JobContract<T, TResult, TInput = T, TReturned = TResult> extends ContractWithInput<
+  T,
+  TInput
+> {
+  /** Standard Schema of the result, or `true` if it has none. */
+  readonly result: StandardSchemaV1 | true
+  /** Carries the types of the result; never set at run time. */
+  readonly '~result'?: (returned: TReturned) => TResult
+}
+
+/** Any contract. If it is that of a job, `TReturned` is what its handler returns. */
+export type ContractReturning<T, TReturned> = MessageContract<T> &
+  Pick<JobContract<T, unknown, T, TReturned>, '~result'>
+
+/** What the handler of a {@link ContractReturning} returns. */
+export type Returning<TReturned> = [TReturned] extends [never]
+  ? HandlerReturn
+  : TReturned | RetryResult | RejectResult | Promise<TReturned | RetryResult | RejectResult>
+
+/**
+ * Declares a contract whose handler can return a result and report progress, and whose messages `jobOf` can follow and
+ * cancel. The types come from `schema` and `result`, or from the type arguments.
+ *
+ * @throws ArgumentError as `defineContract` does.
+ */
+export function defineJob<T, TResult = void, TInput = T, TReturned = TResult>(
+  contract: Omit<MessageContract<T>, 'schema' | 'result' | 'stream' | 'movedFrom'> & {
+    readonly schema?: StandardSchemaV1<TInput, T>
+    readonly result?: StandardSchemaV1<TReturned, TResult>
+  },
+): JobContract<T, TResult, TInput, TReturned> {
+  return Object.freeze({ ...defineContract<T>(contract), result: contract.result ?? true })
+}

@@ -1,0 +1,33 @@
+import type { MessageState } from '../messages/message-state.ts'
+import type { FailureRecord, Lease } from './lease.ts'
+
+/** What an inbox knows about the course of one row. */
+export interface JobRecord {
+  /** Id of the row. */
+  readonly id: string
+  /** Its contract. */
+  readonly contractName: string
+  /** `cancelled`: ended by {@link JobStore.cancel}. Other queries see such a row as succeeded. */
+  readonly state: MessageState | 'cancelled'
+  /** The latest progress. It is deleted when the row ends. */
+  readonly progress?: string | undefined
+  /** The `result` of the lease that completed it. Retention deletes it with the payload. */
+  readonly result?: string | undefined
+  /** The last failure of a dead letter. */
+  readonly failure?: FailureRecord | undefined
+  /** The first of the rows that replaced it in `forward`. */
+  readonly movedTo?: string | undefined
+}
+
+/**
+ * Results, progress and cancellation. An inbox that has this also stores {@link Lease.result} with each kind of completion,
+ * and writes the messages of `failureOf` together with each dead letter.
+ */
+export interface JobStore {
+  /** Reads the rows that exist, in one statement. */
+  read(ids: readonly string[]): Promise<readonly JobRecord[]>
+  /** Replaces the progress of a row, unless the lease is lost. */
+  setProgress(lease: Lease, progress: string): Promise<void>
+  /** Ends a waiting or leased row, and lets its ordering key continue. Returns false for any other row. */
+  cancel(id: string): Promise<boolean>
+}

@@ -1,0 +1,51 @@
+import { uuidV7 } from '@litebus/core'
+import { definedOptions, type GroupSubscription, type NewMessage } from '@litebus/core/adapter'
+import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@litebus/core/internal'
+import { append } from './append.ts'
+import type { AxisState } from './axis-state.ts'
+import type { Row } from './row.ts'
+import type { Transactions } from './transaction.ts'
+
+interface Parts {
+  readonly state: AxisState
+  readonly transactions: Transactions
+  /** The subscriptions to a contract with their lineages, oldest first. */
+  readonly subscribersOf: (contract: string) => readonly GroupSubscription[]
+}
+
+/** Appends one message per handler of `failureOf`; while a handler moves, for its newer group. */
+export function announceFailure(
+  { state, transactions, subscribersOf }: Parts,
+  { message, attempts, failures }: Row,
+  now: number,
+): void {
+  const contractName = failurePrefix + message.contractName
+  const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
+  const last = failures.at(-1)
+  if (groups.size === 0 || last === undefined || last.code === cancelledByOperator.code) return
+  const { originalId: messageId = message.id, contractVersion, tenantId, trace, headers } = message
+  const { category, code, text } = last
+  const failure = { category, code, ...(text !== undefined && { text }) }
+  const body = failureBody(
+    { messageId, group: message.group ?? defaultGroup, attempts, failure },
+    message.body,
+  )
+  const reactions = [...groups].map(([lineage, group]) =>
+    definedOptions<NewMessage>({
+      id: uuidV7(),
+      contractName,
+      contractVersion,
+      body,
+      tenantId,
+      trace,
+      headers,
+      group: group === defaultGroup ? undefined : group,
+      lineage: lineage === group ? undefined : lineage,
+      correlationId: message.correlationId ?? messageId,
+      causationId: messageId,
+    }),
+  )
+  const transaction = transactions.begin()
+  append({ state, transactions, transaction, now, maxPendingRows: Infinity }, reactions)
+  transaction.commit()
+}

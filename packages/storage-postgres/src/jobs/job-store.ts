@@ -1,0 +1,63 @@
+import type { JobRecord, JobStore } from '@litebus/core/adapter'
+import { failuresOf } from '../admin/query.ts'
+import type { Database } from '../database/database.ts'
+import { lockChangedRows } from '../operations/change-messages.ts'
+import { workSql } from '../operations/work-filter.ts'
+import type { AxisNames } from '../schema/names.ts'
+
+interface JobParts {
+  readonly database: Database
+  readonly axis: AxisNames
+  /** Rejects while the schema is not migrated. */
+  readonly ready: () => Promise<void>
+  /** Wakes the processors of this process. */
+  readonly wake: () => void
+}
+
+/** Builds the jobs of an inbox. */
+export function createJobStore({ database, axis, ready, wake }: JobParts): JobStore {
+  return {
+    async read(ids) {
+      await ready()
+      const { rows, columns, values } = workSql(axis, { ids })
+      const found = await database.read(
+        'read jobs',
+        // The retention of schema version 3 leaves the result until it deletes the row.
+        `select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${columns.state} end,
+          q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text ${rows}`,
+        values,
+      )
+      return found.map(([id, contractName, state, progress, result, failures, movedTo]) => ({
+        id: String(id),
+        contractName: String(contractName),
+        state: state as JobRecord['state'],
+        progress: progress ?? undefined,
+        result: result ?? undefined,
+        failure: failuresOf(failures).at(-1),
+        movedTo: movedTo ?? undefined,
+      }))
+    },
+    async setProgress({ sequence, generation, owner }, progress) {
+      await database.run(
+        'report progress',
+        `update ${axis.queue} set progress = $4::text
+        where seq = $1::bigint and (generation = $2::bigint and owner = $3::text) is true`,
+        [sequence, generation, owner, progress],
+      )
+    },
+    async cancel(id) {
+      await ready()
+      const ended = await database.transaction('cancel a job', async (run) => {
+        const change = { axis: axis.axis, action: 'cancel', filter: { ids: [id] } } as const
+        const { rows } = await lockChangedRows(run, axis, change, { limit: 1 })
+        return run(
+          `with q as (delete from ${axis.queue} where seq = any ($1::bigint[]) returning seq)
+          insert into ${axis.done} (seq, ended_at, is_cancelled) select seq, clock_timestamp(), true from q returning null`,
+          [rows.map(([seq]) => seq)],
+        )
+      })
+      wake()
+      return ended.length > 0
+    },
+  }
+}

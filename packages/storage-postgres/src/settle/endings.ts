@@ -1,0 +1,29 @@
+import type { Lease } from '@litebus/core/adapter'
+import type { AxisNames } from '../schema/names.ts'
+
+/** A lease with what its completion records. */
+export interface EndingLease extends Lease {
+  /** The row that replaces it. */
+  readonly movedTo?: string | undefined
+}
+
+/** Whether the completion has more to record than its time. */
+export function hasEnding({ result, movedTo }: EndingLease): boolean {
+  return (result ?? movedTo) !== undefined
+}
+
+/** The argument of {@link recordEndings}. */
+export function endingsOf(leases: readonly EndingLease[]): string {
+  const endings = leases
+    .filter(hasEnding)
+    .map(({ sequence, result, movedTo }) => [sequence, { result, movedTo }])
+  return JSON.stringify(Object.fromEntries(endings))
+}
+
+/** The statement that follows the completion in its transaction. `endings` is an SQL expression of type text. */
+export function recordEndings({ done }: AxisNames, endings: string): string {
+  return `with e as materialized (select ${endings}::jsonb as by_seq)
+    update ${done} d set (result, moved_to) = (
+      select by_seq -> d.seq::text ->> 'result', (by_seq -> d.seq::text ->> 'movedTo')::uuid from e)
+    where d.seq = any (array(select jsonb_object_keys(by_seq)::bigint from e))`
+}
