@@ -1,5 +1,6 @@
 import type { HandlingContext, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
+import { leaseKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
@@ -58,6 +59,14 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.causationId !== undefined) this.causationId = message.causationId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
+  }
+
+  static {
+    Object.defineProperty(this.prototype, leaseKey, {
+      get(this: MessageContext<unknown>) {
+        return this.#lease
+      },
+    })
   }
 
   get signal(): AbortSignal {

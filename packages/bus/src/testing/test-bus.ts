@@ -19,13 +19,15 @@ import {
   definedOptions,
   isolateLogger,
 } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, isJob } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { countBacklog } from '../backlog.ts'
 import type { LiteBus } from '../bus.ts'
 import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
 import { createWorkers } from '../engines.ts'
+import { isReaction } from '../jobs/job-plan.ts'
+import { createJobs } from '../jobs/jobs.ts'
 import { distinct, planBus } from '../plan.ts'
 import { createScheduler } from '../scheduling/scheduler.ts'
 import { createTimers } from '../scheduling/timers.ts'
@@ -136,8 +138,10 @@ export async function createTestBus<TTransaction>(
       kind === 'publish' ||
       plan.handled.some(({ name }) => name === contract.name) ||
       !options.sends.some(({ name }) => name === contract.name)
-    if (isLocal) await next()
-    return store(outbox, outgoing)
+    // `jobOf` needs the id in the inbox.
+    const local = isLocal || isJob(contract) ? await next() : undefined
+    const recorded = await store(outbox, outgoing)
+    return local !== undefined && isJob(contract) ? local : recorded
   }
   const write = withSendMiddleware(
     [...sendMiddleware, toDelay, record],
@@ -173,32 +177,47 @@ export async function createTestBus<TTransaction>(
   )
   const scheduler = createScheduler(plan, subscriptions, isolateLogger(options.logger))
 
-  const runUntilIdle = async (): Promise<void> => {
+  const busy = new Set<object>()
+  /** With `skipsBusy`, the caller may be a handler, which must not wait for its own pass. */
+  const run = async (skipsBusy: boolean): Promise<void> => {
     for (let pass = 0; pass < maxPasses; pass++) {
       nextDueInMs = (await scheduler?.pass(external === undefined ? 0 : offsetMs)) ?? Number.POSITIVE_INFINITY
-      for (const { engine } of workers) await engine.processPending()
+      for (const { engine } of workers) {
+        if (skipsBusy && busy.has(engine)) continue
+        busy.add(engine)
+        await engine.processPending().finally(() => busy.delete(engine))
+      }
       if (nextDueInMs > 0) return
     }
     throw new InvalidOperationError(
       `expected the handlers to become idle, found due messages after ${String(maxPasses)} passes; do they send to each other without end?`,
     )
   }
+  const runUntilIdle = (): Promise<void> => run(false)
+  const jobs = createJobs(plan, async () => {
+    await run(true)
+    // The pass of a waiting handler is not the last one.
+    if (busy.size > 0) nextDueInMs = 0
+  })
   const stopHandlers = async (): Promise<void> => {
     await Promise.all(workers.map(({ engine }) => engine.stop()))
   }
   const host = createHost({
     parts: [
       { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.() },
+      ...(plan.jobs.some(isJob) ? [{ name: 'jobs', stop: () => jobs.stop(1000) }] : []),
       { name: 'worker', stop: stopHandlers },
     ],
     ...pick(options, 'logger'),
   })
   if (options.migrate) await storage.schema?.migrate()
   await subscriptions.refresh()
+  if (plan.handled.some(isReaction)) await subscriptions.reconcile(() => Promise.resolve([]))
   await host.start()
 
   return {
     ...host,
+    ...jobs.source,
     ...extend(),
     storage,
     prepare: () => Promise.resolve(),

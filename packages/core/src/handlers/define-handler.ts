@@ -8,18 +8,20 @@ import type {
   TransactionalContext,
 } from './message-handler.ts'
 import type { BusContext } from './message-sender.ts'
+import type { ContractReturning, Returning } from '../jobs/define-job.ts'
 
 /**
  * Declares a handler; the type of the message comes from the contract.
  *
  * @throws ArgumentError when contract or function are missing, or an option does not exist.
  */
-export function defineHandler<T, TTransaction = unknown>(
+export function defineHandler<T, TTransaction = unknown, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
+    readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
       context: HandlingContext<TTransaction> & BusContext<TTransaction>,
-    ) => HandlerReturn
+    ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -36,12 +38,13 @@ function requireHandler(given: unknown): void {
  *
  * @throws ArgumentError when contract or function are missing, or `transactional` is given as false.
  */
-export function defineTransactionalHandler<T, TTransaction>(
+export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
+    readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
       context: TransactionalContext<TTransaction> & BusContext<TTransaction>,
-    ) => HandlerReturn
+    ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -52,6 +55,9 @@ export function defineTransactionalHandler<T, TTransaction>(
     ...rest,
     transactional: true,
     handle: (message: T, context: HandlerContext<TTransaction>) =>
-      handle(message, context as TransactionalContext<TTransaction> & BusContext<TTransaction>),
+      handle(
+        message,
+        context as TransactionalContext<TTransaction> & BusContext<TTransaction>,
+      ) as HandlerReturn,
   })
 }

@@ -69,9 +69,9 @@ export interface HandlingContext<TTransaction = unknown> extends HandlerContext<
   /**
    * Completes the message in the handler's own transaction, so that its effects happen once: a commit stores both the
    * effects and the completion, a rollback neither. Call it last, await it, and roll back if it throws. Only available
-   * in an inbox.
+   * in an inbox. The handler of a job passes its result.
    */
-  readonly completeIn: (transaction: TTransaction) => Promise<void>
+  readonly completeIn: (transaction: TTransaction, result?: unknown) => Promise<void>
 }
 
 /** A handler that runs in the transaction that completes its message: its effects in the same database happen once. */
