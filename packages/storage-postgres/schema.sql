@@ -107,6 +107,9 @@ CREATE TABLE litebus.inbox_done (
   seq bigint NOT NULL,
   ended_at timestamp with time zone NOT NULL,
   payload_deleted boolean NOT NULL DEFAULT false,
+  result text,
+  moved_to uuid,
+  is_cancelled boolean,
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -185,6 +188,7 @@ CREATE TABLE litebus.inbox_queue (
   is_anchor boolean NOT NULL DEFAULT false,
   keeps_turn boolean NOT NULL DEFAULT false,
   line_tenant text COLLATE "C",
+  progress text,
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -441,6 +445,48 @@ begin
   select l.* into t from "litebus"."group_limit" l where l.axis = 'inbox' and l.group_name = p_group;
   select p_concurrency - count(*) into o_slots from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
   o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_announce_failure()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  r record;
+  v_id text;
+begin
+  for r in
+    select s.*, m.id, m.contract_version, m.tenant, m.trace, m.body, coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
+      substring(m.metadata from  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}') as headers, regexp_replace(m.metadata,  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}', '') as fields
+    from "litebus"."inbox_message" m, lateral (
+      select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
+      from "litebus"."subscription" s left join "litebus"."lineage" l using (contract_name, group_name)
+      where s.contract_name = 'litebus.failed:' || m.contract_name order by 1, s.added_at desc) s
+    where m.seq = new.seq
+  loop
+    v_id := coalesce(btrim(substring(r.fields from  E'"originalId":("(?:[^"\\\\]|\\\\.)*")'), '"'), r.id::text);
+    perform "litebus"."inbox_append_one"(gen_random_uuid(), r.contract_version, r.contract_name,
+      convert_to(jsonb_strip_nulls(jsonb_build_object(
+        'messageId', v_id, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
+        'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
+      ))::text || chr(10), 'UTF8') || coalesce(r.body, ''),
+      r.tenant,
+      '{' || concat_ws(',',
+        '"group":' || to_json(nullif(r.group_name, 'default'))::text,
+        '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
+        '"correlationId":' || coalesce(substring(r.fields from  E'"correlationId":("(?:[^"\\\\]|\\\\.)*")'), to_json(v_id)::text),
+        '"causationId":' || to_json(v_id)::text, r.headers) || '}',
+      r.trace);
+  end loop;
+  return null;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)

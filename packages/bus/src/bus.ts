@@ -22,6 +22,7 @@ import { createIngresses, createRelays, createWorkers } from './engines.ts'
 import { groupRetentionPart } from './group-retention.ts'
 import { createMonitor } from './monitor.ts'
 import { untilSourcesIdle } from './idle-sources.ts'
+import { createJobs } from './jobs/jobs.ts'
 import { planBus, type BusPlan } from './plan.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
@@ -98,6 +99,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const { clock, transport, shutdownBudgetMs } = options
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
+  const jobs = createJobs(plan)
   const state: {
     writes: number
     wroteAt: number
@@ -154,6 +156,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const { schema, topology } = startSteps(plan, { subscriptions, service, watch, logger })
 
   const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+    await jobs.stop(Math.min(1000, budgetMs / 6))
     await watch?.flush(Math.min(1000, budgetMs / 3))
     if (state.writes > 0)
       state.left = await withTimeoutOr(
@@ -242,6 +245,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
 
   return {
     ...host,
+    ...jobs.source,
     ...sendersOf(write),
     ...timersOf(),
     storage,

@@ -20,6 +20,7 @@ import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { handledIn, replacementOf } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
+import { asJobHandler, jobTuning } from './jobs/job-handler.ts'
 import type { BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
@@ -165,7 +166,7 @@ export function createWorkers<TTransaction>(
     new Map([...ingresses].map(([source, ingress]) => [source, ingress.unreadableHandler])),
   )
   const wrap = (handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction> => {
-    const wrapped = withMiddleware(handler, options.middleware)
+    const wrapped = withMiddleware(asJobHandler(handler, storage.inbox.jobs, options), options.middleware)
     const { batch } = wrapped
     const handle: typeof wrapped.handle = (message, context) =>
       transactions.runHandler(context.transaction, () =>
@@ -217,6 +218,7 @@ export function createWorkers<TTransaction>(
       ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
       ...(storage.control && { control: storage.control }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
+      ...jobTuning({ handlers, options: more }),
       ...more,
       ...(Array.isArray(more.contracts)
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }

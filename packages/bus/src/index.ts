@@ -13,3 +13,5 @@ export {
 export { type Schedule } from './scheduling/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
 export { scheduleRecurring, type RecurringOptions } from './scheduling/schedule-recurring.ts'
+export { jobOf, type Job, type JobOutcome, type JobStatus } from './jobs/job.ts'
+export { reportProgress } from './jobs/progress.ts'

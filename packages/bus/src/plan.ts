@@ -1,7 +1,10 @@
 import { OptionsError, type AnyMessageHandler, type MessageContract } from '@litebus/core'
 import { createContractRegistry, type ServiceClaim, type ServiceTopology } from '@litebus/core/adapter'
+import { isJob } from '@litebus/core/internal'
 import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
+import { createForeignSends, type ForeignSends } from './jobs/foreign-sends.ts'
+import { isReaction, jobFaults } from './jobs/job-plan.ts'
 import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
@@ -12,6 +15,7 @@ export interface BusPlan<TTransaction> {
   /** The service's own storage. */
   readonly storage: BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
   readonly transactions: BusTransactions<TTransaction>
+  readonly foreignSends: ForeignSends<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]
   /** The sources that the options name. */
@@ -57,8 +61,13 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
     ({ name }) => !remote.some((sent) => sent.name === name),
   )
   const sharesSubscriptions =
-    service !== undefined || groups.length > 1 || publishes.length > 0 || sends.length > remote.length
+    service !== undefined ||
+    groups.length > 1 ||
+    publishes.length > 0 ||
+    sends.length > remote.length ||
+    handled.some(isReaction)
   const faults = [...shapeFaults(options, sources), ...serviceFaults(options, handled)]
+  faults.push(...jobFaults(options, groups, jobs))
   if (sharesSubscriptions && options.storage.subscriptions === undefined)
     faults.push(
       'expected a storage with subscriptions for service, groups or publishes, found one without; update the storage package',
@@ -70,7 +79,9 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
   const on = (storage: BusPlan<TTransaction>['storage']) => {
     const transactions = createTransactions(storage, options)
     const sendMiddleware = [...options.sendMiddleware, transactions.guard]
-    return { ...plan, options: { ...options, sendMiddleware }, storage, transactions }
+    const foreignSends = createForeignSends(options.clock, transactions.current)
+    if (jobs.some(isJob)) sendMiddleware.push(foreignSends.record)
+    return { ...plan, options: { ...options, sendMiddleware }, storage, transactions, foreignSends }
   }
   if (service === undefined) return { ...on(options.storage), topology: undefined }
   const topology = transport?.topologyOf?.({

@@ -19,6 +19,8 @@ export interface BusTransactions<TTransaction> {
     work: (transaction: TTransaction) => Promise<T>,
     options?: TransactionOptions,
   ) => Promise<T>
+  /** The surrounding transaction of `run` or of a handler. */
+  readonly current: () => TTransaction | undefined
   /** Runs a handler in the scope of its transaction, if it has one. */
   runHandler(transaction: TTransaction | undefined, handle: () => HandlerReturn): HandlerReturn
   /** Adds the transaction of the surrounding `run` to a message that names none, so that middleware sees it. */
@@ -87,6 +89,7 @@ export function createTransactions<TTransaction>(
   }
   return {
     run: (work, options) => toCaller(run(work, options)),
+    current: () => scope.current()?.transaction,
     runHandler(transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()

@@ -137,3 +137,5 @@ export { wireHeaders } from './wire/header-names.ts'
 // eslint-disable-next-line no-restricted-syntax -- that file names each export
 export * from './deprecated.ts'
 export type { RateLimit } from './ports/lease.ts'
+export { defineJob, type ContractReturning, type JobContract, type Returning } from './jobs/define-job.ts'
+export { failureOf, type FailedMessage, type FinalFailure } from './jobs/failure-of.ts'

@@ -1,6 +1,7 @@
 import type { BusOptions } from '@litebus/bus'
 import { defineBatchHandler, defineHandler, systemClock, type AnyMessageHandler } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
+import { isJob } from '@litebus/core/internal'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
 import type { HandlerMethod } from './discovery.ts'
 import { nestLogger } from './logger.ts'
@@ -51,6 +52,7 @@ function handlerOf(
   return defineHandler({
     ...handler,
     transactional: false,
-    handle: (message, context) => handleInHost(context, () => handler.handle(message, context)),
+    handle: (message, context) =>
+      handleInHost(context, () => handler.handle(message, context), isJob(options.contract)),
   })
 }

@@ -2,9 +2,10 @@ import type { GroupOptions, Schedule } from '@litebus/bus'
 import type {
   BatchHandlerOptions,
   BatchItem,
-  HandlerReturn,
+  JobContract,
   MessageContract,
   MessageHandler,
+  Returning,
 } from '@litebus/core'
 import { declareGroup, declareHandler, type Declaration } from './metadata.ts'
 
@@ -21,7 +22,9 @@ export interface OnScheduleOptions<T> extends Omit<Schedule, 'contract'> {
 }
 
 /** Decorates a method whose first parameter accepts `T`. The check does not depend on `strictFunctionTypes`. */
-export type HandlerDecorator<T> = <Method extends (message: never, context: never) => HandlerReturn>(
+export type HandlerDecorator<T, TReturned = never> = <
+  Method extends (message: never, context: never) => Returning<TReturned>,
+>(
   target: object,
   method: string | symbol,
   descriptor: TypedPropertyDescriptor<Method> &
@@ -36,7 +39,13 @@ function decorator<T>(declaration: Omit<Declaration, 'method'>): HandlerDecorato
   }
 }
 
+/** Makes a method the handler of a job. It returns the result. */
+export function OnMessage<T, TReturned>(
+  contract: JobContract<T, unknown, unknown, TReturned>,
+  options?: OnMessageOptions,
+): HandlerDecorator<T, TReturned>
 /** Makes a method the handler of a contract. It is called with the payload and a {@link MessageContext}. */
+export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T>
 export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T> {
   return decorator({ isBatch: false, options: { ...options, contract } })
 }
@@ -50,7 +59,18 @@ export function OnBatch<T>(
   return decorator({ isBatch: true, options: { ...options, contract } })
 }
 
+/** Like {@link OnMessage} for a job, and sends it on a schedule. */
+export function OnSchedule<T, TReturned>(
+  contract: JobContract<T, unknown, unknown, TReturned>,
+  schedule: OnScheduleOptions<NoInfer<T>>,
+  options?: OnMessageOptions,
+): HandlerDecorator<T, TReturned>
 /** Like {@link OnMessage}, and sends the contract on a schedule: once per tick for all instances together. */
+export function OnSchedule<T>(
+  contract: MessageContract<T>,
+  schedule: OnScheduleOptions<NoInfer<T>>,
+  options?: OnMessageOptions,
+): HandlerDecorator<T>
 export function OnSchedule<T>(
   contract: MessageContract<T>,
   schedule: OnScheduleOptions<NoInfer<T>>,

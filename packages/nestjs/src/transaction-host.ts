@@ -9,7 +9,7 @@ import {
   type Logger,
 } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
-import { announceCommit, createLogThrottle, withTimeout } from '@litebus/core/internal'
+import { announceCommit, createLogThrottle, isRetryOrReject, withTimeout } from '@litebus/core/internal'
 import type { MessageContext, TransactionHostLike } from './types.ts'
 
 const checkTimeoutMs = 5000
@@ -26,12 +26,16 @@ export function joinHost(host: TransactionHostLike): SendMiddleware<unknown> {
  * Runs a handler in a transaction of the host that also completes its message. Any result but success rolls back. If the
  * handler cannot be started, no attempt is used.
  */
-export type HandleInHost = (context: MessageContext, handle: () => HandlerReturn) => Promise<HandlerResult>
+export type HandleInHost = (
+  context: MessageContext,
+  handle: () => HandlerReturn,
+  hasResult: boolean,
+) => Promise<HandlerResult>
 
 /** Creates the {@link HandleInHost} of one bus. */
 export function createHandleInHost(host: TransactionHostLike, logger: Logger): HandleInHost {
   const throttle = createLogThrottle(systemClock)
-  return async (context, handle) => {
+  return async (context, handle, hasResult) => {
     const attempt: { isOpen: boolean; result?: HandlerResult } = { isOpen: false }
     const committed = Promise.withResolvers<boolean>()
     try {
@@ -42,9 +46,10 @@ export function createHandleInHost(host: TransactionHostLike, logger: Logger): H
         Object.assign(context, { transaction })
         // The wait for a connection can outlast the attempt, and the providers that the handler needs.
         const isLate = context.signal.aborted || context.stopping.aborted
-        attempt.result = isLate ? postpone({ afterMs: 0 }) : ((await handle()) as HandlerResult)
+        const returned = isLate ? postpone({ afterMs: 0 }) : ((await handle()) as HandlerResult)
+        if (!hasResult || isRetryOrReject(returned)) attempt.result = returned
         if (attempt.result !== undefined) throw new Error('the handler did not complete its message')
-        await context.completeIn(transaction)
+        await context.completeIn(transaction, returned)
       })
       committed.resolve(true)
       return undefined

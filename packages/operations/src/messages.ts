@@ -74,7 +74,14 @@ export async function explainMessage(
     causedBy: await byId('inbox', message.causationId),
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
+    job: await courseOf(context, message),
   })
+}
+
+async function courseOf({ storage }: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
+  const { state, movedTo, progress, result } = (await storage[axis].jobs?.read([id]))?.[0] ?? {}
+  const isCancelled = state === 'cancelled'
+  return [isCancelled, movedTo, progress, result].some(Boolean) ? { isCancelled, movedTo } : undefined
 }
 
 async function itemOf({ store }: Context, message: MessageSummary): Promise<WorkItem> {

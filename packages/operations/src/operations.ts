@@ -39,10 +39,13 @@ export function operationsOf(context: Context): Operations {
       const record = isUuid(id) ? await storage[axis].get(id) : undefined
       if (record?.payload !== 'stored') return undefined
       const originalBody = await store.work?.originalBody(axis, id)
+      const { progress, result } = (await storage[axis].jobs?.read([id]))?.[0] ?? {}
       return {
         body: record.message.body,
         headers: record.message.headers ?? {},
         ...(originalBody && { originalBody }),
+        ...(progress && { progress }),
+        ...(result && { result }),
       }
     },
     async blockedKeys(page = {}) {

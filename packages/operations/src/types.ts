@@ -81,6 +81,8 @@ export interface MessageDetails {
   readonly actions?: readonly ActionRecord[]
   /** The last 100 times that it was a dead letter before a redrive, newest first. */
   readonly pastFailures?: readonly PastFailure[]
+  /** Present if it has moved, the application has cancelled it, or its payload has a progress or result. */
+  readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
 }
 
 /** The parts of a message that may contain personal data. */
@@ -89,6 +91,10 @@ export interface MessagePayload {
   readonly body: Uint8Array
   /** The bytes that were sent, if an operator has corrected them. */
   readonly originalBody?: Uint8Array
+  /** The latest progress of an unfinished job, as JSON. */
+  readonly progress?: string
+  /** The result of a job, as JSON. */
+  readonly result?: string
   /** The application's headers. */
   readonly headers: Readonly<Record<string, string>>
 }

@@ -11,11 +11,13 @@ import {
   type TimerStore,
   type WorkStore,
 } from '@litebus/core/adapter'
+import { announceFailure } from './announce-failure.ts'
 import { AxisState } from './axis-state.ts'
 import { createMemoryControl } from './control-log.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
 import { storeInTurn, timersInTurn } from './in-turn.ts'
 import { createMemoryInstances } from './instances.ts'
+import { createMemoryJobs } from './jobs.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
@@ -77,7 +79,11 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   })
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
-  const subscriptions = createMemorySubscriptions(resolved.clock)
+  const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
+  const jobs = createMemoryJobs({ ...axes.inbox, options: resolved })
+  axes.inbox.state.onDeadLetter = (row, now) => {
+    announceFailure({ ...axes.inbox, transactions, subscribersOf }, row, now)
+  }
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
   const replays = createMemoryReplays(axes.outbox, resolved.clock)
@@ -96,7 +102,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     workStore ??= createMemoryWork({ axes, timers, subscriptions, clock: resolved.clock })
     return {
-      inbox: { ...storeInTurn(store('inbox')), ...timers.inbox },
+      inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs },
       outbox: storeInTurn(store('outbox')),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,

@@ -3,7 +3,9 @@ import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from 
 import { createMemoryStreamNotes } from './stream-notes.ts'
 
 /** Creates an empty list of subscriptions. */
-export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
+export function createMemorySubscriptions(
+  clock: Clock,
+): SubscriptionStore & { readonly subscribersOf: (contract: string) => readonly GroupSubscription[] } {
   const rows = new Map<string, GroupSubscription & { readonly addedAt: number }>()
   const keyOf = ({ contract, group }: GroupSubscription): string => `${contract} ${group}`
   const lineages = new Map<string, GroupSubscription & { readonly lineage: string }>()
@@ -13,6 +15,8 @@ export function createMemorySubscriptions(clock: Clock): SubscriptionStore {
   }
   return {
     streams: createMemoryStreamNotes(clock),
+    subscribersOf: (contract) =>
+      [...rows].filter(([, row]) => row.contract === contract).map(([key, row]) => lineages.get(key) ?? row),
     list: () => Promise.resolve(list()),
     read: () => Promise.resolve({ subscriptions: list(), lineages: [...lineages.values()] }),
     add(subscriptions) {

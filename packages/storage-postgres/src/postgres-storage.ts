@@ -256,6 +256,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],
+      migrated: () => migrated(),
       checkedServers,
       distrust() {
         checked = false

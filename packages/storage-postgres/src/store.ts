@@ -29,6 +29,7 @@ import type { Database, Run } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
 import type { LateCalls } from './database/late-calls.ts'
 import type { PostgresTransaction } from './database/postgres-client.ts'
+import { createJobStore } from './jobs/job-store.ts'
 import { GroupLeasings } from './lease/group-leasings.ts'
 import { leaseLimited } from './lease/lease-limited.ts'
 import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
@@ -39,6 +40,7 @@ import type { AxisNames } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
+import type { EndingLease } from './settle/endings.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
@@ -64,6 +66,8 @@ export interface StoreParts {
   readonly schema: SchemaManager
   /** Rejects if this package does not support the schema; queries only until the check has passed. */
   readonly ready: (run: Run) => Promise<void>
+  /** The part of `ready` that a read needs. */
+  readonly migrated: () => Promise<void>
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
   readonly checkedServers: AppendTarget['checkedServers']
@@ -190,8 +194,18 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
+    ...(axis.axis === 'inbox' && {
+      jobs: createJobStore({
+        ...context,
+        ready: parts.migrated,
+        wake: () => {
+          signals.raiseAll()
+        },
+      }),
+    }),
     async forward(lease, messages) {
-      const result = await leaser.completeInTransaction(lease, async (transaction) => {
+      const moved: EndingLease = { ...lease, movedTo: messages[0]?.id }
+      const result = await leaser.completeInTransaction(moved, async (transaction) => {
         await append(messages, { transaction })
       })
       for (const { group = defaultGroup } of messages) signals.raise(group)

@@ -2,6 +2,7 @@ import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts
 import type { BusStorageCapabilities, BusStorageFixture } from './bus-storage-fixture.ts'
 import { busCompletionCases } from './cases/completion.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
+import { jobCases } from './cases/jobs.ts'
 import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { scheduleCases } from './cases/schedules.ts'
 import { busServiceCases } from './cases/services.ts'
@@ -18,6 +19,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
   const cases = [
     ...transactionCases,
     ...busCompletionCases,
+    ...jobCases,
     ...busServiceCases,
     ...subscriptionCases,
     ...groupRetentionCases,

@@ -58,6 +58,8 @@ export interface BusStorageCapabilities {
   readonly batchCompletion?: boolean
   /** The inbox has groups and `forward`. @defaultValue false */
   readonly forward?: boolean
+  /** The inbox has `jobs`. @defaultValue false */
+  readonly jobs?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */
   readonly groupRetention?: boolean
   /** It has `forService`. @defaultValue false */

@@ -4,6 +4,7 @@ import { messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
 import {
+  badge,
   button,
   buttons,
   card,
@@ -19,6 +20,7 @@ import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
+import { jobSection } from './job.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
   deadLettered: 'bad',
@@ -65,6 +67,7 @@ export async function messagePage(visit: Visit): Promise<View> {
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
+      await jobSection(details, visit),
       tag(
         'div.columns',
         card(message.contractName, properties(details)),
@@ -88,9 +91,9 @@ function blocker(message: MessageSummary, visit: Visit): Content {
   ]
 }
 
-function properties({ message, causedBy }: MessageDetails): Content {
+function properties({ message, causedBy, job }: MessageDetails): Content {
   return facts({
-    State: stateBadge(message),
+    State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message),
     Id: tag('code', message.id),
     Store: message.axis,
     Version: String(message.contractVersion),
@@ -106,7 +109,7 @@ function properties({ message, causedBy }: MessageDetails): Content {
 }
 
 function timeline(
-  { message, redrives, actions = [], pastFailures = [] }: MessageDetails,
+  { message, job, redrives, actions = [], pastFailures = [] }: MessageDetails,
   visit: Visit,
 ): Content {
   const { axis, createdAt, failures, dueAt, endedAt, state } = message
@@ -140,7 +143,7 @@ function timeline(
     events.push(
       state === 'parked'
         ? { at: endedAt, tone: 'bad', title: 'Dead-lettered' }
-        : { at: endedAt, tone: 'good', title: 'Succeeded' },
+        : { at: endedAt, tone: 'good', title: job?.isCancelled === true ? 'Cancelled' : 'Succeeded' },
     )
   }
   return tag(

@@ -30,6 +30,16 @@ const shape: OptionShape<Contract> = {
       )
     },
   ),
+  result: optional.checked(
+    optional.any(undefined),
+    (checks, _option, result: unknown, { name }: Contract) => {
+      checks.that(
+        // The class of a contract may have a method of this name.
+        result === true || typeof result === 'function' || isStandardSchema(result),
+        `expected the result of contract ${describe(name)} to be a Standard Schema, found another value`,
+      )
+    },
+  ),
   upcast: optional.checked(optional.kind('object?', undefined), checkUpcasters),
   serializer: { members: ['contentType', 'serialize', 'deserialize'], optional: true },
 }
@@ -64,8 +74,8 @@ function checkUpcasters(
   }
 }
 
-/* Schemas may be functions too. */
-function isStandardSchema(schema: unknown): boolean {
+/** Schemas may be functions too. */
+export function isStandardSchema(schema: unknown): boolean {
   if ((typeof schema !== 'object' && typeof schema !== 'function') || schema === null) return false
   const standard: unknown = (schema as Partial<Record<'~standard', unknown>>)['~standard']
   return typeof (standard as { readonly validate?: unknown } | undefined)?.validate === 'function'

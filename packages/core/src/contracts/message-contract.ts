@@ -33,6 +33,8 @@ export interface MessageContract<T> {
   readonly upcast?: Readonly<Record<number, Upcaster>>
   /** Serializer of this contract. @defaultValue JSON in UTF-8 */
   readonly serializer?: PayloadSerializer
+  /** Set by `defineJob`: the Standard Schema of the handler's result, or `true`. */
+  readonly result?: StandardSchemaV1 | true
 }
 
 /** A contract that also knows the input type of its schema. Senders pass the input; handlers receive the output. */

@@ -13,6 +13,8 @@ export interface Lease {
    * Increases with each lease of a message and is never reused for it, whatever happens to the row. Decimal, 64 bits.
    */
   readonly generation: string
+  /** The result of a job, set by the holder. An inbox with `jobs` stores it if this lease completes the message. */
+  result?: string | undefined
 }
 
 /** One failed attempt. */

@@ -27,6 +27,7 @@ import type {
   SchemaInfo,
   StatusCounts,
 } from './message-query.ts'
+import type { JobStore } from './job-store.ts'
 
 /** A store's record of a write; kept after the payload is deleted. */
 export interface StoredReceipt {
@@ -211,6 +212,8 @@ export interface MessageStore<TTransaction = unknown>
     TimerInbox {
   /** Which axis this store holds. */
   readonly axis: Axis
+  /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
+  readonly jobs?: JobStore
   /** The optional members of a lease request that it supports. @defaultValue none */
   readonly leaseFeatures?: Readonly<Partial<Record<LeaseFeature | 'handles', boolean>>>
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */

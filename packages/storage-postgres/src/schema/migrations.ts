@@ -1,6 +1,7 @@
 import { citusMarker } from './current/citus-marker.ts'
 import { appendFunctions, currentFunctions, lineFunctions } from './current/functions.ts'
 import { historyTables } from './current/history-tables.ts'
+import { jobSchema } from './current/jobs.ts'
 import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
@@ -121,7 +122,7 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations:
       'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
-    functions: `citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+    functions: `inbox_announce_failure|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
@@ -138,6 +139,7 @@ export const migrations: readonly Migration[] = [
       ...historyTables(names),
       ...timerFunctions(names),
       ...lineageTable(names),
+      ...jobSchema(names),
       ...streamNoteTable(names),
       ...replayTable(names),
       ...citusMarker(names),

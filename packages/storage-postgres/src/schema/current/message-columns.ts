@@ -14,7 +14,7 @@ const idColumns: Readonly<Record<MetadataId, string>> = {
 }
 
 /** Matches the headers in the metadata, which can have the name of a field. */
-const headers = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
+export const headersPattern: string = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
 
 /** Adds the columns. They have no default, so the table is neither read nor rewritten. */
 export function messageColumns({ message }: AxisNames): string {
@@ -54,5 +54,5 @@ export function hasId(
 /** The `case` keeps the regular expression from running on every row of a table that lacks the index. */
 function hasMember(row: string, member: string): string {
   return `case when strpos(${row}.metadata, ${member}) > 0
-    then strpos(regexp_replace(${row}.metadata, ${headers}, ''), ${member}) > 0 else false end`
+    then strpos(regexp_replace(${row}.metadata, ${headersPattern}, ''), ${member}) > 0 else false end`
 }
