@@ -26,6 +26,7 @@ import {
   type Transport,
 } from '@litebus/core'
 import type { ContractName, Operation, Script, Send } from './history.ts'
+import { hasJobs, job, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
@@ -111,7 +112,10 @@ export class Instance {
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service)],
       sends: [contractOf('command', this.#next)],
-      handlers: release.handlers.map(({ subscriber, group }) => this.#handler(subscriber, group)),
+      handlers: [
+        ...release.handlers.map(({ subscriber, group }) => this.#handler(subscriber, group)),
+        ...reactionsOf(release, environment),
+      ],
       groups: groupsOf(release),
       schedules: cronSeconds ? [schedule] : [],
       ...(release.ignoreAll && { ignore: () => true }),
@@ -176,7 +180,18 @@ export class Instance {
     if (batchOf === undefined) {
       const { message, options } = this.#entry(operation, place)
       const write = sender[isEvent(name) ? 'publish' : 'send']
-      return this.#call(what, place, async () => (await write(contract, message, options)).outcome)
+      return this.#call(what, place, async () => {
+        const { id, outcome } = await write(contract, message, options)
+        if (name === 'job' && hasJobs(this.release))
+          this.#environment.journal.jobs.push({
+            id,
+            service,
+            label: place.label,
+            scope: place.scope,
+            answers: [],
+          })
+        return outcome
+      })
     }
     this.process.assertAlive()
     const places = Array.from({ length: batchOf }, (_, n) => ({
@@ -283,6 +298,7 @@ export class Instance {
   #handler(subscriber: Subscriber, group: string) {
     const { journal, world, scripts } = this.#environment
     const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
+    const starts = new WeakMap<object, number>()
     const handleAll = async (
       items: readonly {
         readonly message: string
@@ -314,6 +330,7 @@ export class Instance {
           succeeded: false,
         }
         journal.runs.push(run)
+        starts.set(context, run.start)
         const { followUps = [], busyMs, fails = [], failed } = scripts.get(label) ?? {}
         const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
         const timers = { id: run.start, set: new Set<string>(), cancels: cancelsOf(followUps) }
@@ -350,6 +367,13 @@ export class Instance {
       return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
     const define =
       subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
+    if (subscriber.contract === 'job' && hasJobs(this.release))
+      return define({
+        contract: job,
+        group,
+        ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
+        handle: async (message, context) => (await handleAll([{ message, context }])) ?? starts.get(context),
+      })
     return define({
       ...common,
       ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),

@@ -79,6 +79,7 @@ export type Command = { readonly on: number } & (
   | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' | 'forgetBindings' }
   | { readonly togglePause: string }
   | { readonly redrive: true }
+  | { readonly job: 'wait' | 'cancel' }
   /** `on` also selects the message or timer. */
   | { readonly act: OperatorAction }
   /** Starts one instance of a new release beside the old ones. */
@@ -94,6 +95,8 @@ export interface ServiceSpec {
   readonly limit?: 'concurrency' | 'rate'
   readonly middleware?: true
   readonly ignoreAll?: true
+  /** The contract `job` has a result, and a reaction to its failure. */
+  readonly jobs?: true
 }
 
 export interface History {
@@ -201,6 +204,7 @@ const command = (mix: Mix) =>
     [mix.faults, record({ on: index, broker: fc.constant('forgetBindings') })],
     [2, record({ on: index, togglePause: group })],
     [1, record({ on: index, redrive: yes })],
+    [5, record({ on: index, job: fc.constantFrom('wait', 'cancel') })],
     [6, record({ on: index, act: fc.constantFrom(...actions) })],
     [4 * mix.releases, record({ on: index, deploy: change })],
     [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
@@ -213,6 +217,7 @@ const service = record<ServiceSpec>({
   limit: maybe(fc.constantFrom('concurrency', 'rate'), 3),
   middleware: maybe(yes, 3),
   ignoreAll: maybe(yes, 4),
+  jobs: maybe(yes),
 })
 
 /** A failure prints the history as a literal that `runHistory` accepts. */

@@ -76,9 +76,20 @@ export interface Inspection {
   })[]
 }
 
+/** The receipt of a job with a result, and what callers were told about it. */
+export interface SentJob extends Pick<Call, 'label' | 'service' | 'scope'> {
+  readonly id: string
+  /** `start` is infinite for the state at the end. */
+  readonly answers: { start: number; state: string; result?: unknown }[]
+  cancelledAt?: number
+}
+
 export class Journal {
   readonly calls: Call[] = []
   readonly runs: Run[] = []
+  readonly jobs: SentJob[] = []
+  /** Runs of the reaction to a failed job. Each writes its step as an application row. */
+  readonly reactions: { step: number; label: string }[] = []
   /** What the workers leased. */
   readonly batches: (Span & { labels: readonly string[] })[] = []
   readonly actions: RowAction[] = []

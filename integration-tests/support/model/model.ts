@@ -1,4 +1,5 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
+import { cancellations, reactions, results } from './job-rules.ts'
 import type { Call, Inspection, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
 import { maxWait, series, unique } from './timer-rules.ts'
 
@@ -19,6 +20,9 @@ export function judge(journal: Journal): string[] {
     ticks,
     limits,
     changes,
+    results,
+    cancellations,
+    reactions,
     reasons,
     progress,
   ].flatMap((rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`))

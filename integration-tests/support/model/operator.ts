@@ -6,6 +6,7 @@ import type { OperatorAction } from './history.ts'
 import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
+import { failedJob } from './jobs.ts'
 
 const by = { actor: 'on-call', reason: 'history' }
 const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
@@ -40,7 +41,8 @@ export function createOperator(
   ): Promise<void> => {
     const records = (await unfinished()).filter(
       ({ message, state }) =>
-        !['timer', 'tick'].includes(message.contractName) && (action !== 'skip' || state === 'parked'),
+        !['timer', 'tick', failedJob.name].includes(message.contractName) &&
+        (action !== 'skip' || state === 'parked'),
     )
     const record = records[index % records.length]
     if (record === undefined) return
@@ -141,9 +143,11 @@ export function createOperator(
         paused: journal.pauses
           .filter((one) => one.service === service && one.untilMs === Infinity)
           .map(({ group }) => group),
-        handled: running.flatMap(({ handlers }) =>
-          handlers.map(({ group, subscriber }) => `${group}/${subscriber.contract}`),
-        ),
+        handled: running
+          .flatMap(({ handlers }) =>
+            handlers.map(({ group, subscriber }) => `${group}/${subscriber.contract}`),
+          )
+          .concat(`default/${failedJob.name}`),
         // The history does not delete the queue of a service that has removed its last event handler.
         findings: (await operations.doctor())
           .map(({ problem }) => problem)

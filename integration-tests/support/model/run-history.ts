@@ -5,6 +5,7 @@ import { memoryBroker, memoryTransport, type MemoryBroker } from '@litebus/trans
 import { seededRandom } from '../random/seeded-random.ts'
 import { Instance, type Environment } from './application.ts'
 import type { Command, History, Operation } from './history.ts'
+import { readFinalStates, useJob } from './jobs.ts'
 import { Journal } from './journal.ts'
 import { judge } from './model.ts'
 import { createOperator } from './operator.ts'
@@ -154,6 +155,7 @@ export async function runHistory(history: History, world: World): Promise<string
       await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
+    else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
     else if ('redrive' in command) await service.operator.redrive()
     else if ('act' in command)
       await complete(
@@ -226,6 +228,7 @@ export async function runHistory(history: History, world: World): Promise<string
     }
     for (const { name, storage } of services)
       if ((await storage.timers?.countPending?.())?.has('tick')) journal.remainingSeries.add(name)
+    await readFinalStates([...instances], journal)
   } finally {
     for (const instance of instances) await stop(instance)
     await complete('stop', Promise.all(stops))
