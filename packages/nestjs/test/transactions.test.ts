@@ -1,12 +1,15 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { sendBatch } from '@litebus/bus'
+import { jobOf, sendBatch } from '@litebus/bus'
 import {
+  defineJob,
+  failureOf,
   postpone,
   reject,
   retry,
   silentLogger,
   StoreUnavailableError,
+  type FailedMessage,
   type HandlerResult,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -245,3 +248,27 @@ it('shares commits in transactions of the storage, and refuses that for those of
   await getTestBus(app).runUntilIdle()
   expect(transactions.size).toBe(1)
 })
+
+it.each([false, true])(
+  'stores results and reacts to failures with transactional: %s',
+  async (transactional) => {
+    const double = defineJob<number, number>({ name: 'double', version: 1 })
+    const failed: number[] = []
+    class Jobs {
+      @OnMessage(double, { transactional })
+      run(n: number) {
+        return n > 0 ? 2 * n : reject({ code: 'BAD' })
+      }
+
+      @OnMessage(failureOf(double), { transactional })
+      react({ message }: FailedMessage<number>) {
+        failed.push(message)
+      }
+    }
+    await using app = await application([Jobs]).start()
+    const bus = app.get<LiteBusService>(LiteBusService)
+    const run = async (n: number) =>
+      jobOf(bus, double, (await bus.send(double, n)).id).wait({ timeoutMs: 60_000 })
+    expect([await run(2), await run(-1), failed]).toMatchObject([{ result: 4 }, { state: 'failed' }, [-1]])
+  },
+)

@@ -109,6 +109,7 @@ export const memoryBusBinding: BusStorageBinding = {
     instances: true,
     subscriptions: true,
     lineages: true,
+    jobs: true,
     streamNotes: true,
     timers: true,
     startTimers: true,

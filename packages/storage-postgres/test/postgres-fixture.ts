@@ -211,6 +211,7 @@ export const postgresBusBinding: BusStorageBinding = {
     instances: true,
     subscriptions: true,
     lineages: true,
+    jobs: true,
     streamNotes: true,
     timers: true,
     startTimers: true,

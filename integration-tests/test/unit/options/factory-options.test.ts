@@ -168,6 +168,7 @@ const others = [
   'defineBatchHandler',
   'defineContract',
   'defineHandler',
+  'defineJob',
   'defineTransactionalHandler',
 ]
 
@@ -240,6 +241,7 @@ describe('factories that take something else', () => {
     for (const define of [
       core.defineContract,
       core.defineHandler,
+      core.defineJob,
       core.defineTransactionalHandler,
       core.defineBatchHandler,
     ]) {

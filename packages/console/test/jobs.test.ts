@@ -1,0 +1,29 @@
+import { expect, it } from '@jest/globals'
+import { jobOf, reportProgress } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineHandler, defineJob, postpone } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import { openConsole } from './arrange.ts'
+
+it('the message page shows progress and result only with the permission for payloads', async () => {
+  const storage = memoryStorage()
+  const contract = defineJob<string, string>({ name: 'report', version: 1 })
+  const handler = defineHandler({
+    contract,
+    handle(heading, context) {
+      reportProgress(context, 'secret')
+      return heading === 'Result' ? 'secret' : postpone({ afterMs: 3_600_000 })
+    },
+  })
+  await using bus = await createTestBus({ storage, handlers: [handler] })
+  const operator = openConsole({ storage })
+  const viewer = openConsole({ storage, authorize: () => ({ actor: 'viewer', permissions: ['view'] }) })
+  for (const heading of ['Progress', 'Result']) {
+    const { id } = await bus.deliver(contract, heading)
+    const page = `?page=message&axis=inbox&id=${id}`
+    expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
+    expect(await viewer.html(page)).not.toContain('secret')
+    await jobOf(bus, contract, id).cancel()
+    expect(await viewer.text(page)).toContain(heading === 'Result' ? 'State Completed' : 'State Cancelled')
+  }
+})
