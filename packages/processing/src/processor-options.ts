@@ -10,6 +10,7 @@ import {
   type RetentionRequest,
   type Telemetry,
   type TimeoutBudgetOptions,
+  type TenantLimits,
 } from '@litebus/core'
 import {
   backoffRule,
@@ -86,6 +87,8 @@ export interface ProcessorTuning {
   readonly globalConcurrency?: number
   /** Rate at which dispatches of the group start, across all instances. @defaultValue no limit */
   readonly rateLimit?: RateLimit
+  /** Concurrency and rate for each tenant of the group, across all instances. The tenants take turns. @defaultValue no limits */
+  readonly tenantLimits?: TenantLimits
   /** Whether the tenants of the group take turns, so that one tenant's backlog does not delay the others. @defaultValue false */
   readonly fairTenants?: boolean
   /** Only messages of these tenants; the empty string selects messages without a tenant. @defaultValue all */
@@ -265,6 +268,7 @@ type WithoutDefault =
   | 'retention'
   | 'globalConcurrency'
   | 'rateLimit'
+  | 'tenantLimits'
 
 /** Options with every default filled in. */
 export type ResolvedProcessorOptions<TTransaction> = Required<

@@ -243,12 +243,14 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     inbox: createLateCalls({ database, clock, logger, givenUp: givenUp.inbox }),
     outbox: createLateCalls({ database, clock, logger, givenUp: givenUp.outbox }),
   }
+  let advancedMs = 0
   const storeOf = (axis: Axis): MessageStore<PostgresTransaction> =>
     createStore({
       options: resolved,
       database,
       housekeeping,
       maintenance,
+      advancedMs: () => advancedMs,
       axis: names[axis],
       sleeper: names.sleeper,
       gate,
@@ -359,7 +361,10 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
         signals.inbox.raiseAll()
       },
     }),
-    advanceTime: (ms) => advanceTime(maintenance, names, ms),
+    async advanceTime(ms) {
+      await advanceTime(maintenance, names, ms)
+      advancedMs += ms
+    },
     instances: createInstanceRegistry(housekeeping.database, names, citus.found),
     control: createControlLog(housekeeping.database, names, migrated),
     operations: createOperationsStore(database, names, migrated),

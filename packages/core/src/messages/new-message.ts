@@ -1,3 +1,4 @@
+import type { Priority } from './priority.ts'
 import type { TraceContext } from './trace-context.ts'
 
 /** When a message becomes due: at once, at a time, or after a delay counted by the store's clock. */
@@ -20,6 +21,8 @@ export interface MessageMetadata {
   readonly tenantId?: string
   /** Messages of one key (within a tenant) are handled one at a time, in the order in which they were written. */
   readonly orderingKey?: string
+  /** Ranks the message in the inbox or outbox that stores it. It never passes an earlier one of its key. @defaultValue 'normal' */
+  readonly priority?: Priority
   /** Destination of an outbox message, unless a resolver overrides it. */
   readonly topic?: string
   /** Id that all messages of one business conversation share. */

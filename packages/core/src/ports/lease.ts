@@ -79,6 +79,12 @@ export interface LeaseRequest {
   readonly globalConcurrency?: number
   /** Rate at which the group's messages are leased, over all owners that pass this limit. A lease feature. @defaultValue no limit */
   readonly rateLimit?: RateLimit
+  /**
+   * Limits for each tenant, over all owners that pass them. The tenants take turns, and a key gets one row at a time.
+   * Requires `leaseFeatures.tenantLimits`.
+   * @defaultValue no limits
+   */
+  readonly tenantLimits?: TenantLimits
   /** Whether the tenants of the group take turns. A lease feature. @defaultValue false */
   readonly fairTenants?: boolean
   /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
@@ -116,6 +122,20 @@ export interface RateLimit {
   readonly perMs: number
   /** Messages that may start together after an idle time. @defaultValue those of 100 ms, from 1 to `max` */
   readonly burst?: number
+}
+
+/** The limits of one tenant in a group, across all instances. */
+export interface TenantLimit {
+  /** Maximum number of its messages that are leased at a time. @defaultValue no limit */
+  readonly concurrency?: number | undefined
+  /** Rate at which its messages are leased. @defaultValue no limit */
+  readonly rateLimit?: RateLimit | undefined
+}
+
+/** The limits that each tenant of a group has. Messages without a tenant have none. */
+export interface TenantLimits extends TenantLimit {
+  /** Other limits for up to 100 tenants, by id. Omitted members keep the common value. @defaultValue none */
+  readonly overrides?: Readonly<Record<string, TenantLimit>>
 }
 
 /** A message that a lease call parked. */
@@ -156,6 +176,8 @@ export interface LeaseBatch {
   readonly withheld?: boolean
   /** The limit that kept this call from leasing, if messages may be due. */
   readonly limitedBy?: 'globalConcurrency' | 'rateLimit'
+  /** True if due messages wait for `tenantLimits`. It may be absent while `more` is true. */
+  readonly hasLimitedTenants?: boolean
   /** Milliseconds until the next scheduled row is due or the rate limit allows a lease, when the store knows it. */
   readonly nextDueInMs?: number
 }

@@ -215,7 +215,9 @@ export interface MessageStore<TTransaction = unknown>
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
   /** The optional members of a lease request that it supports. @defaultValue none */
-  readonly leaseFeatures?: Readonly<Partial<Record<LeaseFeature | 'handles', boolean>>>
+  readonly leaseFeatures?: Readonly<
+    Partial<Record<LeaseFeature | 'handles' | 'priority' | 'tenantLimits', boolean>>
+  >
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
   /**

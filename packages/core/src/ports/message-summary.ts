@@ -1,3 +1,4 @@
+import type { Priority } from '../messages/priority.ts'
 import type { Axis, MessageState } from '../messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 
@@ -17,6 +18,8 @@ export interface MessageSummary {
   readonly tenantId?: string
   /** Its ordering key. */
   readonly orderingKey?: string
+  /** Absent for `normal`. */
+  readonly priority?: Priority
   /** Its correlation id. */
   readonly correlationId?: string
   /** Id of the message that caused it. */

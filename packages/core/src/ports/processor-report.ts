@@ -1,5 +1,5 @@
 import type { Axis } from '../messages/message-state.ts'
-import type { RateLimit } from './lease.ts'
+import type { RateLimit, TenantLimits } from './lease.ts'
 
 /** The options that limit a group. */
 export interface ProcessorLimits {
@@ -9,6 +9,8 @@ export interface ProcessorLimits {
   readonly globalConcurrency?: number | undefined
   /** Starts per period in all instances. */
   readonly rateLimit?: RateLimit | undefined
+  /** The limits of each tenant in all instances. */
+  readonly tenantLimits?: TenantLimits | undefined
 }
 
 /** What a processor is doing. It has durations instead of times, since the clocks of hosts differ. */

@@ -117,7 +117,7 @@ export const axisInstruments: Readonly<Record<Axis, AxisInstruments>> = Object.f
 
 function groupWaiting(axis: Axis): Instrument {
   return define(scopeOf(axis), 'gauge', `litebus.${axis}.group.waiting`, {
-    description: '1 while a group waits for its rateLimit, globalConcurrency or concurrency.',
+    description: '1 while a group waits for its rateLimit, globalConcurrency, tenantLimits or concurrency.',
     attributes: ['litebus.group', 'litebus.waiting_for'],
   })
 }

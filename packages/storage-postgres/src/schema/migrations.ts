@@ -7,6 +7,7 @@ import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
 import { replayTable } from './current/replay-table.ts'
 import { streamNoteTable } from './current/stream-note-table.ts'
+import { tenantTable } from './current/tenant-counters.ts'
 import { timerFunctions } from './current/timer-functions.ts'
 import { timerRecords } from './current/timer-tables.ts'
 import { grantFunctionLike, grantLike, grantOverloadsAlike } from './grants.ts'
@@ -121,12 +122,13 @@ export const migrations: readonly Migration[] = [
     name: 'the line of ready work, timers and message identity',
     isAdditive: true,
     relations:
-      'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_failure',
+      'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_(failure|tenant)',
     functions: `inbox_announce_failure|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
         messageColumns(axis),
+        ...tenantTable(axis),
         ...currentFunctions(names, axis),
         grantOverloadsAlike(appendFunctions.map((name) => axis.fn(name))),
         grantFunctionLike(

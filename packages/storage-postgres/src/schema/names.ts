@@ -16,6 +16,8 @@ export interface AxisNames {
   readonly failure: string
   /** Scan positions and current runs of busy ordering keys. */
   readonly lane: string
+  /** Token buckets and concurrency slots of tenants. */
+  readonly tenant: string
   /** Feeds `seq`; cache 1, because happens-before depends on it. */
   readonly sequence: string
   /** Feeds lease generations. */
@@ -134,6 +136,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     dead: qualify(`${which}_dead`),
     failure: qualify(`${which}_failure`),
     lane: qualify(`${which}_lane`),
+    tenant: qualify(`${which}_tenant`),
     sequence: qualify(`${which}_sequence`),
     generation: qualify(`${which}_generation`),
     sought: qualify(`${which}_sought`),
