@@ -38,6 +38,7 @@ const cancelNames = { key: true, transaction: true, tenantId: true, from: true }
 const messageNames = {
   ...cancelNames,
   orderingKey: true,
+  priority: true,
   correlationId: true,
   causationId: true,
   headers: true,

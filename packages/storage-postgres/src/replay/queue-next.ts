@@ -55,7 +55,7 @@ async function moveToQueue(
   await run(
     `with ${given}, d as (delete from ${axis.done} d where d.seq = any ($1::bigint[])), m as (
       update ${axis.message} m set metadata = ${markedMetadata} from q where m.seq = q.seq
-      returning m.seq, q.lane, ${groupOf('m')} as group_name, m.tenant, m.contract_name as contract
+      returning m.seq, q.lane, ${groupOf('m')} as group_name, m.tenant, m.priority, m.contract_name as contract
     ) insert into ${axis.queue} (seq, due_at, lane, ${copiedColumns})
     select m.seq, clock_timestamp(), m.lane, ${copiedValues('m.', 'm.lane')} from m order by m.seq`,
     [...arrays, replayId],

@@ -21,5 +21,9 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       where ${isPending} or deadline_at is not null`,
       [ms],
     )
+    await run(
+      `update ${names.inbox.tenant} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
+      [ms],
+    )
   })
 }
