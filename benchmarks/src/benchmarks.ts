@@ -10,7 +10,7 @@ import { memoryBenchmark } from './store/memory-benchmark.ts'
 import { peersBenchmark } from './store/peers-benchmark.ts'
 import { storeBacklogBenchmark } from './store/store-backlog-benchmark.ts'
 import { storeBenchmark } from './store/store-benchmark.ts'
-import { storeFairBenchmark } from './store/store-fair-benchmark.ts'
+import { storeFairBenchmark, storeTenantsBenchmark } from './store/store-fair-benchmark.ts'
 import { storeForeignBenchmark } from './store/store-foreign-benchmark.ts'
 import { storeHeldBenchmark } from './store/store-held-benchmark.ts'
 import { storeOrderedBenchmark } from './store/store-ordered-benchmark.ts'
@@ -28,6 +28,7 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['store-backlog', storeBacklogBenchmark],
   ['store-foreign', storeForeignBenchmark],
   ['store-fair', storeFairBenchmark],
+  ['store-tenants', storeTenantsBenchmark],
   ['store-ordered', storeOrderedBenchmark],
   ['gauges', gaugesBenchmark],
   ['telemetry', async () => (await import('./store/telemetry-benchmark.ts')).telemetryBenchmark],

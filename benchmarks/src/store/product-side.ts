@@ -1,4 +1,4 @@
-import { defineContract, defineHandler, type Telemetry } from '@litebus/core'
+import { defineContract, defineHandler, type Telemetry, type TenantLimits } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { createInboxProcessor } from '@litebus/inbox'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
@@ -16,6 +16,8 @@ export interface ProductRound extends StoreRound {
   readonly tenants?: number
   /** Whether the tenants take turns. */
   readonly fairTenants?: boolean
+  /** The limits of each tenant. */
+  readonly tenantLimits?: TenantLimits
   /** Schema of its own. */
   readonly schema?: string
   /** Where measurements and spans go. */
@@ -50,6 +52,7 @@ export async function productSide(
           }),
         ],
         fairTenants: round.fairTenants ?? false,
+        ...(round.tenantLimits && { tenantLimits: round.tenantLimits }),
         batchSize: batch,
         concurrency: batch,
         ...(telemetry === undefined ? {} : { telemetry }),

@@ -1,4 +1,4 @@
-import type { Telemetry } from '@litebus/core'
+import type { Telemetry, TenantLimits } from '@litebus/core'
 import type { Axis, LeaseBatch } from '@litebus/core/adapter'
 import { groupWaitingInstruments } from '@litebus/core/internal'
 
@@ -14,16 +14,24 @@ interface BacklogGaugeOptions {
   readonly axis: Axis
   readonly group: string
   readonly telemetry: Telemetry
+  readonly tenantLimits?: TenantLimits
   /** Whether the processor's loop is leasing, and whether it waits for local capacity. */
   readonly loop: () => 'inactive' | 'polling' | 'full'
 }
 
-const reasons = ['rateLimit', 'globalConcurrency', 'concurrency'] as const
+const reasons = ['rateLimit', 'globalConcurrency', 'concurrency', 'tenantLimits'] as const
 
 /** Registers one series per reason. */
-export function createBacklogGauge({ axis, group, telemetry, loop }: BacklogGaugeOptions): BacklogGauge {
+export function createBacklogGauge({
+  axis,
+  group,
+  telemetry,
+  tenantLimits,
+  loop,
+}: BacklogGaugeOptions): BacklogGauge {
   let last: (typeof reasons)[number] | undefined
-  const unregister = reasons.map((reason) =>
+  const possible = reasons.filter((reason) => reason !== 'tenantLimits' || tenantLimits !== undefined)
+  const unregister = possible.map((reason) =>
     telemetry.observe(
       groupWaitingInstruments[axis],
       () => Number(reason === { inactive: undefined, polling: last, full: 'concurrency' }[loop()]),
@@ -31,9 +39,10 @@ export function createBacklogGauge({ axis, group, telemetry, loop }: BacklogGaug
     ),
   )
   return {
-    leased({ limitedBy, more }) {
+    leased({ limitedBy, more, hasLimitedTenants }) {
       // A full batch keeps the reason: a group at its limit alternates between full and limited batches.
       last = limitedBy ?? (more ? (last ?? 'concurrency') : undefined)
+      if (hasLimitedTenants === true) last ??= 'tenantLimits'
     },
     close() {
       for (const stop of unregister) stop()

@@ -3,7 +3,7 @@ import type { LeaseFeature, LeaseRequest } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { Dispatcher } from './dispatcher.ts'
 
-type Features = Pick<LeaseRequest, LeaseFeature>
+type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
 
 /** What the dispatcher handles, if the store can filter by it. Otherwise every message is leased. */
 export function handledFilterOf({
@@ -21,12 +21,14 @@ export function leaseFeaturesOf({
   group = defaultGroup,
   globalConcurrency,
   rateLimit,
+  tenantLimits,
   fairTenants,
 }: Features): Features {
   return {
     ...(group === defaultGroup ? {} : { group }),
     ...(globalConcurrency === undefined ? {} : { globalConcurrency }),
     ...(rateLimit === undefined ? {} : { rateLimit }),
+    ...(tenantLimits === undefined ? {} : { tenantLimits }),
     ...(fairTenants === true ? { fairTenants } : {}),
   }
 }

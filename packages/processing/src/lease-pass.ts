@@ -153,8 +153,14 @@ export function emptyPass(): LeasedPass {
 }
 
 /** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */
-export function isEmpty({ envelopes, more, withheld, limitedBy }: LeaseBatch): boolean {
-  return envelopes.length === 0 && !more && withheld !== true && limitedBy === undefined
+export function isEmpty({ envelopes, more, withheld, limitedBy, hasLimitedTenants }: LeaseBatch): boolean {
+  return (
+    envelopes.length === 0 &&
+    !more &&
+    withheld !== true &&
+    limitedBy === undefined &&
+    hasLimitedTenants !== true
+  )
 }
 
 /** Starts a pass over `leased` rows. */

@@ -1,6 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { createGivenUpLog, isolateErrorListener, type ProcessorReport } from '@litebus/core/adapter'
-import { hasGroupLimit, withTimeoutOr } from '@litebus/core/internal'
+import { hasGroupLimit, hasTenantRate, withTimeoutOr } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { createByteShare } from './byte-limits.ts'
@@ -140,9 +140,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
   let awaitsRoom = false
+  const isLimited = hasGroupLimit(options) || hasTenantRate(options.tenantLimits)
   /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
   const leasable = (): number =>
-    hasGroupLimit(options) ? options.concurrency - runner.running - queue.startable : Infinity
+    isLimited ? options.concurrency - runner.running - queue.startable : Infinity
   const hasRoom = (): boolean => {
     if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
     const { startable, behind } = queue

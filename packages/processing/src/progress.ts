@@ -22,7 +22,7 @@ interface ProgressOptions extends ProcessorLimits {
 
 /** Creates the record. It does no work for each message. */
 export function createProgress(options: ProgressOptions, owner: string, held: HeldLeases): Progress {
-  const { clock, store, group, concurrency, globalConcurrency, rateLimit } = options
+  const { clock, store, group, concurrency, globalConcurrency, rateLimit, tenantLimits } = options
   let leasedAt = clock.monotonic()
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
@@ -32,9 +32,10 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
       if (clock.now() - createdAt.getTime() > overdueMs && (deferred.size < 20 || deferred.has(contractName)))
         deferred.set(contractName, { id, until: clock.monotonic() + delayMs + overdueMs })
     },
-    leased({ envelopes, more, limitedBy, withheld }) {
+    leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
       // A suspect waits until all slots are free.
       limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
+      if (hasLimitedTenants === true) limit ??= 'tenantLimits'
       if (envelopes.length > 0) leasedAt = clock.monotonic()
       caughtUpAt = more || limit !== undefined ? undefined : clock.monotonic()
     },
@@ -54,7 +55,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         axis: store.axis,
         group,
         owner,
-        limits: { concurrency, globalConcurrency, rateLimit },
+        limits: { concurrency, globalConcurrency, rateLimit, tenantLimits },
         skipsDeadLetters: options.onKeyDeadLetter === 'skip',
         waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),

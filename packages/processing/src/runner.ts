@@ -1,6 +1,13 @@
-import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
+import type {
+  Clock,
+  ErrorContext,
+  Failure,
+  StoredMessage,
+  TimeoutBudgetOptions,
+  TenantLimits,
+} from '@litebus/core'
 import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
-import { inFreshContext, stackFrames } from '@litebus/core/internal'
+import { hasTenantRate, inFreshContext, stackFrames } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
@@ -39,6 +46,7 @@ export interface RunnerOptions extends DispatchOptions {
   readonly concurrency: number
   /** The rate limit of the group. */
   readonly rateLimit?: object
+  readonly tenantLimits?: TenantLimits
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
@@ -296,7 +304,8 @@ export function createRunner(options: RunnerOptions): Runner {
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         options.errorLog.report('a batch, now retried in smaller ones,', outcome.error)
       // Only a lease takes a token of the rate limit.
-      if (options.rateLimit === undefined) queue.putFirst(splitBatch(batch, queue))
+      if (options.rateLimit === undefined && !hasTenantRate(options.tenantLimits))
+        queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)
       if (options.releasesQueued()) releaseQueued()
     }

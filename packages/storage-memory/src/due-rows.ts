@@ -1,11 +1,11 @@
 import { DueHeap } from './due-heap.ts'
-import { tenantOf, type Row } from './row.ts'
+import { priorityOf, tenantOf, type Row } from './row.ts'
 
-/** Waiting rows by due time, in one heap per tenant and contract, so that a lease skips the backlog of others. */
+/** Waiting rows by due time, in one heap per priority, tenant and contract, so that a lease skips the backlog of others. */
 export class DueRows {
   readonly #heaps = new Map<string, DueHeap>()
 
-  /** The first row of each tenant and contract. */
+  /** The first row of each heap. */
   get heads(): Row[] {
     return [...this.#heaps.keys()].flatMap((key) => this.#head(key) ?? [])
   }
@@ -38,5 +38,5 @@ export class DueRows {
 }
 
 function keyOf(row: Row): string {
-  return `${tenantOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
+  return `${priorityOf(row)}\0${tenantOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
 }

@@ -1,7 +1,10 @@
+import type { Priority } from '@litebus/core'
+import { PriorityTurns } from '@litebus/core/internal'
 import { DueRows } from './due-rows.ts'
 import { GroupLimits } from './group-limits.ts'
 import type { Lane } from './lane.ts'
 import type { Row } from './row.ts'
+import { TenantCounters } from './tenant-counters.ts'
 import { TenantTurns } from './tenant-turns.ts'
 
 /** The waiting and leased rows of one handler group. */
@@ -14,5 +17,11 @@ export class GroupQueue {
   readonly lost: Set<Row> = new Set<Row>()
   readonly lanes: Map<string, Lane> = new Map<string, Lane>()
   readonly limits: GroupLimits = new GroupLimits()
-  readonly turns: TenantTurns = new TenantTurns()
+  readonly tenants: TenantCounters = new TenantCounters()
+  readonly priorities: PriorityTurns = new PriorityTurns()
+  readonly turns: Readonly<Record<Priority, TenantTurns>> = {
+    high: new TenantTurns(),
+    normal: new TenantTurns(),
+    low: new TenantTurns(),
+  }
 }

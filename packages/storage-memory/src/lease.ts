@@ -11,12 +11,12 @@ import {
   type ParkedMessage,
   type SeparateLease,
 } from '@litebus/core/adapter'
-import { allowedCount, hasGroupLimit, limitedBatch } from '@litebus/core/internal'
+import { allowedCount, hasGroupLimit, limitedBatch, maxPerKeyOf } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { DueHeap } from './due-heap.ts'
 import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
-import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, tenantOf, type Row } from './row.ts'
+import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, priorityOf, tenantOf, type Row } from './row.ts'
 import { leasedLike } from './settle.ts'
 
 interface Pass {
@@ -24,7 +24,7 @@ interface Pass {
   readonly queue: GroupQueue
   readonly request: LeaseRequest
   readonly now: number
-  readonly taken: Row[]
+  readonly taken: LeasedEnvelope[]
   /** Size of the bodies taken. */
   bytes: number
   readonly parked: ParkedMessage[]
@@ -33,11 +33,11 @@ interface Pass {
 /** Leases due messages that are not suspects. */
 export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
   const pass = startPass(state, request, now)
-  takeFromLine(pass)
-  const suspectsWaiting = findSuspect(pass) !== undefined
-  const full = isFull(pass)
-  const envelopes = pass.taken.map((row) => take(pass, row))
-  return { batch: batchOf(pass, envelopes, full), suspectsWaiting }
+  const suspect = findSuspect(pass)
+  takeFromLine(pass, suspect)
+  const batch = batchOf(pass, pass.taken, isFull(pass))
+  pass.queue.priorities.record(request, batch)
+  return { batch, suspectsWaiting: suspect !== undefined }
 }
 
 /** Leases exactly one suspect, when there is one. */
@@ -68,6 +68,7 @@ function startPass(state: AxisState, request: LeaseRequest, now: number): Pass {
   const queue = state.queueOf(request)
   const limit = allowedCount(request, queue.limits.allowance(request, now))
   const pass: Pass = { state, queue, request: { ...request, limit }, now, taken: [], bytes: 0, parked: [] }
+  queue.tenants.deleteIdle(now)
   endLostLeases(pass)
   parkExhausted(pass)
   return pass
@@ -80,6 +81,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
   row.lostLease = undefined
   row.attempts += 1
   queue.limits.charge(request, row, now)
+  queue.tenants.charge(request, row, now)
   queue.lost.delete(row)
   leasedLike(state, row).add(row)
   return {
@@ -123,20 +125,15 @@ function isFull({ taken, bytes, request }: Pass): boolean {
 }
 
 function select(pass: Pass, row: Row): void {
-  pass.taken.push(row)
+  pass.taken.push(take(pass, row))
   pass.bytes += row.message.body.byteLength
 }
 
 /** Takes runs from the front of the line. The row after a run goes to the back, so that busy keys take turns. */
-function takeFromLine(pass: Pass): void {
+function takeFromLine(pass: Pass, suspect: Row | undefined): void {
   if (isFull(pass)) return
-  const { state, queue, request, now } = pass
-  const heads = readyHeads(pass)
-  const runs =
-    request.fairTenants === true
-      ? queue.turns.interleave(heads, (own) => runsFrom(pass, own))
-      : runsFrom(pass, heads)
-  for (const run of runs) {
+  const { state, now } = pass
+  for (const run of runsByPriority(pass, suspect)) {
     let next: Row | undefined
     for (const [index, row] of run.entries()) {
       select(pass, row)
@@ -148,10 +145,45 @@ function takeFromLine(pass: Pass): void {
   }
 }
 
+/** Each priority has a line of its own. A key stands in that of its first row. */
+function* runsByPriority(pass: Pass, suspect: Row | undefined): Generator<Row[]> {
+  const { queue, request } = pass
+  // Other rows of its tenant would take every token from a suspect.
+  const reserved = request.tenantLimits && suspect && tenantOf(suspect)
+  const lines = Map.groupBy(
+    readyHeads(pass).filter((row) => tenantOf(row) !== reserved),
+    priorityOf,
+  )
+  for (const priority of queue.priorities.order(request)) {
+    const heads = lines.get(priority) ?? []
+    yield* request.fairTenants === true || request.tenantLimits !== undefined
+      ? queue.turns[priority].interleave(heads, (own) => runsFrom(pass, own))
+      : runsFrom(pass, heads)
+  }
+}
+
+function isAdmitted({ queue, request, now }: Pass, row: Row): boolean {
+  return queue.tenants.waitMs(request, row, now) === 0
+}
+
+/** How long each due head waits for the limit of its tenant. */
+function tenantWaits(pass: Pass): number[] {
+  const { queue, request, now } = pass
+  if (request.tenantLimits === undefined) return []
+  return allHeads(pass)
+    .filter((row) => isDue(row, now) && matches(request, row))
+    .map((row) => queue.tenants.waitMs(request, row, now))
+    .filter((waitMs) => waitMs > 0)
+}
+
 /** The rows at which a run can start now. A head of `due` stands for the rows after it. */
 function readyHeads(pass: Pass): Row[] {
+  return allHeads(pass).filter((row) => isReady(pass, row) && isAdmitted(pass, row))
+}
+
+function allHeads(pass: Pass): Row[] {
   const { due, lost } = pass.queue
-  return [...due.heads, ...lost, ...openHeads(pass)].filter((row) => isReady(pass, row))
+  return [...due.heads, ...lost, ...openHeads(pass)]
 }
 
 function openHeads(pass: Pass): Row[] {
@@ -170,11 +202,13 @@ function* runsFrom(pass: Pass, heads: readonly Row[]): Generator<Row[]> {
   const line = new DueHeap()
   for (const head of heads) line.push(head)
   for (let head = line.pop(); head !== undefined; head = line.pop()) {
+    if (!isAdmitted(pass, head)) continue
+    const priority = priorityOf(head)
     const lane = state.laneOf(head)
     const next = lane !== undefined || queue.lost.has(head) ? undefined : queue.due.shift(head)
     if (next !== undefined && isReady(pass, next)) line.push(next)
-    const rows = lane?.rows.slice(0, request.maxPerKey ?? leaseRequestDefaults.maxPerKey) ?? [head]
-    const end = rows.findIndex((row) => !isReady(pass, row))
+    const rows = lane?.rows.slice(0, maxPerKeyOf(request)) ?? [head]
+    const end = rows.findIndex((row) => !isReady(pass, row) || priorityOf(row) !== priority)
     yield end < 0 ? rows : rows.slice(0, end)
   }
 }
@@ -205,7 +239,7 @@ function parkExhausted(pass: Pass): void {
 function findSuspect(pass: Pass): Row | undefined {
   const { queue, request, now } = pass
   const waits = (row: Row): boolean =>
-    isDue(row, now) && isSuspect(row, request.maxAttempts) && matches(request, row)
+    isDue(row, now) && isSuspect(row, request.maxAttempts) && matches(request, row) && isAdmitted(pass, row)
   for (const row of queue.lost) if (waits(row)) return row
   for (const lane of queue.lanes.values()) {
     const head = lane.rows[0]
@@ -233,18 +267,20 @@ function matches({ tenants, contracts, handles, except }: LeaseRequest, row: Row
 function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean): LeaseBatch {
   const { queue, now, parked } = pass
   const more = full && hasDue(pass)
-  const next = Math.min(
-    queue.due.heads.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity),
-    ...(queue.lanes.size > 1000
-      ? []
-      : [...queue.lanes.values()].map((lane) => lane.rows[0]?.dueAt ?? Infinity)),
-  )
+  const limited = tenantWaits(pass)
+  const firstOfKeys =
+    queue.lanes.size > 1000 ? [] : [...queue.lanes.values()].flatMap(({ rows }) => rows[0] ?? [])
+  const nextDueInMs = [
+    ...limited,
+    ...[...queue.due.heads, ...firstOfKeys].map(({ dueAt }) => dueAt - now),
+  ].reduce((least, waitMs) => (waitMs > 0 ? Math.min(least, waitMs) : least), Infinity)
   return {
     envelopes,
     parked: parked.length,
     ...(parked.length === 0 ? {} : { parkedMessages: parked }),
     more,
-    ...(Number.isFinite(next) && next > now ? { nextDueInMs: next - now } : {}),
+    ...(limited.length === 0 ? {} : { hasLimitedTenants: true }),
+    ...(Number.isFinite(nextDueInMs) ? { nextDueInMs } : {}),
   }
 }
 

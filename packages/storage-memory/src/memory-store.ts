@@ -51,6 +51,8 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       rateLimit: true,
       fairTenants: true,
       handles: true,
+      priority: true,
+      tenantLimits: true,
     },
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),

@@ -1,4 +1,4 @@
-import type { StoredMessage } from '@litebus/core'
+import type { Priority, StoredMessage } from '@litebus/core'
 import type { FailureRecord, MessageState } from '@litebus/core/adapter'
 
 /** Where a row is; a message is in exactly one place. */
@@ -50,6 +50,11 @@ interface RowLease {
 /** Tenant of a row, the unscoped partition being the empty string. */
 export function tenantOf(row: Row): string {
   return row.message.tenantId ?? ''
+}
+
+/** Priority of a row. */
+export function priorityOf(row: Row): Priority {
+  return row.message.priority ?? 'normal'
 }
 
 /** The state of a row, as the `MessageStore` interface names it. */

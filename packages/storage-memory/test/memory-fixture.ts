@@ -47,6 +47,8 @@ export const memoryBinding: StoreBinding = {
     groups: true,
     batchCompletion: true,
     groupLimits: true,
+    priority: true,
+    tenantLimits: true,
     fairTenants: true,
     handles: true,
     oldestFirst: true,

@@ -62,6 +62,8 @@ export interface StoreParts {
   readonly signals: AxisSignals
   /** Shows other processes that the lease owners of this one are alive. */
   readonly ownerSession: Pick<OwnerSession, 'guard' | 'leases'>
+  /** How far tests have advanced the time of the database. */
+  readonly advancedMs: () => number
   readonly lateCalls: LateCalls
   readonly schema: SchemaManager
   /** Rejects if this package does not support the schema; queries only until the check has passed. */
@@ -89,7 +91,7 @@ async function refusePowerless(run: Run, { axis, queue }: AxisNames): Promise<vo
 /** Builds the store of one axis. Both axes are this one store over different tables. */
 export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
   const { options, housekeeping, maintenance, axis, gate, signals } = parts
-  const monotonic = (): number => options.clock.monotonic()
+  const monotonic = (): number => options.clock.monotonic() + parts.advancedMs()
   const context = {
     database: housekeeping.database,
     axis,
@@ -186,6 +188,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       rateLimit: true,
       fairTenants: true,
       handles: true,
+      priority: true,
+      tenantLimits: true,
     },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)

@@ -129,6 +129,8 @@ export const postgresBinding = (
     groups: true,
     batchCompletion: true,
     groupLimits: true,
+    priority: true,
+    tenantLimits: true,
     fairTenants: true,
     handles: true,
     oldestFirst: true,

@@ -22,6 +22,10 @@ function leased(sequence: number): DecodedLease {
       xid: sequence,
       xmin: sequence,
       more: true,
+      isFull: true,
+      bytesLeft: 1,
+      hasPriorities: false,
+      visits: null,
     },
   }
 }

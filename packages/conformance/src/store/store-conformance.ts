@@ -18,6 +18,8 @@ import { groupCases } from './cases/groups.ts'
 import { leaseCases } from './cases/lease.ts'
 import { keyTurnCases } from './cases/key-turns.ts'
 import { lineCases } from './cases/line.ts'
+import { priorityCases } from './cases/priorities.ts'
+import { tenantLimitCases } from './cases/tenant-limits.ts'
 import { orderingCases } from './cases/ordering.ts'
 import { renewalCases } from './cases/renewal.ts'
 import { settleCases } from './cases/settle.ts'
@@ -38,6 +40,8 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...byteLimitCases,
     ...groupCases,
     ...groupLimitCases,
+    ...priorityCases,
+    ...tenantLimitCases,
     ...fairTenantCases,
     ...fencingCases,
     ...renewalCases,

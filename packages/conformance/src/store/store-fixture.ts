@@ -63,6 +63,10 @@ export interface StoreCapabilities {
   readonly groupLimits?: boolean
   /** It has the lease feature `fairTenants`. @defaultValue false */
   readonly fairTenants?: boolean
+  /** It has the lease feature `priority`. @defaultValue false */
+  readonly priority?: boolean
+  /** It has the lease feature `tenantLimits`. @defaultValue false */
+  readonly tenantLimits?: boolean
   /** It has the lease feature `handles`. @defaultValue false */
   readonly handles?: boolean
   /** It leases messages with and without ordering keys in the order in which they became ready. @defaultValue false */

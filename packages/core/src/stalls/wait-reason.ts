@@ -2,6 +2,7 @@ import type { MessageSummary } from '../ports/message-summary.ts'
 import type { LiveInstance } from '../ports/operations-store.ts'
 import type { WorkItem } from '../ports/work-store.ts'
 import { pauseOf } from '../stores/control-log.ts'
+import { describeTenantLimits, limitOfTenant } from '../stores/tenant-limits.ts'
 import {
   canHandle,
   describePause,
@@ -19,7 +20,7 @@ export interface WaitReason {
   readonly code:
     'deadLettered' | 'blocked' | 'paused' | 'noWorker' | 'behind' | 'retry' | 'delayed' | 'running' | 'queued'
   /** Narrows the code: `setAside` for `deadLettered`, `noHandler` for `noWorker`, and the others for `queued`. */
-  readonly detail?: 'setAside' | 'noHandler' | 'limited' | 'noBroker' | 'unclaimed'
+  readonly detail?: 'setAside' | 'noHandler' | 'limited' | 'tenantLimited' | 'noBroker' | 'unclaimed'
   /** The reason as a sentence. */
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
@@ -163,7 +164,9 @@ function readyReason(
 ): WaitReason {
   const processors = processorsOf(able, message)
   const idleMs = Math.min(readyMs, ...processors.map(({ progressAgoMs }) => progressAgoMs))
-  const limit = processors.find(({ waitsFor }) => waitsFor !== undefined && waitsFor !== 'broker')
+  const limit = processors.find(
+    ({ waitsFor }) => waitsFor !== undefined && waitsFor !== 'broker' && waitsFor !== 'tenantLimits',
+  )
   if (limit !== undefined)
     return {
       code: 'queued',
@@ -174,6 +177,16 @@ function readyReason(
         remedy:
           'The group has started nothing for over five minutes. Cancel the running messages that hang, or raise the limit.',
       }),
+    }
+  const [ofTenant] = processors.flatMap(({ waitsFor, limits }) =>
+    waitsFor === 'tenantLimits' ? (limitOfTenant(limits.tenantLimits, message.tenantId) ?? []) : [],
+  )
+  // Never a stall: tokens come by themselves, and a handler that hangs in a slot is reported as running.
+  if (ofTenant !== undefined)
+    return {
+      code: 'queued',
+      detail: 'tenantLimited',
+      text: `It is due, and waits for its turn within the limit of its tenant: ${describeTenantLimits(ofTenant).join(', ')}.`,
     }
   // The next message of a key takes its place in the line when the previous one starts.
   const mayFollowRun =
@@ -194,5 +207,8 @@ function readyReason(
       remedy:
         'Check the logs and the tenants and contracts options of the workers, and look for long database transactions.',
     }
-  return { code: 'queued', text: 'It is due, and waits for its turn.' }
+  return {
+    code: 'queued',
+    text: `It is due, and waits for its turn${message.priority === undefined ? '' : ` at ${message.priority} priority`}.`,
+  }
 }

@@ -26,6 +26,11 @@ export function allowedCount({ limit }: LeaseRequest, { slots, tokens }: Allowan
   return Math.max(0, Math.min(limit, slots, Math.floor(tokens)))
 }
 
+/** The time until a bucket has a whole token. */
+export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number {
+  return Math.ceil(((1 - tokens) * perMs) / max)
+}
+
 /** The result of a request that may lease nothing. */
 export function limitedBatch(
   { rateLimit }: LeaseRequest,
@@ -38,6 +43,6 @@ export function limitedBatch(
     parked: 0,
     more: false,
     ...(mayBeDue ? { limitedBy: lacksToken ? 'rateLimit' : 'globalConcurrency' } : {}),
-    ...(lacksToken ? { nextDueInMs: Math.ceil(((1 - tokens) * rateLimit.perMs) / rateLimit.max) } : {}),
+    ...(lacksToken ? { nextDueInMs: nextTokenInMs(rateLimit, tokens) } : {}),
   }
 }

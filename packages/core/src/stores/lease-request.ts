@@ -1,9 +1,16 @@
 import { ArgumentError } from '../errors/errors.ts'
 import { defaultGroup } from '../messages/group-copy.ts'
-import { groupNameFormat, isGroupName, storeLimits } from '../messages/storable.ts'
+import { groupNameFormat, isGroupName, isStorableText, storeLimits } from '../messages/storable.ts'
 import { optional, required, type OptionShape } from '../options/option-rules.ts'
 import { rangeFaults, resolveGroup } from '../options/read-options.ts'
-import type { ContractSelector, LeaseFeature, LeaseRequest, RateLimit } from '../ports/lease.ts'
+import type {
+  ContractSelector,
+  LeaseFeature,
+  LeaseRequest,
+  RateLimit,
+  TenantLimit,
+  TenantLimits,
+} from '../ports/lease.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
@@ -12,6 +19,11 @@ export const leaseRequestDefaults: {
   /** How a dead letter affects later messages of its ordering key. */
   readonly onKeyDeadLetter: 'block'
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
+
+/** The longest run of a key. Under tenant limits, the later rows of a run would hold slots and tokens without running. */
+export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
+  return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
+}
 
 /** The range of `maxPerKey`. */
 export const maxPerKeyRange: { readonly min: number; readonly max: number } = Object.freeze({
@@ -25,13 +37,58 @@ const rateLimitShape: OptionShape<RateLimit> = {
   burst: optional.integer(undefined, { min: 1, max: 1_000_000_000 }),
 }
 
-/** The rules of the lease features, which are also options of a processor. */
-export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature>> = {
-  group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
-  globalConcurrency: optional.integer(undefined, { min: 1, max: 10_000 }),
+const limitShape: OptionShape<TenantLimit> = {
+  concurrency: optional.integer(undefined, { min: 1, max: 10_000 }),
   rateLimit: optional.checked(optional.kind('object?', undefined), (checks, name, given: RateLimit) => {
     checks.faults.push(...resolveGroup(`${name}.`, given, rateLimitShape).faults)
   }),
+}
+
+/** Every lease call checks and sends them. */
+const maxOverrides = 100
+
+const tenantLimitsShape: OptionShape<TenantLimits> = {
+  ...limitShape,
+  overrides: optional.checked(optional.kind('object?', undefined), (checks, name, given: object) => {
+    const entries: [string, unknown][] = Object.entries(given)
+    checks.that(
+      !(Symbol.iterator in given),
+      `expected ${name} to be an object with tenant ids as keys, found a collection`,
+    )
+    checks.that(
+      entries.length <= maxOverrides,
+      `expected at most ${String(maxOverrides)} tenants in ${name}, found ${String(entries.length)}: give each class of tenants a group`,
+    )
+    for (const [tenant, limit] of entries) {
+      checks.that(
+        tenant !== '' && isStorableText(tenant),
+        `expected tenant ids as the keys of ${name}, found ${JSON.stringify(tenant)}`,
+      )
+      if (typeof limit === 'object' && limit !== null)
+        checks.faults.push(...resolveGroup(`${name}.${tenant}.`, limit, limitShape).faults)
+      else
+        checks.faults.push(
+          `expected ${name}.${tenant} to be { concurrency, rateLimit }, found ${String(limit)}`,
+        )
+    }
+  }),
+}
+
+/** The rules of the lease features, which are also options of a processor. */
+export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>> = {
+  group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
+  globalConcurrency: limitShape.concurrency,
+  rateLimit: limitShape.rateLimit,
+  tenantLimits: optional.checked(
+    optional.kind('object?', undefined),
+    (checks, name, given: TenantLimits | null) => {
+      checks.faults.push(...resolveGroup(`${name}.`, given ?? {}, tenantLimitsShape).faults)
+      checks.that(
+        (given?.concurrency ?? given?.rateLimit ?? given?.overrides) !== undefined,
+        `expected concurrency, rateLimit or overrides in ${name}, found none`,
+      )
+    },
+  ),
   fairTenants: optional.kind('boolean?', false),
 }
 

@@ -15,6 +15,7 @@ export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): Mes
     group: message.group ?? defaultGroup,
     tenantId: message.tenantId,
     orderingKey: message.orderingKey,
+    priority: message.priority,
     correlationId: message.correlationId,
     causationId: message.causationId,
     sourceId: message.sourceId,

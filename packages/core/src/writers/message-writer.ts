@@ -26,7 +26,10 @@ import { createWarnOnce, warnOfOptions, warnOfRepeat } from './write-warnings.ts
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
   /** The inbox or outbox of a storage. */
-  readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction'>
+  readonly store: Pick<
+    MessageStore<TTransaction>,
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures'
+  >
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
   /**
@@ -128,6 +131,7 @@ export function createMessageWriter<TTransaction>(
     maxMessageBytes,
     allowUnknownContracts: options.allowUnknownContracts,
     storesContentType: axis === 'outbox',
+    lacksPriorities: options.store.leaseFeatures?.priority !== true,
     currentTrace: () => isolated.currentTrace?.(),
     inspect: createPayloadInspector({ strict: strictPayloads, logger: isolateLogger(logger) }),
     checkRoundTrip: createRoundTripCheck(strictPayloads, warn),

@@ -26,6 +26,7 @@ export const slotNames: Names<WriteOptions> = {
   sourceId: true,
   tenantId: true,
   orderingKey: true,
+  priority: true,
   topic: true,
   correlationId: true,
   causationId: true,
@@ -40,6 +41,7 @@ export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...slot
 const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
   'tenantId',
   'orderingKey',
+  'priority',
   'correlationId',
   'causationId',
   'trace',

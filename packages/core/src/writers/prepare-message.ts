@@ -28,6 +28,8 @@ export interface WriterSettings {
    * @defaultValue false
    */
   readonly storesContentType?: boolean
+  /** Whether the store would ignore a priority. @defaultValue false */
+  readonly lacksPriorities?: boolean
   /** Checks messages before they are serialized. */
   readonly inspect?: PayloadInspector
   /** Checks messages after they are serialized. */
@@ -107,7 +109,20 @@ function newMessage(
     settings,
   }: { readonly options: WriteOptions; readonly body: Uint8Array; readonly settings: WriterSettings },
 ): NewMessage {
-  const { orderingKey, topic, headers, sourceId, idempotency, visibility, from } = options
+  const {
+    orderingKey,
+    topic,
+    headers,
+    sourceId,
+    idempotency,
+    visibility,
+    from,
+    priority = 'normal',
+  } = options
+  if (priority !== 'normal' && settings.lacksPriorities === true)
+    throw new ArgumentError(
+      'expected a store that supports priority, found one without it in leaseFeatures: upgrade the storage package',
+    )
   const tenantId = options.tenantId ?? from?.tenantId
   const correlationId = options.correlationId ?? from?.correlationId ?? (from && firstIdOf(from))
   const causationId = options.causationId ?? from?.messageId
@@ -127,6 +142,7 @@ function newMessage(
   else if (options.messageId === undefined && isFirstOfItsKey(name, options, body)) message.idNamesSend = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
   if (orderingKey !== undefined) message.orderingKey = orderingKey
+  if (priority !== 'normal') message.priority = priority
   if (topic !== undefined) message.topic = topic
   if (correlationId !== undefined) message.correlationId = correlationId
   if (causationId !== undefined) message.causationId = causationId

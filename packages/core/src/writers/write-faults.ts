@@ -3,6 +3,7 @@ import type { WriteOptions } from '../ports/writers.ts'
 import type { Visibility } from '../messages/new-message.ts'
 import type { TraceContext } from '../messages/trace-context.ts'
 import { InboxIngressError } from '../errors/errors.ts'
+import { priorities } from '../messages/priority.ts'
 import { isStorableText } from '../messages/storable.ts'
 import { checkHeaderBounds } from '../wire/header-bounds.ts'
 import { isReservedHeader } from '../wire/header-names.ts'
@@ -22,7 +23,11 @@ export function writeFaults(options: WriteOptions): readonly string[] {
     textFault('sourceId', options.sourceId),
     textFault('sendKey', options.sendKey),
   ].filter((fault) => fault !== undefined)
-  const { idempotency, body, visibility, headers, trace, from, sendKey } = options
+  const { idempotency, body, visibility, headers, trace, from, sendKey, priority } = options
+  if (priority !== undefined && !priorities.includes(priority)) {
+    const found = typeof priority === 'string' ? `'${priority.slice(0, 20)}'` : typeof priority
+    faults.push(`expected priority to be 'high', 'normal' or 'low', found ${found}`)
+  }
   if (idempotency !== undefined) {
     const { key, mode } = idempotency
     const fault =

@@ -54,6 +54,46 @@ export const groupFaults: readonly BrokenStore[] = [
     ],
   },
   {
+    name: 'ignores priority',
+    damage: (store) => ({
+      append: (messages, options) =>
+        store.append(
+          messages.map((message) => without(message, 'priority')),
+          options,
+        ),
+    }),
+    foundBy: [
+      ...withAndWithoutKeys(
+        'priorities: fills a batch by priority, and by age within one',
+        'priorities: keeps the priority through a retry, a release and a requeue',
+      ),
+      'priorities: ranks a key by its first message, and keeps its order',
+    ],
+  },
+  {
+    name: 'always starts with the highest priority',
+    damage: changingRequests((request) => ({ ...request, owner: crypto.randomUUID() })),
+    foundBy: ['single rows', 'fair shares', 'one slot of a group', 'one slot of a tenant'].map(
+      (name) => `priorities: keeps a share for each priority with ${name}`,
+    ),
+  },
+  {
+    name: 'ignores tenantLimits',
+    damage: changingRequests((request) => without(request, 'tenantLimits')),
+    foundBy: [
+      ...withAndWithoutKeys(
+        'tenant limits: gives racing owners the limit of each tenant, and all messages without one',
+        'tenant limits: frees the slot of a tenant however its lease ends',
+        'tenant limits: serves another tenant within two batches, whether a backlog is at its limit or not',
+        'tenant limits: charges a token for a suspect',
+      ),
+      'tenant limits: gives a key one slot, and the others to the keys behind it',
+      'tenant limits: refills tokens at the rate',
+      'tenant limits: reports the limit and the next token only while messages wait',
+      'tenant limits: rejects invalid limits',
+    ],
+  },
+  {
     name: 'ignores fairTenants',
     damage: changingRequests((request) => without(request, 'fairTenants')),
     foundBy: withAndWithoutKeys(
@@ -74,6 +114,7 @@ export const groupFaults: readonly BrokenStore[] = [
     damage: changingRequests((request) => ({ ...request, leaseMs: 3_600_000 })),
     foundBy: withAndWithoutKeys(
       "fair tenants: recovers a tenant's message from lost leases, and isolates it after two",
+      'priorities: finds a delayed message, and isolates it after two lost leases',
     ),
   },
 ]

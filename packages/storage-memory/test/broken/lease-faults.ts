@@ -52,6 +52,8 @@ export const leaseFaults: readonly BrokenStore[] = [
       'randomized checker: holds with many keys',
       'randomized checker: holds while an operator purges and requeues',
       'randomized checker: holds while workers die and leases expire',
+      'randomized checker: holds with mixed priorities in each key, while workers die',
+      'randomized checker: holds with priorities and tenant limits, while workers die',
     ],
   },
   {

@@ -4,6 +4,7 @@ import { plainArray, textArray } from '../database/array-literal.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
+import { priorityCodes } from '../database/priority.ts'
 import { storedId } from '../schema/current/message-columns.ts'
 
 /** Maximum identities locked individually; more would crowd the server's lock table. */
@@ -61,6 +62,7 @@ export function appendCall(
       sparse(messages, ({ correlationId }) => storedId(correlationId)),
       sparse(messages, ({ causationId }) => storedId(causationId)),
       sparse(messages, ({ sourceId }) => storedId(sourceId)),
+      sparse(messages, priorityOf),
       sparse(messages, laneOf),
       sparse(messages, (message) => atMicros(message)?.toString() ?? null),
       sparse(messages, (message) => afterMs(message)?.toString() ?? null),
@@ -83,7 +85,7 @@ export interface AppendOneHow {
   readonly trustsNewIds: boolean
 }
 
-/** A call for one message: a shorter function when it has no key or cause, is due at once and needs no lock. */
+/** A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock. */
 export function appendOneCall(
   message: NewMessage,
   { inCommitOrder, trustsNewIds }: AppendOneHow,
@@ -100,15 +102,21 @@ export function appendOneCall(
     storedGroup(message.group),
     storedId(message.correlationId),
   ]
-  const { visibility, causationId, sourceId } = message
-  if (locksOf(message) === 0 && (orderingKey ?? visibility ?? causationId ?? sourceId) === undefined) {
+  const { visibility, causationId, sourceId, priority } = message
+  if (
+    locksOf(message) === 0 &&
+    (orderingKey ?? visibility ?? causationId ?? sourceId ?? priority) === undefined
+  ) {
     return { name: trustsNewIds ? 'append_one_new' : 'append_one', values: common }
   }
   const lane = laneOf(message)
   const key = idempotency?.key ?? null
   const turn = inCommitOrder && lane !== null
   const rest = [orderingKey, lane, key, atMicros(message), afterMs(message), isGiven(message), turn]
-  return { name: 'append_one_full', values: [...common, ...rest, storedId(causationId), storedId(sourceId)] }
+  return {
+    name: 'append_one_full',
+    values: [...common, ...rest, storedId(causationId), storedId(sourceId), priorityOf(message)],
+  }
 }
 
 /** Whether a batch has more identities than are locked one by one. */
@@ -139,6 +147,10 @@ function sparse(
 
 function laneOf({ tenantId, orderingKey, group }: NewMessage): string | null {
   return orderingKey === undefined ? null : laneIdOf(tenantId, orderingKey, group)
+}
+
+function priorityOf({ priority }: NewMessage): string | null {
+  return priority === undefined ? null : String(priorityCodes[priority])
 }
 
 function atMicros({ visibility }: NewMessage): number | null {

@@ -195,7 +195,7 @@ function call(write: Write, axis: AxisNames, { name, values }: AppendCall): Prom
 }
 
 /** Placeholder lists (`$1, $2, …`) indexed by argument count; no function takes more. */
-const placeholders: readonly string[] = Array.from({ length: 23 }, (_, count) =>
+const placeholders: readonly string[] = Array.from({ length: 24 }, (_, count) =>
   Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
 )
 

@@ -15,6 +15,7 @@ type Metadata = Pick<
   | 'lineage'
   | 'originalId'
   | 'timerId'
+  | 'priority'
 >
 
 /**
@@ -31,6 +32,7 @@ export function encodeMetadata(message: Metadata): string | null {
     lineage,
     originalId,
     timerId,
+    priority: message.priority,
     topic,
     correlationId,
     causationId,

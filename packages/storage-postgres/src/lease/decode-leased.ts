@@ -5,6 +5,17 @@ import { createMetadataReader, decodeMetadata, decodeTrace } from '../database/m
 import type { UnreadableRow } from './parked-messages.ts'
 import { withBody, type BodiesAre } from './body-of-text.ts'
 
+/**
+ * What a lease found for a tenant before it took any row. `start` is the place of its first due row, if any. It is `busy` if
+ * these are all leased or behind a run. `waitMs` is the time until its next token, if a row waits for that.
+ */
+export type TenantVisit = readonly [
+  tenant: string,
+  start: number | null,
+  state: 'ready' | 'busy' | 'limited',
+  waitMs: number | null,
+]
+
 /** The last row of a lease call. Times and places are in microseconds. */
 interface LeaseHeader {
   readonly generation: number
@@ -20,6 +31,11 @@ interface LeaseHeader {
   readonly xmin: number
   readonly xid: number | null
   readonly more: boolean
+  readonly isFull: boolean
+  readonly bytesLeft: number
+  /** Whether it leased nothing, because the caller must read the lines of all priorities. */
+  readonly hasPriorities: boolean
+  readonly visits: readonly TenantVisit[] | null
   /** With fair shares, the tenant that had the last turn. */
   readonly tenant: string | null
   /** Sequences of the suspects that the call passed. */

@@ -1,5 +1,5 @@
 import type { Lease, LeaseRequest } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, PriorityTurns } from '@litebus/core/internal'
 import type { LeaseContext } from './lease-context.ts'
 import type { Leasing } from './lease.ts'
 import { ScanStates } from './scan-state.ts'
@@ -24,6 +24,8 @@ export class GroupLeasings {
       context: this.#context,
       states: new ScanStates(),
       usesKeys: false,
+      priorities: new PriorityTurns(),
+      usesPrioritiesUntilMs: -Infinity,
     }
     this.#leasings.set(group, leasing)
     return leasing

@@ -1,12 +1,14 @@
+import type { Priority } from '@litebus/core'
 import { leaseRequestDefaults, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
+import { priorityCodes } from '../database/priority.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { serverStart } from '../schema/current/check-server.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
-import { NotAdmitted, withinLimits } from './limit-statement.ts'
+import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-statement.ts'
 import type { ParkedMessages } from './parked-messages.ts'
 import type { LostResponses } from './lost-responses.ts'
 
@@ -24,6 +26,20 @@ export interface LeaseContext {
   readonly distrust: () => void
   /** Counts keys whose wake-up was lost. */
   readonly onRepaired: (keys: number) => void
+}
+
+/** A request for one line of its group. */
+export interface LineRequest extends LeaseRequest {
+  /** Absent while the group is believed to have only `normal` rows. */
+  readonly priority?: Priority
+}
+
+/** The arguments for `lineParameters`. */
+export function lineArguments({
+  priority = 'normal',
+  tenantLimits,
+}: LineRequest): readonly [number, string | null] {
+  return [priorityCodes[priority], tenantLimits === undefined ? null : tenantLimitsArgument(tenantLimits)]
 }
 
 /** The arguments that select rows: group, tenants, contracts, handled and excepted contracts, and dead-letter policy. */

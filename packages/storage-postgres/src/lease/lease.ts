@@ -1,90 +1,97 @@
-import { leaseRequestDefaults, type LeaseRequest, type SeparateLease } from '@litebus/core/adapter'
-import type { DecodedLease } from './decode-leased.ts'
-import { callLease, filterArguments, type LeaseContext } from './lease-context.ts'
-import type { ScanState, ScanStates } from './scan-state.ts'
-import { sweepWhenDue } from './sweep.ts'
+import type { LeaseBatch, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
+import { priorities, type PriorityTurns } from '@litebus/core/internal'
+import type { LeaseContext, LineRequest } from './lease-context.ts'
+import { leaseLine, scan, type LineLease } from './lease-line.ts'
+import type { ScanStates } from './scan-state.ts'
 
-/** Limit on the statements of one call, while they only end lost leases or put rows to sleep. */
-const maxStatements = 4
+/** How long a group reads all its lines before it checks again whether any row has a priority. */
+const priorityMemoryMs = 10_000
 
 /** The leasing state of one group. */
 export interface Leasing {
   readonly context: LeaseContext
   readonly states: ScanStates
+  readonly priorities: PriorityTurns
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
+  usesPrioritiesUntilMs: number
 }
 
 /** Leases due messages that are not suspects. */
 export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
-  const { context } = leasing
-  const state = leasing.states.of(request)
+  const { context, states } = leasing
   await context.lostResponses.release(context, request.owner)
-  await sweepWhenDue(context, state, request)
-  for (let statements = 1; ; statements += 1) {
-    const leased = await scan(context, state, request)
-    const { more, parked, suspects } = leased.header
-    state.suspects = suspects ?? []
-    if (leased.envelopes.length + parked > 0 || !more || statements === maxStatements)
-      return resultOf(leasing, request, leased)
+  if (context.monotonic() >= leasing.usesPrioritiesUntilMs) {
+    const state = states.of(request)
+    const leased = await leaseLine(context, state, request)
+    if (!leased.header.hasPriorities)
+      return { batch: batchOf(leasing, request, [leased]), suspectsWaiting: state.suspects.length > 0 }
+    leasing.usesPrioritiesUntilMs = context.monotonic() + priorityMemoryMs
   }
+  const batch = await leaseByPriority(leasing, request)
+  leasing.priorities.record(request, batch)
+  return { batch, suspectsWaiting: lineWithSuspects(leasing, request) !== undefined }
+}
+
+/** Fills a batch from one line after another. */
+async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise<LeaseBatch> {
+  const lines: LineLease[] = []
+  let { limit, maxBytes } = request
+  for (const priority of leasing.priorities.order(request)) {
+    const rest = { ...request, priority, limit, ...(maxBytes !== undefined && { maxBytes }) }
+    try {
+      const leased = await leaseLine(leasing.context, leasing.states.of(rest), rest)
+      lines.push(leased)
+      if (leased.header.isFull || (leased.more && leased.envelopes.length > 0)) break
+      limit -= leased.envelopes.length
+      maxBytes &&= leased.header.bytesLeft
+    } catch (error) {
+      if (lines.every(({ envelopes, header }) => envelopes.length + header.parked === 0)) throw error
+      // The caller must get what is leased already. A lasting fault fails its next call.
+      return { ...batchOf(leasing, request, lines), more: true }
+    }
+  }
+  return batchOf(leasing, request, lines)
 }
 
 /** Leases at most one of the suspects that the last ordinary lease has passed. */
 export async function leaseSuspect(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   const { context } = leasing
-  const state = leasing.states.of(request)
+  const line = lineWithSuspects(leasing, request) ?? request
+  const state = leasing.states.of(line)
   await context.lostResponses.release(context, request.owner)
   const { suspects } = state
-  const leased = await scan(context, state, { ...request, limit: 1 }, suspects)
+  const leased = await scan(context, state, { ...line, limit: 1 }, { suspects })
   const taken = leased.envelopes[0]?.lease.sequence
   const untried = taken === undefined ? [] : suspects.slice(suspects.indexOf(taken) + 1)
   state.suspects = [...(leased.header.suspects ?? []), ...untried]
-  return resultOf(leasing, request, leased)
+  return {
+    batch: batchOf(leasing, request, [leased]),
+    suspectsWaiting: lineWithSuspects(leasing, request) !== undefined,
+  }
 }
 
-async function scan(
-  context: LeaseContext,
-  state: ScanState,
-  request: LeaseRequest,
-  suspects?: readonly string[],
-): Promise<DecodedLease> {
-  const tickets = state.begin()
-  const values = [
-    ...filterArguments(request),
-    request.owner,
-    request.leaseMs,
-    request.maxAttempts,
-    request.limit,
-    request.maxPerKey ?? leaseRequestDefaults.maxPerKey,
-    request.maxBytes ?? null,
-    tickets.line.start,
-    tickets.needsXid,
-    suspects ?? null,
-    request.fairTenants === true ? state.lastTenant : null,
-    tickets.unscoped.start,
-  ]
-  const leased = await callLease(context, { values, request, suspect: suspects !== undefined })
-  if (!state.learn(tickets, leased)) context.distrust()
-  return leased
+function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineRequest | undefined {
+  return priorities
+    .map((priority) => ({ ...request, priority }))
+    .find((line) => states.of(line).suspects.length > 0)
 }
 
 /** Includes the messages parked by an earlier call that failed. */
-function resultOf(
-  leasing: Leasing,
-  request: LeaseRequest,
-  { envelopes, header }: DecodedLease,
-): SeparateLease {
+function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
+  const envelopes = lines.flatMap((line) => line.envelopes)
   leasing.usesKeys ||= envelopes.some(({ message }) => message.orderingKey !== undefined)
   const parked = leasing.context.parked.take(request.owner)
+  const nextDueInMs = Math.min(
+    ...lines.map(({ header }) => ((header.nextDue ?? Infinity) - header.now) / 1000),
+    ...lines.map((line) => line.nextDueInMs ?? Infinity),
+  )
   return {
-    suspectsWaiting: leasing.states.of(request).suspects.length > 0,
-    batch: {
-      envelopes,
-      parked: header.parked + (parked?.uncounted ?? 0),
-      more: header.more,
-      ...(parked === undefined ? {} : { parkedMessages: parked.messages }),
-      ...(header.nextDue === null ? {} : { nextDueInMs: (header.nextDue - header.now) / 1000 }),
-    },
+    envelopes,
+    parked: lines.reduce((sum, { header }) => sum + header.parked, parked?.uncounted ?? 0),
+    more: lines.some(({ more }) => more),
+    ...(parked === undefined ? {} : { parkedMessages: parked.messages }),
+    ...(lines.some((line) => line.hasLimitedTenants === true) && { hasLimitedTenants: true }),
+    ...(nextDueInMs < Infinity && { nextDueInMs }),
   }
 }

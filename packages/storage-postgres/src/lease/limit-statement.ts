@@ -1,5 +1,6 @@
+import type { TenantLimit, TenantLimits } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { burstOf } from '@litebus/core/internal'
+import { burstOf, limitOfTenant } from '@litebus/core/internal'
 import { storedGroup } from '../database/group-name.ts'
 import type { AxisNames } from '../schema/names.ts'
 
@@ -8,9 +9,22 @@ export class NotAdmitted extends Error {}
 
 /** The arguments that the functions of group limits start with. */
 export function limitArguments({ group, globalConcurrency, rateLimit }: LeaseRequest): readonly unknown[] {
+  return [storedGroup(group), ...limitValues({ concurrency: globalConcurrency, rateLimit })]
+}
+
+/** The argument `p_limits`: the limits by tenant, with the common ones under the empty name. */
+export function tenantLimitsArgument(limits: TenantLimits): string {
+  const named = Object.keys(limits.overrides ?? {}).map((tenant) => [
+    tenant,
+    limitValues(limitOfTenant(limits, tenant)),
+  ])
+  return JSON.stringify(Object.fromEntries([['', limitValues(limits)], ...named]))
+}
+
+function limitValues({ concurrency, rateLimit }: TenantLimit = {}): readonly (number | null)[] {
   const bucket =
     rateLimit === undefined ? [null, null] : [(rateLimit.max * 1000) / rateLimit.perMs, burstOf(rateLimit)]
-  return [storedGroup(group), globalConcurrency ?? null, ...bucket]
+  return [concurrency ?? null, ...bucket]
 }
 
 /** A `from` item with the rows of a lease function. */

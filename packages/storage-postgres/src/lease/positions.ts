@@ -49,9 +49,14 @@ export class ScanPositions {
   #leased = 0
   #xmin = 0
 
+  /** No row can appear below this point. */
+  get safe(): number {
+    return this.#positions[0]?.value ?? 0
+  }
+
   /** Where the next scan starts. */
   get start(): number {
-    const safe = this.#positions[0]?.value ?? 0
+    const { safe } = this
     if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
     const near = this.#positions.find(({ leased }) => this.#leased - leased <= lookback)
     return (near ?? this.#positions.at(-1))?.value ?? safe
@@ -65,7 +70,7 @@ export class ScanPositions {
   /** Records the result of a scan. */
   end(ticket: ScanTicket, report: ScanReport): void {
     const { value, leased, xid, xmin } = report
-    const isFromBelow = ticket.start <= (this.#positions[0]?.value ?? 0)
+    const isFromBelow = ticket.start <= this.safe
     while (isFromBelow) {
       const next = this.#positions[1]
       if (next === undefined || next.xid > xmin || next.value > value) break

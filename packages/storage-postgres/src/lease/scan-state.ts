@@ -1,7 +1,7 @@
-import type { LeaseRequest } from '@litebus/core/adapter'
 import type { DecodedLease } from './decode-leased.ts'
-import { filterArguments } from './lease-context.ts'
+import { filterArguments, lineArguments, type LineRequest } from './lease-context.ts'
 import { SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
+import { TenantRotation } from './tenant-rotation.ts'
 
 /** How far idle scans may lead their position before one spends a transaction id on advancing it. */
 const idleLeadMicros = 2_000_000
@@ -34,6 +34,12 @@ export class PassedRows {
   readonly line: ScanPositions = new ScanPositions()
   /** With fair shares, the position among rows without a tenant. */
   readonly unscoped: ScanPositions = new ScanPositions()
+  /** With tenant limits, the tenants of all rows below `arrivals`. */
+  readonly rotation: TenantRotation = new TenantRotation()
+  readonly arrivals: ScanPositions = new ScanPositions()
+  /** The message sequence at the last search for tenants, and whether a sweep has run since. */
+  arrivedSequence = 0
+  isSwept = false
   /** No row of the filter, waiting or leased, has a place below this mark. */
   readonly low: SafeMark = new SafeMark(0)
   /** The latest server state that a lease has reported. */
@@ -93,17 +99,17 @@ export class ScanState {
   }
 }
 
-/** The scan states of a group, one per filter. */
+/** The scan states of a group, one per line and filter. */
 export class ScanStates {
   readonly #states = new Map<string, ScanState>()
 
   /** The state for the filter of a request. */
-  of(request: LeaseRequest): ScanState {
-    const key = JSON.stringify(filterArguments(request))
+  of(request: LineRequest): ScanState {
+    const key = JSON.stringify([filterArguments(request), lineArguments(request)])
     const known = this.#states.get(key)
     if (known !== undefined) return known
     // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.
-    if (this.#states.size >= 64) this.#states.clear()
+    if (this.#states.size >= 192) this.#states.clear()
     const state = new ScanState()
     this.#states.set(key, state)
     return state

@@ -1,5 +1,5 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { filterArguments, type LeaseContext } from './lease-context.ts'
+import { filterArguments, lineArguments, type LeaseContext, type LineRequest } from './lease-context.ts'
 import type { ScanState } from './scan-state.ts'
 
 /** Share of the time that sweeps may take. */
@@ -28,7 +28,7 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
 export async function sweepWhenDue(
   context: LeaseContext,
   state: ScanState,
-  request: LeaseRequest,
+  request: LineRequest,
 ): Promise<void> {
   const startedMs = context.monotonic()
   if (startedMs < state.nextSweepMs) return
@@ -36,17 +36,19 @@ export async function sweepWhenDue(
   const { passed } = state
   const [row] = await context.database.run(
     'recover expired leases',
-    `select ${context.axis.fn('sweep_line')}($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
+    `select ${context.axis.fn('sweep_line')}($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
     [
       ...filterArguments(request),
       passed.low.value,
       passed.line.start,
       startedMs < state.nextRepairMs ? null : state.repairCursor,
+      ...lineArguments(request),
     ],
   )
   const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader
   const xid = Number(header.xid)
   passed.low.advance({ value: header.low, xid }, Number(header.xmin))
+  passed.isSwept = true
   const { repair } = header
   if (repair !== null) {
     state.repairCursor = repair.cursor

@@ -2,6 +2,7 @@ import { keyParked, type WorkCount, type WorkItem, type WorkStore } from '@liteb
 import { defaultGroup } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
+import { eachPriority } from '../database/priority.ts'
 import { blockingLetters } from '../schema/current/function-parts.ts'
 import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
@@ -99,8 +100,8 @@ function frontSql(names: AxisNames): string {
     `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
   return `with recursive g as (${nextGroup('true')} union all select n.* from g, lateral ${nextGroup('q.group_name > g.group_name')} n),
     s as (
-      select l.seq from g, lateral (select q.seq from ${queue} q
-        where q.group_name = g.group_name and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l
+      select l.seq from g, ${eachPriority}, lateral (select q.seq from ${queue} q
+        where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l
       union (select q.seq from ${queue} q order by q.seq limit ${examined})
       union (select ${firstOfLane(names, 'b.lane')} from ${dead} b
         where b.lane is not null and b.blocks and exists (select from ${queue} w where w.lane = b.lane) limit ${examined}))

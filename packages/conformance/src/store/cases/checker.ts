@@ -42,6 +42,14 @@ const plans: readonly { readonly title: string; readonly plan: Omit<CheckerPlan,
       title: 'holds in a limited group with fair shares, while workers die',
       plan: { ...interrupted, keys: 30, leaseMs: 400, deaths: true, isShared: true },
     },
+    {
+      title: 'holds with mixed priorities in each key, while workers die',
+      plan: { ...interrupted, keys: 30, leaseMs: 400, deaths: true, hasPriorities: true },
+    },
+    {
+      title: 'holds with priorities and tenant limits, while workers die',
+      plan: { ...interrupted, keys: 30, leaseMs: 400, deaths: true, hasPriorities: true, isShared: true },
+    },
   ]
 
 /**
@@ -54,18 +62,25 @@ export function checkerCases(options: StoreSuiteOptions): readonly StoreCase[] {
     concern: 'randomized checker',
     title,
     needs:
-      plan.isShared === true
+      plan.hasPriorities === true
         ? {
-            capability: 'groupLimits and fairTenants',
-            met: ({ groupLimits, fairTenants, callersTransactions }) =>
-              groupLimits === true && fairTenants === true && callersTransactions,
+            capability: 'priority and tenantLimits',
+            met: ({ priority, tenantLimits, callersTransactions }) =>
+              priority === true && tenantLimits === true && callersTransactions,
           }
-        : plan.interruption === 'disconnect'
+        : plan.isShared === true
           ? {
-              capability: 'earlyTakeover',
-              met: ({ earlyTakeover, callersTransactions }) => earlyTakeover === true && callersTransactions,
+              capability: 'groupLimits and fairTenants',
+              met: ({ groupLimits, fairTenants, callersTransactions }) =>
+                groupLimits === true && fairTenants === true && callersTransactions,
             }
-          : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
+          : plan.interruption === 'disconnect'
+            ? {
+                capability: 'earlyTakeover',
+                met: ({ earlyTakeover, callersTransactions }) =>
+                  earlyTakeover === true && callersTransactions,
+              }
+            : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
     timeoutMs: durationMs + 60_000,
     run: (fixture) => runChecker(fixture, { ...plan, durationMs, seed: options.seed ?? Date.now() }),
   }))

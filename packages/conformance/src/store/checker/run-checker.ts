@@ -28,6 +28,8 @@ export interface CheckerPlan {
   readonly interruption?: 'stall' | 'disconnect'
   /** Runs in a handler group with three tenants, fair shares and a global concurrency. */
   readonly isShared?: boolean
+  /** Messages have random priorities. With `isShared`, tenant limits replace those of the group. */
+  readonly hasPriorities?: boolean
   /** Keys stop behind dead letters and delayed messages, until an operator requeues or purges those. */
   readonly hasOperator?: boolean
   readonly durationMs: number
@@ -48,6 +50,12 @@ interface Checker {
 }
 
 const sharedGroup = { group: 'shared', fairTenants: true, globalConcurrency: 30 }
+const limitedTenants = { group: sharedGroup.group, tenantLimits: { concurrency: 10 } }
+
+function asPlanned({ plan, random }: Checker, message: NewMessage): NewMessage {
+  const priority = plan.hasPriorities === true ? (['high', 'low'] as const)[random(4)] : undefined
+  return { ...(plan.isShared === true ? inSharedGroup(message) : message), ...(priority && { priority }) }
+}
 
 /** All messages of an ordering key get the same tenant. */
 function inSharedGroup(message: NewMessage): NewMessage {
@@ -119,10 +127,7 @@ async function produce(checker: Checker): Promise<void> {
       const key = `k${String(random(plan.keys))}`
       const message = aMessage({ orderingKey: key })
       entries.push(ledger.started(message.id, key))
-      await fixture.outbox.append(
-        [checker.plan.isShared === true ? inSharedGroup(message) : message],
-        transaction,
-      )
+      await fixture.outbox.append([asPlanned(checker, message)], transaction)
       if (random(3) === 0) await fixture.pass(random(6))
     }
     const commits = random(20) !== 0
@@ -173,7 +178,7 @@ async function work(checker: Checker, store: MessageStore, owner: string): Promi
         leaseMs: plan.leaseMs,
         maxAttempts: 1_000_000,
         ...limitsOf(checker, owner),
-        ...(plan.isShared === true ? sharedGroup : {}),
+        ...(plan.isShared === true ? (plan.hasPriorities === true ? limitedTenants : sharedGroup) : {}),
       }),
     )
     idle = envelopes.length === 0 ? idle + 1 : 0

@@ -20,6 +20,7 @@ interface Variant {
   readonly due: string
   /** Lane of the queue row. */
   readonly lane: string
+  readonly priority: string
 }
 
 /**
@@ -47,26 +48,28 @@ const plain: Variant = {
   values: '',
   due: '',
   lane: 'null',
+  priority: 'null',
 }
 
 function full(names: AxisNames): Variant {
   return {
     name: 'append_one_full',
     parameters: `, p_ordering_key text, p_lane text, p_key text, p_at bigint,
-  p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text`,
+  p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text, p_priority smallint`,
     before: `if p_turn then perform pg_advisory_xact_lock(${turnOf(names, 'p_lane')}); end if;
   if p_given and not pg_try_advisory_xact_lock(${idLock(names, 'p_id')}) then return '!1'; end if;
   if p_key is not null and not pg_try_advisory_xact_lock(${keyLock(names, 'p_tenant', 'p_key')}) then return '!1'; end if;
   if (p_given or p_key is not null) and ${isHeld(largeBatchLock(names))} then return '~'; end if;`,
     onTaken: skipTaken,
-    columns: ', ordering_key, idempotency_key, causation_id, source_id',
-    values: ', p_ordering_key, p_key, p_causation_id, p_source_id',
+    columns: ', ordering_key, idempotency_key, causation_id, source_id, priority',
+    values: ', p_ordering_key, p_key, p_causation_id, p_source_id, p_priority',
     due: `if p_at is not null then
     if ${fromMicros('p_at')} > v_now then v_due := ${fromMicros('p_at')}; end if;
   elsif p_after > 0 then
     v_due := clock_timestamp() + p_after * interval '1 millisecond';
   end if;`,
     lane: 'p_lane',
+    priority: 'p_priority',
   }
 }
 
@@ -92,7 +95,7 @@ begin
     p_group_name, p_correlation_id${variant.values})${variant.onTaken};
   ${variant.due}
   insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
-  values (v_seq, v_due, ${variant.lane}, ${copiedValues('p_', variant.lane)});
+  values (v_seq, v_due, ${variant.lane}, ${copiedValues('p_', variant.lane, variant.priority)});
   if v_due is null and ${mayWake(names, 'p_contract')} then
     perform ${notifyGroup(shared, names)}
     from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now

@@ -6,7 +6,8 @@ import { copiedColumns, copiedValues } from './group-parts.ts'
 
 const parameters = `p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[],
   p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[],
-  p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
+  p_causation_ids text[], p_source_ids text[], p_priorities smallint[],
+  p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
   p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean`
 const argumentList = (parameters.match(/p_\w+/g) ?? []).join(', ')
 
@@ -50,15 +51,15 @@ function writtenMessages(names: AxisNames): string {
       case when u.at is not null then case when ${fromMicros('u.at')} > v_now then ${fromMicros('u.at')} end
         when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
     from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities) with ordinality
       u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
-        group_name, correlation_id, causation_id, source_id, n)
+        group_name, correlation_id, causation_id, source_id, priority, n)
   ), m as (
     insert into ${names.message}
       (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
-        group_name, correlation_id, causation_id, source_id)
+        group_name, correlation_id, causation_id, source_id, priority)
     select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id, s.priority
     from s
     on conflict do nothing
     returning seq

@@ -16,7 +16,7 @@ export function laneMutex({ laneLockClass }: AxisNames, lane: string): string {
  * caused by the message, unless `maxAttempts` is 2 or less.
  */
 export const stateOfRow: string = `case when q.lease_expires_at is not null then case when ${isOver()} then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end`
 
@@ -42,6 +42,7 @@ export const keyVariables = `-- One element for each examined key.
   v_single_lanes text[];
   v_has_dropped boolean := false;
   v_sleepers tid[];
+  v_sleep_ahead integer := 20;
   v_woken bigint[];
   v_leased_anchors bigint[] := '{}';
   v_count bigint;`
@@ -72,7 +73,7 @@ export function examineKey(names: AxisNames): string {
           if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
             -- In a backlog of many keys, each of its later rows would be met by another call.
             v_locked := array(select q.ctid from ${names.queue} q where q.ctid = any (array(
-                select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit 20))
+                select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit v_sleep_ahead))
               and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
             v_sleepers := v_sleepers || v_locked;
             v_steps := v_steps + cardinality(v_locked);
@@ -140,7 +141,7 @@ function readKey(names: AxisNames): string {
               where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')} order by q.lane, q.seq`
   const withPosition = `from (select) one left join ${names.lane} t on t.lane = v_row.lane`
   return `select case when ${isBlocked} or (
-              select q.lease_expires_at is null and (not m.is_wanted 
+              select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
                 or v_source = 'line' and not q.is_asleep and ${place} > v_row.place)
               ${rowsOfKey} limit 1)
             then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window ${withPosition};

@@ -3,12 +3,12 @@ import {
   filterParameters,
   isCandidate,
   isFree,
-  isInTenantLine,
   lineFrom,
   lineOrder,
+  lineParameters,
   lineSettings,
   place,
-  rowsWithMessages,
+  tenantLineFrom,
   tenantOfRow,
 } from './line.ts'
 
@@ -17,10 +17,8 @@ import {
  * are not in the index by tenant, so they have a scan position of their own.
  */
 export function fairFrontFunction(names: AxisNames): string {
-  const rowsOfTenants = (condition: string): string => `from ${rowsWithMessages(names)}
-        where ${isInTenantLine} and ${tenantOfRow} ${condition} and ${place} between p_front and v_now
-          and m.is_wanted and ${isCandidate(names)}
-        order by ${tenantOfRow}, ${lineOrder}`
+  const rowsOfTenants = (condition: string): string =>
+    tenantLineFrom(names, condition, 'p_front', isCandidate(names))
   const tenantsAfter = (start: string, end: string): string => `array(
       with recursive t(tenant, n) as (
         select ${start} collate "C", cardinality(v_tenants)
@@ -33,7 +31,7 @@ export function fairFrontFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('fair_front')}(
   ${filterParameters},
   p_limit integer, p_last_tenant text, p_front timestamptz, p_unscoped_from timestamptz, v_now timestamptz, v_gone text[],
-  out o_seqs bigint[], out o_unscoped timestamptz
+  ${lineParameters}, out o_seqs bigint[], out o_unscoped timestamptz
 )
 ${lineSettings}
 as $litebus$

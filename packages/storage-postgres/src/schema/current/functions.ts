@@ -17,9 +17,18 @@ import {
   settleSucceededFunction,
 } from './settle.ts'
 import { sweepFunction } from './sweep.ts'
+import { findTenantsFunction, tenantFrontFunction } from './tenant-front.ts'
 
 /** The functions that version 4 adds for processors. */
-export const lineFunctions: readonly string[] = ['lease', 'fair_front', 'end_leases', 'sweep_line', 'repair']
+export const lineFunctions: readonly string[] = [
+  'lease',
+  'fair_front',
+  'find_tenants',
+  'tenant_front',
+  'end_leases',
+  'sweep_line',
+  'repair',
+]
 
 /** The functions to which version 4 adds an overload. */
 export const appendFunctions: readonly string[] = [
@@ -46,6 +55,8 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     restoreGroupFunction(axis),
     leaseFunction(names, axis),
     fairFrontFunction(axis),
+    findTenantsFunction(axis),
+    tenantFrontFunction(axis),
     endLeasesFunction(names, axis),
     repairFunction(axis),
     ...groupLimitFunctions(names, axis),

@@ -1,3 +1,4 @@
+import { eachPriority } from '../../database/priority.ts'
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
 import { isInLine, isOver, place } from './line.ts'
@@ -7,7 +8,7 @@ import { goneOwners } from './lost-leases.ts'
 const parameters = 'p_group text, p_concurrency integer, p_rate double precision, p_burst integer'
 
 /** The tokens of a row `t` now; all of them without a row. `abs` keeps a clock that is set back from stopping the group. */
-const tokens = `least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))`
+export const tokens = `least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))`
 
 /**
  * The functions that apply `globalConcurrency` and `rateLimit`. One statement calls `admit`, a lease function and `charge`,
@@ -57,8 +58,9 @@ end $litebus$`,
 ${head}
 begin
   -- Backwards, since the dead index entries are at the front.
-  perform from ${names.queue} q where ${isInLine} and ${place} <= v_now and (q.lease_expires_at > v_now) is not true
-  order by ${place} desc limit 1;
+  perform from ${eachPriority}, lateral (
+    select from ${names.queue} q where ${isInLine} and ${place} <= v_now and (q.lease_expires_at > v_now) is not true
+    order by ${place} desc limit 1) r limit 1;
   return found;
 end $litebus$`,
   ]

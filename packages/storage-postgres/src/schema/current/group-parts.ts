@@ -8,14 +8,14 @@ function contractPrefix(contract: string): string {
 }
 
 /** The columns that a queue row copies from its message. */
-export const copiedColumns = 'group_name, tenant, line_tenant, contract'
+export const copiedColumns = 'group_name, tenant, line_tenant, contract, priority'
 
 /** The values of {@link copiedColumns}. Only the functions of version 3 read `contract`. */
-export function copiedValues(prefix: string, lane: string): string {
+export function copiedValues(prefix: string, lane: string, priority = `${prefix}priority`): string {
   return `${prefix}group_name,
       case when ${lane} is null then nullif(${prefix}tenant, '') end,
       case when ${lane} is not null then nullif(${prefix}tenant, '') end,
-      case when ${lane} is null then '' else ${contractPrefix(`${prefix}contract`)} end`
+      case when ${lane} is null then '' else ${contractPrefix(`${prefix}contract`)} end, coalesce(${priority}, 0)`
 }
 
 /** The start of the group's lanes, which end before this text followed by a colon; see `laneIdOf`. */
@@ -28,7 +28,7 @@ ${leasingSettings}
 as $litebus$
 begin
   update ${names.queue} q set (${copiedColumns}) = (${copiedValues('m.', 'q.lane')})
-  from (select ${groupOf('m')} as group_name, m.tenant, m.contract_name as contract
+  from (select ${groupOf('m')} as group_name, m.tenant, m.priority, m.contract_name as contract
     from ${names.message} m where m.seq = old.seq) m
   where q.seq = old.seq;
   return null;

@@ -16,13 +16,16 @@ import {
   isFree,
   isInLine,
   lineFrom,
+  lineNames,
   lineOrder,
+  lineParameters,
   lineSettings,
   place,
   rowsWithMessages,
   tenantOfRow,
 } from './line.ts'
 import { goneOwners, parkExhausted } from './lost-leases.ts'
+import { chargeTenants } from './tenant-counters.ts'
 
 /** Limit on the runs that one call leases, and on the rows that it takes out of the line without leasing them. */
 const maxSteps = '1000'
@@ -34,6 +37,8 @@ const maxSteps = '1000'
  * - `p_from`: the scan position. `p_needs_xid`: take a transaction id even if idle, so that the position can advance.
  * - `p_suspects`: lease one of these suspects instead of ordinary rows.
  * - `p_last_tenant`, `p_unscoped_from`: for fair shares, see `fair_front`; otherwise null.
+ * - `p_priority`: null means `normal`, from a caller that reads no other line. If another has rows, it leases nothing.
+ * - `p_turns`, `p_starts`: for tenant limits, see `tenant_front`.
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
@@ -46,7 +51,8 @@ export function leaseFunction(shared: Names, names: AxisNames): string {
   return `create or replace function ${names.fn('lease')}(
   ${filterParameters},
   p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer,
-  p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint
+  p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint,
+  ${lineParameters}, p_turns text[] default null, p_starts bigint[] default null
 ) returns table (o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text,
   o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
 ${lineSettings}
@@ -62,6 +68,9 @@ declare
   v_unscoped timestamptz;
   v_next_due timestamptz;
   v_source text;
+  v_sources text[] := '{listed,line,deferred}';
+  v_has_priorities boolean := false;
+  v_visits json;
   v_listed bigint[] := p_suspects;
   v_cursor refcursor;
   v_row record;
@@ -82,14 +91,28 @@ begin
   ${isolationGuard}
   -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
   select case when is_called then last_value else 0 end into v_sequence from ${names.sequence};
+  if p_priority is null then
+    p_priority := 0;
+    perform from ${queue} q where q.group_name = p_group and q.priority > 0 and not q.is_asleep
+    order by q.priority desc, ${place} desc limit 1;
+    v_has_priorities := found;
+  end if;
   select ${place} into v_front ${lineFrom(names, fromMicros('p_from'), isFree)} limit 1;
   select ${place} into v_next_due from ${queue} q where ${isInLine} and ${place} > v_now order by ${lineOrder} limit 1;
-  if p_last_tenant is not null and p_suspects is null and v_front is not null then
+  if v_has_priorities then
+    v_sources := '{}';
+  elsif p_limits is not null then
+    v_sources := '{admitted}';
+    select * into v_listed, v_visits from ${names.fn('tenant_front')}(
+      ${filterNames}, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, ${lineNames});
+    -- The few listed rows share the steps of a call.
+    v_sleep_ahead := greatest(v_sleep_ahead, ${maxSteps} / nullif(cardinality(v_listed), 0));
+  elsif p_last_tenant is not null and p_suspects is null and v_front is not null then
     select * into v_listed, v_unscoped from ${names.fn('fair_front')}(
-      ${filterNames}, p_limit, p_last_tenant, v_front, ${fromMicros('p_unscoped_from')}, v_now, v_gone);
+      ${filterNames}, p_limit, p_last_tenant, v_front, ${fromMicros('p_unscoped_from')}, v_now, v_gone, ${lineNames});
   end if;
 
-  foreach v_source in array array['listed', 'line', 'deferred'] loop
+  foreach v_source in array v_sources loop
     if v_source = 'line' then
       continue when v_front is null or p_suspects is not null;
       open v_cursor for select ${columns}
@@ -126,7 +149,7 @@ begin
         v_suspects := v_suspects || v_row.seq;
       end if;
       v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= ${maxSteps};
-      exit when v_is_full or (v_steps >= ${maxSteps} and v_source <> 'deferred');
+      exit when v_is_full or (v_steps >= ${maxSteps} and v_source in ('listed', 'line'));
     end loop;
     close v_cursor;
     ${confirmSingles(names)}
@@ -151,6 +174,9 @@ begin
       m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
     from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
       cross join lateral (select m.* from ${names.message} m where m.seq = l.seq offset 0) m;
+    if p_limits is not null then
+      ${chargeTenants(names)}
+    end if;
   end if;
   ${recordKeys(names)}
   if v_exhausted is not null then
@@ -161,7 +187,9 @@ begin
     'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', ${micros('v_now')},
     'front', ${micros('coalesce(v_front, v_now)')}, 'unscopedFront', ${micros('v_unscoped')},
     'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-    'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null
+      or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
+    'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
     'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
   return next;
 end $litebus$`

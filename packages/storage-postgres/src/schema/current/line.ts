@@ -12,11 +12,11 @@ export const place =
 /** The order of the line. */
 export const lineOrder: string = `${place}, q.seq`
 
-/** True for the rows `q` in the line of the group. */
-export const isInLine = 'q.group_name = p_group and not q.is_asleep'
+/** True for the rows `q` in the line of the group and priority. */
+export const isInLine = 'q.group_name = p_group and q.priority = p_priority and not q.is_asleep'
 
 /** The same for the index by tenant. The expression keeps the planner from using one index in place of the other. */
-export const isInTenantLine = `q.group_name || '' = p_group and not q.is_asleep`
+const isInTenantLine = `q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep`
 
 /** The tenant of a row `q`. Version 3 takes every row with a `tenant` for one without an ordering key. */
 export const tenantOfRow = 'coalesce(q.tenant, q.line_tenant)'
@@ -31,12 +31,21 @@ export const filterParameters =
 /** Passes {@link filterParameters} on to another function. */
 export const filterNames = 'p_group, p_tenants, p_contracts, p_handles, p_except'
 
-/** Queue rows `q` with `m.is_wanted` by the filter, and `m.bytes`, which is read without loading a large body. */
+/** The last parameters of the functions that read a line: its priority, and the limits of tenants; see `lineArguments`. */
+export const lineParameters = 'p_priority integer default 0, p_limits jsonb default null'
+
+/** Passes {@link lineParameters} on to another function. */
+export const lineNames = 'p_priority, p_limits'
+
+/** True for rows `q` that scan positions cover. With tenant limits, each tenant has a position of its own. */
+export const isScanned: string = `(p_limits is null or ${tenantOfRow} is null)`
+
+/** Queue rows `q` with `m.is_wanted` by the filter, `m.tenant`, and `m.bytes`, which is read without loading a large body. */
 export function rowsWithMessages({ queue, message }: AxisNames): string {
   const selected = (set: string): string =>
     `coalesce(${set} -> (m.contract_version || ':' || m.contract_name), ${set} -> ('*:' || m.contract_name))`
   return `${queue} q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or ${selected('p_handles')} is not null)
         and (p_except is null or ${selected('p_except')} is null) as is_wanted
@@ -64,8 +73,16 @@ export function isCandidate(names: AxisNames): string {
 /** The `from` and later clauses for the wanted rows of the line that meet a condition, from a place up to `v_now`. */
 export function lineFrom(names: AxisNames, start: string, condition: string): string {
   return `from ${rowsWithMessages(names)}
-    where ${isInLine} and ${place} between ${start} and v_now and m.is_wanted and ${condition}
+    where ${isInLine} and ${place} between ${start} and v_now and ${isScanned} and m.is_wanted and ${condition}
     order by ${lineOrder}`
+}
+
+/** The same as {@link lineFrom} in the index by tenant. `tenants` completes a comparison, such as `= u.tenant`. */
+export function tenantLineFrom(names: AxisNames, tenants: string, start: string, condition: string): string {
+  return `from ${rowsWithMessages(names)}
+        where ${isInTenantLine} and ${tenantOfRow} ${tenants} and ${place} between ${start} and v_now
+          and m.is_wanted and ${condition}
+        order by ${tenantOfRow}, ${lineOrder}`
 }
 
 /** Wakes a row `q` at the back of the line. A row that is awake keeps its place. */
@@ -80,10 +97,11 @@ export function lineSchema(names: AxisNames): readonly string[] {
   return [
     `alter table ${queue} add column queued_at timestamptz, add column behind_seq bigint,
   add column is_asleep boolean not null default false, add column is_anchor boolean not null default false,
-  add column keeps_turn boolean not null default false, add column line_tenant text collate "C"`,
+  add column keeps_turn boolean not null default false, add column line_tenant text collate "C",
+  add column priority smallint not null default 0`,
     `alter table ${queue} alter column queued_at set default clock_timestamp()`,
-    `create index ${names.index('queue_line')} on ${queue} (group_name, ${indexed(place)}, seq) where not is_asleep`,
-    `create index ${names.index('queue_turns')} on ${queue} ((group_name || ''), ${indexed(tenantOfRow)}, ${indexed(place)}, seq)
+    `create index ${names.index('queue_line')} on ${queue} (group_name, priority, ${indexed(place)}, seq) where not is_asleep`,
+    `create index ${names.index('queue_turns')} on ${queue} ((group_name || ''), priority, ${indexed(tenantOfRow)}, ${indexed(place)}, seq)
   where not is_asleep and ${indexed(tenantOfRow)} is not null`,
     // Triggers, so that the rule also holds for the statements of released packages and of operators.
     `create function ${names.fn('wake_key')}() returns trigger

@@ -19,7 +19,7 @@ export const headersPattern: string = literal(String.raw`"headers":\{(?:"(?:[^"\
 /** Adds the columns. They have no default, so the table is neither read nor rewritten. */
 export function messageColumns({ message }: AxisNames): string {
   const columns = ['group_name', ...Object.values(idColumns)]
-  return `alter table ${message} ${columns.map((name) => `add column ${name} text`).join(', ')}`
+  return `alter table ${message} ${columns.map((name) => `add column ${name} text`).join(', ')}, add column priority smallint`
 }
 
 /** The value of an id's column. */

@@ -1,7 +1,17 @@
 import type { AxisNames } from '../names.ts'
 import { blockingLetters, rowsOfLane } from './function-parts.ts'
 import { lanePrefix } from './group-parts.ts'
-import { filterParameters, isInLine, lineOrder, lineSettings, place, rowsWithMessages } from './line.ts'
+import {
+  filterParameters,
+  isInLine,
+  isScanned,
+  lineOrder,
+  lineParameters,
+  lineSettings,
+  place,
+  rowsWithMessages,
+} from './line.ts'
+import { deleteIdleCounters } from './tenant-counters.ts'
 
 /** Keys that one call checks. */
 const portion = '500'
@@ -17,7 +27,7 @@ export function repairFunction(names: AxisNames): string {
   const ahead = `from ${queue} q where ${isInLine} and ${place} > v_now`
   const isQueuedAhead = 'q.queued_at > clock_timestamp()'
   return `create or replace function ${names.fn('repair')}(
-  ${filterParameters}, p_policy text, p_low timestamptz, p_cursor text
+  ${filterParameters}, p_policy text, p_low timestamptz, p_cursor text, ${lineParameters}
 ) returns json
 ${lineSettings}
 as $litebus$
@@ -38,7 +48,8 @@ begin
       select from ${queue} q where ${rowsOfLane('h.lane', 'h.seq')} and q.is_asleep::integer = 0 offset 0) as is_lost
     from h cross join lateral (
       select from ${rowsWithMessages(names)}
-      where q.seq = h.seq and (q.is_asleep or ${place} < p_low) and (q.lease_expires_at > v_now) is not true
+      where q.seq = h.seq and (q.is_asleep or ${place} < p_low and q.priority = p_priority and ${isScanned})
+        and (q.lease_expires_at > v_now) is not true
         and m.is_wanted and not (p_policy = 'block' and ${isBlocked})
       for update of q skip locked) r
   ), woken as (
@@ -56,6 +67,7 @@ begin
   delete from ${lane} t where t.lane = any (array(
     select t.lane from ${lane} t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
     order by t.lane limit 20000 for update skip locked));
+  ${deleteIdleCounters(names)}
   return v_result;
 end $litebus$`
 }

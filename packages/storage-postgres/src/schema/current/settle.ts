@@ -135,16 +135,17 @@ begin
   v_seqs := array(${fencedRows(names)});
   v_now := clock_timestamp();
   with f as materialized (
-    select p_group, (select ${place} from ${queue} q
+    select p_group, p_priority, (select ${place} from ${queue} q
       where ${isInLine} and ${place} between g.place and v_now and q.lease_expires_at is null
       order by ${lineOrder} limit 1) as front
-    from (select q.group_name as p_group, max(${place}) as place
+    from (select q.group_name as p_group, q.priority as p_priority, max(${place}) as place
       from (select q.* from ${queue} q where q.seq = any (v_seqs) offset 0) q
-      where p_delay is null and not q.is_asleep group by 1) g
+      where p_delay is null and not q.is_asleep group by 1, 2) g
   ) update ${queue} q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
       keeps_turn = p_delay is null,
-      queued_at = coalesce((select f.front from f where f.p_group = q.group_name and not q.is_asleep), v_now)
+      queued_at = coalesce((select f.front from f
+        where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
     where q.seq = any (v_seqs);
 end $litebus$`
 }

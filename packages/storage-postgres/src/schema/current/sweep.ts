@@ -7,6 +7,8 @@ import {
   isCandidate,
   isOver,
   lineFrom,
+  lineNames,
+  lineParameters,
   lineSettings,
   place,
 } from './line.ts'
@@ -27,7 +29,7 @@ export function sweepFunction(shared: Names, names: AxisNames): string {
   const isMoved = `q.lease_expires_at is null and ${place} < coalesce(v_front, v_now)
       and (${place} < v_start or (${place} < v_now - interval '1 second' and ${isBehindRun(names)}))`
   return `create or replace function ${names.fn('sweep_line')}(
-  ${filterParameters}, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text
+  ${filterParameters}, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text, ${lineParameters}
 ) returns text
 ${lineSettings}
 as $litebus$
@@ -67,7 +69,7 @@ begin
     get diagnostics v_moved = row_count;
   end if;
   if p_repair_cursor is not null then
-    v_repair := ${names.fn('repair')}(${filterNames}, p_policy, ${fromMicros('p_low')}, p_repair_cursor);
+    v_repair := ${names.fn('repair')}(${filterNames}, p_policy, ${fromMicros('p_low')}, p_repair_cursor, ${lineNames});
   end if;
   return json_build_object('low', least(${micros('v_low')}, p_start), 'full', greatest(v_ended, v_moved) >= ${portion},
     'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
