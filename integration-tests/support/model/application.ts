@@ -153,14 +153,16 @@ export class Instance {
     const { scripts } = this.#environment
     const script = timerScripts[key]
     if (script && !scripts.has(label)) scripts.set(label, { ...script, messageId: '', failed: new Map() })
+    const { priority } = operation
     const options = {
       key,
       afterMs: operation.afterMs,
+      ...(priority && { priority }),
       headers: { label },
       ...(key === 'unique' ? { unique: true } : { orderingKey: key }),
       ...(key === 'debounce' && { maxWaitMs }),
     }
-    return this.#call({ ...common, method: 'schedule' }, { ...place, label }, async () => {
+    return this.#call({ ...common, method: 'schedule', priority }, { ...place, label }, async () => {
       const { outcome, isRepeat } = await (key === 'series'
         ? scheduleRecurring(caller, timer, '', { key, everyMs, headers: { label } })
         : caller.schedule(timer, '', options))
@@ -169,12 +171,12 @@ export class Instance {
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
-    const { send: name, key, once, batchOf } = operation
+    const { send: name, key, once, batchOf, priority, tenantId } = operation
     const { service, handlers } = this.release
     if (place.isRepeat && once === undefined) return
     if (name === 'newJob' && !handlers.some(({ subscriber }) => subscriber.contract === name)) return
     const receivers = isEvent(name) ? this.#audience : [name === 'command' ? this.#next : service]
-    const what = { method: 'send', contract: name, key, receivers } as const
+    const what = { method: 'send', contract: name, key, receivers, priority, tenantId } as const
     const sender = place.context ?? this.bus
     const contract = contractOf(name, this.#next)
     if (batchOf === undefined) {
@@ -213,7 +215,7 @@ export class Instance {
   }
 
   #entry(operation: Send, { label, context }: Place) {
-    const { key, once, tenantId } = operation
+    const { key, once, tenantId, priority } = operation
     const { scripts } = this.#environment
     const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
     scripts.set(label, script)
@@ -226,6 +228,7 @@ export class Instance {
     const options = {
       headers: { label },
       ...(key && { orderingKey: key }),
+      ...(priority && { priority }),
       ...(tenantId && { tenantId }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
@@ -233,7 +236,7 @@ export class Instance {
   }
 
   async #call(
-    what: Pick<Call, 'method' | 'contract' | 'key' | 'receivers'>,
+    what: Pick<Call, 'method' | 'contract' | 'key' | 'receivers' | 'priority' | 'tenantId'>,
     { label, scope }: Place,
     act: () => Promise<string>,
   ): Promise<void> {
@@ -324,6 +327,7 @@ export class Instance {
           group,
           messageId,
           body: message,
+          tenantId: context.tenantId,
           timeMs,
           storedMs: Number(context.createdAt),
           scope,
@@ -395,8 +399,10 @@ function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorag
   const lease: typeof inbox.lease = async (request) => {
     const span = journal.begin()
     const batch = await inbox.lease(request)
-    const labels = batch.envelopes.flatMap(({ message }) => message.headers?.['label'] ?? [])
-    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), labels })
+    const labels = batch.envelopes.map(({ message }) => message.headers?.['label'] ?? '')
+    const priorities = batch.envelopes.map(({ message }) => message.priority)
+    const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
+    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), owner, labels, priorities })
     return batch
   }
   return {
@@ -421,6 +427,8 @@ function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
             ...(origin && { movedFrom: origin }),
             ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: 1 }),
             ...(group === 'mail' && limit === 'rate' && { rateLimit: { max: 2, perMs: 1000, burst: 2 } }),
+            ...(limit === 'tenantConcurrency' && { tenantLimits: { concurrency: 1 } }),
+            ...(limit === 'tenantRate' && { tenantLimits: { rateLimit: { max: 2, perMs: 1000, burst: 2 } } }),
           }
   }
   return groups

@@ -17,6 +17,7 @@ export interface Send extends Script {
   readonly send: ContractName
   readonly key?: string
   readonly tenantId?: string
+  readonly priority?: 'high' | 'low'
   /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
   readonly once?: 'idempotency' | 'messageId'
   /** Sends this many messages as one batch. Only the first follows the script. */
@@ -26,7 +27,7 @@ export interface Send extends Script {
 export type Operation =
   | Send
   /** The keys `debounce`, `unique` and `series` select that kind of timer. */
-  | { readonly schedule: string; readonly afterMs: number }
+  | { readonly schedule: string; readonly afterMs: number; readonly priority?: Send['priority'] }
   | { readonly cancel: string }
   | {
       readonly transaction: readonly Operation[]
@@ -67,7 +68,11 @@ export type OperatorAction = (typeof actions)[number]
 export type Command = { readonly on: number } & (
   | { readonly request: readonly Operation[] }
   /** More jobs than a few leases take, each with a key of its own or none. */
-  | { readonly backlog: 'rising' | 'falling' | 'scattered'; readonly tenants?: true }
+  | {
+      readonly backlog: 'rising' | 'falling' | 'scattered'
+      readonly tenants?: true
+      readonly priorities?: true
+    }
   | { readonly repeatRequests: true }
   /** Send middleware gives a job and a timer the same idempotency key. */
   | { readonly conflictingTimer: true }
@@ -91,8 +96,8 @@ export interface ServiceSpec {
   readonly instances: number
   readonly handlers: readonly HandlerSpec[]
   readonly cronSeconds?: number
-  /** Applies to the group `mail`. */
-  readonly limit?: 'concurrency' | 'rate'
+  /** Applies to the group `mail`, or to each tenant in all groups. */
+  readonly limit?: 'concurrency' | 'rate' | 'tenantConcurrency' | 'tenantRate'
   readonly middleware?: true
   readonly ignoreAll?: true
   /** The contract `job` has a result, and a reaction to its failure. */
@@ -123,6 +128,8 @@ const record = <T>(model: { [Name in keyof T]-?: fc.Arbitrary<T[Name] | undefine
     .record(model as Record<string, fc.Arbitrary<unknown>>)
     .map((all) => Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as T)
 
+const priority = maybe(fc.constantFrom('high', 'low'), 4)
+
 /** The weight of each feature. A history that stresses a few features reaches states that an even mix rarely does. */
 type Mix = Readonly<Record<'timers' | 'transactions' | 'faults' | 'releases', number>>
 const mixes: readonly Mix[] = [
@@ -140,6 +147,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
   const send = record<Omit<Send, 'tenantId'>>({
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
+    priority,
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
     batchOf: maybe(fc.constantFrom(2, 3), 5),
     followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),
@@ -154,7 +162,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
   })
   return weighted<Operation>(
     [8, send],
-    [2 * mix.timers, record({ schedule: key, afterMs: fc.constantFrom(0, 2000, 20_000) })],
+    [2 * mix.timers, record({ schedule: key, afterMs: fc.constantFrom(0, 2000, 20_000), priority })],
     [2 * mix.timers, record({ cancel: key })],
     [
       4 * mix.timers,
@@ -189,7 +197,12 @@ const command = (mix: Mix) =>
     [16, record({ on: index, request: list(operation(mix, 2), 3, 1) })],
     [
       1,
-      record({ on: index, backlog: fc.constantFrom('rising', 'falling', 'scattered'), tenants: maybe(yes) }),
+      record({
+        on: index,
+        backlog: fc.constantFrom('rising', 'falling', 'scattered'),
+        tenants: maybe(yes),
+        priorities: maybe(yes),
+      }),
     ],
     [2, record({ on: index, repeatRequests: yes })],
     [Math.min(1, mix.timers), record({ on: index, conflictingTimer: yes })],
@@ -214,7 +227,7 @@ const service = record<ServiceSpec>({
   instances: fc.integer({ min: 1, max: 2 }),
   handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
   cronSeconds: maybe(cronSeconds, 3),
-  limit: maybe(fc.constantFrom('concurrency', 'rate'), 3),
+  limit: maybe(fc.constantFrom('concurrency', 'rate', 'tenantConcurrency', 'tenantRate')),
   middleware: maybe(yes, 3),
   ignoreAll: maybe(yes, 4),
   jobs: maybe(yes),

@@ -1,5 +1,5 @@
 /* What the application saw during a history. The model judges nothing else. */
-import type { HandlerSpec } from './history.ts'
+import type { HandlerSpec, ServiceSpec } from './history.ts'
 
 /** Steps number all observations in the order in which they happened. `end` is infinite if it was not observed. */
 export interface Span {
@@ -25,6 +25,8 @@ export interface Call extends Span {
   /** The ordering key, which is also the key of a timer. */
   readonly key: string | undefined
   readonly scope: Scope | undefined
+  readonly priority?: string | undefined
+  readonly tenantId?: string | undefined
   endMs: number
   /** The outcome; `refused` if it reported no effect; absent after a crash. */
   answer?: string
@@ -47,6 +49,7 @@ export interface Run extends Span {
   readonly group: string
   readonly messageId: string
   readonly body: string
+  readonly tenantId: string | undefined
   readonly timeMs: number
   /** When its message was stored, since the epoch. */
   readonly storedMs: number
@@ -91,7 +94,11 @@ export class Journal {
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
   readonly reactions: { step: number; label: string }[] = []
   /** What the workers leased. */
-  readonly batches: (Span & { labels: readonly string[] })[] = []
+  readonly batches: (Span & {
+    owner: string
+    labels: readonly string[]
+    priorities: readonly (string | undefined)[]
+  })[] = []
   readonly actions: RowAction[] = []
   readonly inspections: Inspection[] = []
   readonly pendingTimers: { service: string; key: string; step: number; dueMs: number }[] = []
@@ -100,7 +107,7 @@ export class Journal {
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []
-  readonly limits = new Map<string, 'concurrency' | 'rate' | undefined>()
+  readonly limits = new Map<string, ServiceSpec['limit']>()
   readonly deadLetters: { label: string; code: string }[] = []
   /** Errors that the history gave no reason for. */
   readonly errors: string[] = []

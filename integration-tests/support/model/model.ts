@@ -13,6 +13,7 @@ export function judge(journal: Journal): string[] {
     receipts,
     order,
     turns,
+    priorities,
     timers,
     maxWait,
     unique,
@@ -141,11 +142,8 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplac
       }
 }
 
-/**
- * Only a concurrent lease can pass a ready message, so no batch that was leased alone does. Each job of a backlog is ready
- * from its commit on.
- */
-function* turns({ batches }: Journal, { firsts, subscribersOf, isDisplaced }: Facts) {
+/** The batches that no other overlapped, and the jobs of backlogs, each of which is ready from its commit on. */
+function lineOf({ batches, limits }: Journal, { firsts, subscribersOf, isDisplaced }: Facts) {
   const alone = batches.filter((one) => !batches.some((other) => other !== one && overlap(one, other)))
   const jobs = firsts.filter(
     (call) =>
@@ -153,9 +151,47 @@ function* turns({ batches }: Journal, { firsts, subscribersOf, isDisplaced }: Fa
       !isDisplaced(call) &&
       subscribersOf(call).every(({ movedAt }) => movedAt === Infinity),
   )
+  return {
+    alone,
+    jobs,
+    limitsTenants: ({ service }: Call) => limits.get(service)?.startsWith('tenant') === true,
+  }
+}
+
+/** A local message keeps its priority. While it is ready, a worker leases that priority in one of 2, 8 or 13 batches. */
+function* priorities(journal: Journal, facts: Facts) {
+  for (const { labels, priorities: found } of journal.batches)
+    for (const [index, label] of labels.entries()) {
+      const [call] = facts.byLabel.get(label) ?? []
+      if (call && ['job', 'newJob', 'timer'].includes(call.contract) && call.priority !== found[index])
+        yield `${label} lost its priority`
+    }
+  const { alone, jobs, limitsTenants } = lineOf(journal, facts)
+  for (const job of jobs.filter((one) => !limitsTenants(one))) {
+    const own = journal.batches.find(({ labels }) => labels.includes(job.label))
+    let passed = 0
+    for (const batch of journal.batches) {
+      if (batch.owner !== own?.owner || batch.start < visibleAt(job) || batch.end > own.start) continue
+      passed = alone.includes(batch) && !batch.priorities.includes(job.priority) ? passed + 1 : 0
+      if (passed === { high: 2, normal: 8, low: 13 }[job.priority ?? 'normal'])
+        yield `${String(passed)} batches in a row passed the priority of ${job.label}`
+    }
+  }
+}
+
+/** Within a priority and a limited tenant, only a concurrent lease can pass a ready message. */
+function* turns(journal: Journal, facts: Facts) {
+  const { batches } = journal
+  const { alone, jobs, limitsTenants } = lineOf(journal, facts)
   for (const job of jobs) {
     const own = batches.find(({ labels }) => labels.includes(job.label))
-    const later = jobs.filter((other) => other.service === job.service && isBefore(job, other))
+    const later = jobs.filter(
+      (other) =>
+        other.service === job.service &&
+        other.priority === job.priority &&
+        (!limitsTenants(job) || other.tenantId === job.tenantId) &&
+        isBefore(job, other),
+    )
     const passing = alone.filter(
       ({ end, labels }) => end < (own?.start ?? 0) && later.some(({ label }) => labels.includes(label)),
     )
@@ -214,19 +250,29 @@ function* ticks({ runs, isCalm }: Journal) {
     }
 }
 
-/** The group `mail` runs one handler at a time, or two per second with a burst of two. A paused group starts none. */
+/** The group `mail`, or a tenant in a group, runs one handler at a time, or two per second with a burst of two. A paused group starts none. */
 function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
   if (!isCalm) return
   const runsOf = (service: string, group: string): Run[] =>
     runs.filter((run) => run.subscriber.service === service && run.group === group)
   for (const [service, limit] of limitOf) {
-    const own = runsOf(service, 'mail').sort((a, b) => a.timeMs - b.timeMs)
-    for (const [index, run] of own.entries()) {
-      if (limit === 'concurrency' && own.slice(0, index).some((other) => overlap(other, run)))
-        yield `${run.label} exceeded the concurrency of ${service}`
-      if (limit === 'rate' && run.timeMs - (own[index - 4]?.timeMs ?? -Infinity) < 1000)
-        yield `${run.label} exceeded the rate of ${service}`
-    }
+    const ofTenants = runs.filter((run) => run.subscriber.service === service && run.tenantId !== undefined)
+    const limited = limit?.startsWith('tenant')
+      ? Map.groupBy(ofTenants, ({ group, tenantId }) => [group, tenantId].join()).values()
+      : [runsOf(service, 'mail')]
+    for (const own of limited)
+      for (const [index, run] of own.sort((a, b) => a.timeMs - b.timeMs).entries()) {
+        if (
+          (limit === 'concurrency' || limit === 'tenantConcurrency') &&
+          own.slice(0, index).some((other) => overlap(other, run))
+        )
+          yield `${run.label} exceeded the concurrency of ${service}`
+        if (
+          (limit === 'rate' || limit === 'tenantRate') &&
+          run.timeMs - (own[index - 4]?.timeMs ?? -Infinity) < 1000
+        )
+          yield `${run.label} exceeded the rate of ${service}`
+      }
   }
   for (const { service, group, fromMs, untilMs } of pauses)
     for (const { label, timeMs } of runsOf(service, group))

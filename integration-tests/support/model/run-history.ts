@@ -238,13 +238,17 @@ export async function runHistory(history: History, world: World): Promise<string
   return judge(journal)
 }
 
-function backlogOf({ backlog, tenants }: Extract<Command, { backlog: unknown }>, label: string): Operation {
+function backlogOf(
+  { backlog, tenants, priorities }: Extract<Command, { backlog: unknown }>,
+  label: string,
+): Operation {
   const stride = { rising: 1, falling: 96, scattered: 37 }[backlog]
   return {
     transaction: Array.from({ length: 40 }, (_, index) => ({
       send: 'job',
       busyMs: 100,
       ...(index % 5 > 0 && { key: `${label} ${String(100 + ((index * stride) % 97))}` }),
+      ...(priorities && index % 8 !== 1 && { priority: index % 8 === 0 ? 'low' : 'high' }),
       ...(tenants && { tenantId: String(index % 3) }),
     })),
   }

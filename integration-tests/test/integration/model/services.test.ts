@@ -92,3 +92,18 @@ it('a message that a stopping instance has just released is not stalled', async 
   )
   expect(broken).toEqual([])
 })
+it.each(['concurrency', 'tenantConcurrency', 'tenantRate'] as const)(
+  'a backlog keeps its priorities under the limit %s, and in a move',
+  async (limit) => {
+    const backlog = { on: 0, backlog: 'scattered', tenants: true, priorities: true } as const
+    const services = [
+      { instances: 1, limit, handlers: [{ contract: 'job', group: 'mail', kind: 'plain' }] },
+    ] as const
+    const move = [
+      { on: 0, deploy: { move: 0, to: 'audit' } },
+      { on: 0, rollout: 'finish' },
+    ] as const
+    for (const commands of [[backlog], [backlog, ...move]])
+      expect(await runHistory({ broker: 'none', services, commands }, memoryWorld())).toEqual([])
+  },
+)
