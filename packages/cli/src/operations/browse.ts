@@ -1,4 +1,5 @@
 import type { GroupOverview, PageRequest, ServiceOperations } from '@litebus/operations'
+import { describeTenantLimits } from '@litebus/core/internal'
 import { commandLine } from '../command-line.ts'
 import { ageOf } from '../terminal.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
@@ -115,5 +116,6 @@ function limitsOf({ limits }: GroupOverview): string {
     `${String(concurrency)} per instance`,
     ...(globalConcurrency === undefined ? [] : [`${String(globalConcurrency)} in all`]),
     ...(rateLimit === undefined ? [] : [`${String(rateLimit.max)} per ${String(rateLimit.perMs / 1000)} s`]),
+    ...describeTenantLimits(limits.tenantLimits),
   ].join(', ')
 }

@@ -44,6 +44,7 @@ export function statusOf({ message, reason }: ExplainedMessage): string {
     running: `running on ${host}${since === undefined ? '' : ` since ${timeOf(since)}`}`,
     queued: 'queued',
     limited: 'limited',
+    tenantLimited: 'tenant limit',
     unclaimed: 'unclaimed',
   }[kindOf(reason)]
 }

@@ -100,6 +100,7 @@ function describe(
     'waits for': reason?.waitsFor?.id,
     'ordering key': message.orderingKey,
     tenant: message.tenantId,
+    priority: message.priority,
     "sender's id": message.sourceId,
     'correlation id': message.correlationId,
     'idempotency key': message.idempotencyKey,

@@ -43,6 +43,7 @@ export async function commandsFor(
     case 'running':
       return [change('cancel', id)]
     case 'limited':
+    case 'tenantLimited':
       return [
         command('groups', undefined, { outbox }),
         command('messages', undefined, { outbox, state: 'running', group }),

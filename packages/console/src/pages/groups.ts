@@ -1,3 +1,4 @@
+import { describeTenantLimits } from '@litebus/core/internal'
 import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
@@ -83,11 +84,13 @@ function limitsText({
   concurrency,
   globalConcurrency,
   rateLimit,
+  tenantLimits,
 }: NonNullable<GroupOverview['limits']>): string {
   return [
     `${formatCount(concurrency)} at once per instance`,
     globalConcurrency && `${formatCount(globalConcurrency)} at once in all`,
     rateLimit && `${formatCount(rateLimit.max)} per ${formatCount(rateLimit.perMs / 1000)} s`,
+    ...describeTenantLimits(tenantLimits),
   ]
     .filter(Boolean)
     .join(' · ')

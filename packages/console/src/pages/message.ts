@@ -99,6 +99,7 @@ function properties({ message, causedBy, job }: MessageDetails): Content {
     Version: String(message.contractVersion),
     'Handler group': message.axis === 'inbox' ? message.group : undefined,
     Tenant: message.tenantId,
+    Priority: message.priority,
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),
     'Sender’s id': searchLink(message.sourceId),
