@@ -160,6 +160,7 @@ CREATE TABLE litebus.inbox_message (
   correlation_id text,
   causation_id text,
   source_id text,
+  priority smallint,
   original_body bytea,
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
@@ -188,6 +189,7 @@ CREATE TABLE litebus.inbox_queue (
   is_anchor boolean NOT NULL DEFAULT false,
   keeps_turn boolean NOT NULL DEFAULT false,
   line_tenant text COLLATE "C",
+  priority smallint NOT NULL DEFAULT 0,
   progress text,
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
@@ -200,7 +202,7 @@ CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHE
 
 CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
 
-CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, COALESCE(GREATEST(queued_at,
+CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, priority, COALESCE(GREATEST(queued_at,
 CASE
     WHEN (NOT keeps_turn) THEN due_at
     ELSE NULL::timestamp with time zone
@@ -210,11 +212,21 @@ CREATE INDEX inbox_queue_ready ON litebus.inbox_queue USING btree (group_name, (
 
 CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));
 
-CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at,
+CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), priority, COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at,
 CASE
     WHEN (NOT keeps_turn) THEN due_at
     ELSE NULL::timestamp with time zone
 END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
+
+CREATE TABLE litebus.inbox_tenant (
+  counted_at timestamp with time zone NOT NULL,
+  tokens double precision,
+  refill_seconds double precision NOT NULL,
+  group_name text COLLATE "C" NOT NULL,
+  tenant text COLLATE "C" NOT NULL,
+  leased bigint[] NOT NULL,
+  PRIMARY KEY (group_name, tenant)
+) WITH (fillfactor=50);
 
 CREATE TABLE litebus.instance (
   id uuid NOT NULL,
@@ -489,7 +501,7 @@ begin
   return null;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
 AS $function$
@@ -522,24 +534,24 @@ begin
       case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
         when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
     from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities) with ordinality
       u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
-        group_name, correlation_id, causation_id, source_id, n)
+        group_name, correlation_id, causation_id, source_id, priority, n)
   ), m as (
     insert into "litebus"."inbox_message"
       (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
-        group_name, correlation_id, causation_id, source_id)
+        group_name, correlation_id, causation_id, source_id, priority)
     select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id, s.priority
     from s
     on conflict do nothing
     returning seq
   ), q as (
-    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
     select s.seq, s.due_at, s.lane, s.group_name,
       case when s.lane is null then nullif(s.tenant, '') end,
       case when s.lane is not null then nullif(s.tenant, '') end,
-      case when s.lane is null then '' else left(s.contract, 100) end
+      case when s.lane is null then '' else left(s.contract, 100) end, coalesce(s.priority, 0)
     from s where s.seq in (select m.seq from m) order by s.seq
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
@@ -618,7 +630,7 @@ begin
     || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
 AS $function$
@@ -651,23 +663,23 @@ begin
       case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
         when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
     from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids) with ordinality
+      p_after, p_offsets, p_lengths, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities) with ordinality
       u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length,
-        group_name, correlation_id, causation_id, source_id, n)
+        group_name, correlation_id, causation_id, source_id, priority, n)
   ), m as (
     insert into "litebus"."inbox_message"
       (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body,
-        group_name, correlation_id, causation_id, source_id)
+        group_name, correlation_id, causation_id, source_id, priority)
     select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id
+      substring(p_bodies from s.start for s.length), s.group_name, s.correlation_id, s.causation_id, s.source_id, s.priority
     from s
     on conflict do nothing
     returning seq
   ), q as (
-      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract) select s.seq, s.due_at, s.lane, s.group_name,
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority) select s.seq, s.due_at, s.lane, s.group_name,
       case when s.lane is null then nullif(s.tenant, '') end,
       case when s.lane is not null then nullif(s.tenant, '') end,
-      case when s.lane is null then '' else left(s.contract, 100) end
+      case when s.lane is null then '' else left(s.contract, 100) end, coalesce(s.priority, 0)
     from s
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
@@ -798,11 +810,11 @@ begin
   on conflict do nothing;
   if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
   values (v_seq, v_due, null, p_group_name,
       case when null is null then nullif(p_tenant, '') end,
       case when null is not null then nullif(p_tenant, '') end,
-      case when null is null then '' else left(p_contract, 100) end);
+      case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
@@ -812,7 +824,7 @@ begin
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text)
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text, p_priority smallint)
  RETURNS text
  LANGUAGE plpgsql
 AS $function$
@@ -829,9 +841,9 @@ begin
   v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
   insert into "litebus"."inbox_message"
     (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
-      group_name, correlation_id, ordering_key, idempotency_key, causation_id, source_id)
+      group_name, correlation_id, ordering_key, idempotency_key, causation_id, source_id, priority)
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
-    p_group_name, p_correlation_id, p_ordering_key, p_key, p_causation_id, p_source_id)
+    p_group_name, p_correlation_id, p_ordering_key, p_key, p_causation_id, p_source_id, p_priority)
   on conflict do nothing;
   if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
   if p_at is not null then
@@ -839,11 +851,11 @@ begin
   elsif p_after > 0 then
     v_due := clock_timestamp() + p_after * interval '1 millisecond';
   end if;
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
   values (v_seq, v_due, p_lane, p_group_name,
       case when p_lane is null then nullif(p_tenant, '') end,
       case when p_lane is not null then nullif(p_tenant, '') end,
-      case when p_lane is null then '' else left(p_contract, 100) end);
+      case when p_lane is null then '' else left(p_contract, 100) end, coalesce(p_priority, 0));
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
@@ -938,11 +950,11 @@ begin
   values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
     p_group_name, p_correlation_id);
   
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract)
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
   values (v_seq, v_due, null, p_group_name,
       case when null is null then nullif(p_tenant, '') end,
       case when null is not null then nullif(p_tenant, '') end,
-      case when null is null then '' else left(p_contract, 100) end);
+      case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
   if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
@@ -952,7 +964,7 @@ begin
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
 AS $function$
@@ -977,7 +989,7 @@ begin
       from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
       if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
     end if;
-    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
     perform set_config('lock_timeout', v_patience, true);
     return v_answer;
   exception
@@ -1132,7 +1144,7 @@ begin
   return cardinality(v_ended);
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_fair_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_last_tenant text, p_front timestamp with time zone, p_unscoped_from timestamp with time zone, v_now timestamp with time zone, v_gone text[], OUT o_seqs bigint[], OUT o_unscoped timestamp with time zone)
+CREATE OR REPLACE FUNCTION litebus.inbox_fair_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_last_tenant text, p_front timestamp with time zone, p_unscoped_from timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, OUT o_seqs bigint[], OUT o_unscoped timestamp with time zone)
  RETURNS record
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1149,12 +1161,12 @@ declare
   v_share integer;
 begin
   o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit + 1);
   -- A short line shows all its tenants, which spares the search among those whose rows are not due.
   if cardinality(o_seqs) > p_limit then
@@ -1165,12 +1177,12 @@ begin
         union all
         select r.tenant, t.n + 1 from t cross join lateral (
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
         order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
         where t.n < p_limit
@@ -1181,12 +1193,12 @@ begin
         union all
         select r.tenant, t.n + 1 from t cross join lateral (
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
         order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r
         where t.n < p_limit
@@ -1194,48 +1206,87 @@ begin
     else
       v_tenants := array(select distinct u.tenant from unnest(p_tenants) u(tenant)
         cross join lateral (select from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
         order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) r);
     end if;
     -- Twice the equal share, since a concurrent lease may take the first rows.
     v_share := 2 * p_limit / greatest(cardinality(v_tenants), 2) + 1;
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
     o_unscoped := coalesce(o_unscoped, v_now);
     o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share)
       || array(select r.seq from unnest(v_tenants) u(tenant)
         cross join lateral (select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
         order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit v_share) r);
   end if;
   o_seqs := array(
     select q.seq from (select q.*, coalesce(coalesce(q.tenant, q.line_tenant), '') as turn from "litebus"."inbox_queue" q where q.seq = any (o_seqs)) q
     order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_find_tenants(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_priority integer, p_from bigint)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
+  v_from timestamptz := (timestamptz 'epoch' + p_from * interval '1 microsecond');
+  v_tenants json;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  select json_agg(json_build_array(u.tenant, (date_part('epoch', f.place) * 1000000)::bigint)) into v_tenants
+  from (select distinct r.tenant from (
+      select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q
+      where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_from and v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq offset 0) r) u
+    cross join lateral (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_from and v_now
+          and m.is_wanted and true
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) f;
+  return json_build_object('tenants', coalesce(v_tenants, '[]'), 'now', (date_part('epoch', v_now) * 1000000)::bigint, 'xmin', v_xmin,
+    'xid', pg_current_xact_id()::text::bigint)::text;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_keep_failure()
@@ -1257,7 +1308,7 @@ begin
   return old;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint)
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[])
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1281,6 +1332,9 @@ declare
   v_unscoped timestamptz;
   v_next_due timestamptz;
   v_source text;
+  v_sources text[] := '{listed,line,deferred}';
+  v_has_priorities boolean := false;
+  v_visits json;
   v_listed bigint[] := p_suspects;
   v_cursor refcursor;
   v_row record;
@@ -1317,6 +1371,7 @@ declare
   v_single_lanes text[];
   v_has_dropped boolean := false;
   v_sleepers tid[];
+  v_sleep_ahead integer := 20;
   v_woken bigint[];
   v_leased_anchors bigint[] := '{}';
   v_count bigint;
@@ -1327,25 +1382,39 @@ begin
   end if;
   -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
   select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
+  if p_priority is null then
+    p_priority := 0;
+    perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority > 0 and not q.is_asleep
+    order by q.priority desc, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
+    v_has_priorities := found;
+  end if;
   select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  if p_last_tenant is not null and p_suspects is null and v_front is not null then
+  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  if v_has_priorities then
+    v_sources := '{}';
+  elsif p_limits is not null then
+    v_sources := '{admitted}';
+    select * into v_listed, v_visits from "litebus"."inbox_tenant_front"(
+      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, p_priority, p_limits);
+    -- The few listed rows share the steps of a call.
+    v_sleep_ahead := greatest(v_sleep_ahead, 1000 / nullif(cardinality(v_listed), 0));
+  elsif p_last_tenant is not null and p_suspects is null and v_front is not null then
     select * into v_listed, v_unscoped from "litebus"."inbox_fair_front"(
-      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone);
+      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone, p_priority, p_limits);
   end if;
 
-  foreach v_source in array array['listed', 'line', 'deferred'] loop
+  foreach v_source in array v_sources loop
     if v_source = 'line' then
       continue when v_front is null or p_suspects is not null;
       open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
         q.lane is null or coalesce(
@@ -1358,12 +1427,12 @@ begin
             and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
         and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single
       from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
       and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
     else
@@ -1372,7 +1441,7 @@ begin
       continue when v_listed is null;
       open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
         select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
         q.lane is null or coalesce(
@@ -1384,7 +1453,7 @@ begin
           where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
             and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
         and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
@@ -1416,10 +1485,10 @@ begin
           v_run_from[v_slot] := null;
           v_anchor := null;
           select case when p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) or (
-              select q.lease_expires_at is null and (not m.is_wanted 
+              select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
                 or v_source = 'line' and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_row.place)
               from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
@@ -1433,12 +1502,12 @@ begin
               max(r.seq) filter (where r.state in ('leased', 'lost')) as running
             from (
               select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted then 'waiting' when q.losses = 0 then 'ready'
+        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
         when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
                 case when not q.is_asleep then coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end as place
               from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
@@ -1461,7 +1530,7 @@ begin
               with x as (
                 delete from "litebus"."inbox_queue" q where q.seq = any (array(
                   select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
@@ -1534,7 +1603,7 @@ begin
           if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
             -- In a backlog of many keys, each of its later rows would be met by another call.
             v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (array(
-                select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit 20))
+                select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit v_sleep_ahead))
               and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
             v_sleepers := v_sleepers || v_locked;
             v_steps := v_steps + cardinality(v_locked);
@@ -1551,7 +1620,7 @@ begin
         v_suspects := v_suspects || v_row.seq;
       end if;
       v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= 1000;
-      exit when v_is_full or (v_steps >= 1000 and v_source <> 'deferred');
+      exit when v_is_full or (v_steps >= 1000 and v_source in ('listed', 'line'));
     end loop;
     close v_cursor;
     if v_single_seqs is not null then
@@ -1597,6 +1666,25 @@ begin
       m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
     from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
       cross join lateral (select m.* from "litebus"."inbox_message" m where m.seq = l.seq offset 0) m;
+    if p_limits is not null then
+      declare v_now timestamptz := clock_timestamp(); begin
+      insert into "litebus"."inbox_tenant" (group_name, tenant, tokens, counted_at, refill_seconds, leased)
+      select p_group, u.tenant, coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(u.seqs), t.tokens),
+        coalesce(case when p_rate is null and t.tokens is not null then t.counted_at end, v_now),
+        coalesce(p_burst / p_rate, t.refill_seconds, 0),
+        -- An expired lease stays listed while its owner can still renew it.
+        array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null) || case when p_concurrency is not null then u.seqs end
+      from (select m.tenant, array_agg(m.seq) as seqs
+        from (select m.tenant, m.seq from "litebus"."inbox_message" m where m.seq = any (v_seqs) offset 0) m group by 1) u
+      left join lateral (
+        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true
+      where p_concurrency is not null or p_rate is not null
+      on conflict (group_name, tenant) do update set tokens = excluded.tokens, counted_at = excluded.counted_at,
+        refill_seconds = excluded.refill_seconds, leased = excluded.leased;
+      end;
+    end if;
   end if;
   if v_sleepers is not null then
     update "litebus"."inbox_queue" q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
@@ -1635,7 +1723,9 @@ begin
     'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
     'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
     'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-    'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null, 'xmin', v_xmin,
+    'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
+      or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
+    'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
     'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
   return next;
 end $function$;
@@ -2309,8 +2399,9 @@ declare
   v_now timestamptz := clock_timestamp();
 begin
   -- Backwards, since the dead index entries are at the front.
-  perform from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
-  order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
+  perform from unnest(array[0, 1, 2]) p(p_priority), lateral (
+    select from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1) r limit 1;
   return found;
 end $function$;
 
@@ -2338,16 +2429,17 @@ begin
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update);
   v_now := clock_timestamp();
   with f as materialized (
-    select p_group, (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) from "litebus"."inbox_queue" q
-      where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between g.place and v_now and q.lease_expires_at is null
+    select p_group, p_priority, (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) from "litebus"."inbox_queue" q
+      where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between g.place and v_now and q.lease_expires_at is null
       order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) as front
-    from (select q.group_name as p_group, max(coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))) as place
+    from (select q.group_name as p_group, q.priority as p_priority, max(coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))) as place
       from (select q.* from "litebus"."inbox_queue" q where q.seq = any (v_seqs) offset 0) q
-      where p_delay is null and not q.is_asleep group by 1) g
+      where p_delay is null and not q.is_asleep group by 1, 2) g
   ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
       keeps_turn = p_delay is null,
-      queued_at = coalesce((select f.front from f where f.p_group = q.group_name and not q.is_asleep), v_now)
+      queued_at = coalesce((select f.front from f
+        where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
     where q.seq = any (v_seqs);
 end $function$;
 
@@ -2387,7 +2479,7 @@ begin
   return v_result;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_repair(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low timestamp with time zone, p_cursor text)
+CREATE OR REPLACE FUNCTION litebus.inbox_repair(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low timestamp with time zone, p_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
  RETURNS json
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2416,12 +2508,13 @@ begin
       select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (h.lane, h.seq) and q.lane <= h.lane and q.is_asleep::integer = 0 offset 0) as is_lost
     from h cross join lateral (
       select from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low) and (q.lease_expires_at > v_now) is not true
+      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low and q.priority = p_priority and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null))
+        and (q.lease_expires_at > v_now) is not true
         and m.is_wanted and not (p_policy = 'block' and exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0))
       for update of q skip locked) r
   ), woken as (
@@ -2430,15 +2523,19 @@ begin
   ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
       'cursor', coalesce((select h.lane from h where h.n = 500), '')) into v_result from stuck s;
   -- If the clock was set back, rows that are ready have places in the future.
-  perform from (select q.queued_at from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 500) q where q.queued_at > clock_timestamp() limit 1;
+  perform from (select q.queued_at from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 500) q where q.queued_at > clock_timestamp() limit 1;
   if found then
     update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
-      select q.seq from "litebus"."inbox_queue" q where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now and q.queued_at > clock_timestamp() order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 20000 for update skip locked));
+      select q.seq from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now and q.queued_at > clock_timestamp() order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 20000 for update skip locked));
   end if;
   -- Deleting the position of an idle key is always safe: the key is then read from its start.
   delete from "litebus"."inbox_lane" t where t.lane = any (array(
     select t.lane from "litebus"."inbox_lane" t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
     order by t.lane limit 20000 for update skip locked));
+  delete from "litebus"."inbox_tenant" t where t.ctid = any (array(
+    select t.ctid from "litebus"."inbox_tenant" t
+    where date_part('epoch', v_now - t.counted_at) > t.refill_seconds + 60 and not exists (select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null offset 0)
+    limit 20000 for update skip locked));
   return v_result;
 end $function$;
 
@@ -2452,12 +2549,12 @@ CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
  SET work_mem TO '32MB'
 AS $function$
 begin
-  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract) = (m.group_name,
+  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract, priority) = (m.group_name,
       case when q.lane is null then nullif(m.tenant, '') end,
       case when q.lane is not null then nullif(m.tenant, '') end,
-      case when q.lane is null then '' else left(m.contract, 100) end)
+      case when q.lane is null then '' else left(m.contract, 100) end, coalesce(m.priority, 0))
   from (select coalesce(m.group_name,
-    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as group_name, m.tenant, m.contract_name as contract
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as group_name, m.tenant, m.priority, m.contract_name as contract
     from "litebus"."inbox_message" m where m.seq = old.seq) m
   where q.seq = old.seq;
   return null;
@@ -2678,7 +2775,7 @@ begin
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_sweep_line(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text)
+CREATE OR REPLACE FUNCTION litebus.inbox_sweep_line(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2717,52 +2814,147 @@ begin
   update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
   where o.owner = c.owner and o.session = c.session;
   select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and m.is_wanted and true
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and true
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
   if found then
     v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
     having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
     v_ended := "litebus"."inbox_end_leases"(array(
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
     update "litebus"."inbox_queue" q
     set queued_at = coalesce(case when not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
     where q.seq = any (array(
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes,
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
       and (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
     get diagnostics v_moved = row_count;
   end if;
   if p_repair_cursor is not null then
-    v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor);
+    v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor, p_priority, p_limits);
   end if;
   return json_build_object('low', least((date_part('epoch', v_low) * 1000000)::bigint, p_start), 'full', greatest(v_ended, v_moved) >= 1000,
     'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.inbox_tenant_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, OUT o_seqs bigint[], OUT o_visits json)
+ RETURNS record
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_locks boolean[];
+  v_unscoped bigint[];
+  v_lacks_tenants boolean;
+begin
+  if p_suspects is not null then
+    p_turns := array(select (select m.tenant from "litebus"."inbox_message" m where m.seq = s.seq) from unnest(p_suspects) s(seq));
+  elsif p_front is not null and '' = any (p_turns) then
+    select array_agg(r.seq), bool_or(r.tenant <> '') into v_unscoped, v_lacks_tenants
+    from (select q.seq, m.tenant from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit) r;
+    if v_lacks_tenants then
+      -- Released packages write rows without their tenant, which would escape its limits.
+      update "litebus"."inbox_queue" q set line_tenant = (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq), queued_at = clock_timestamp()
+      where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(p_limit, 1000) for update of q skip locked))
+        and (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq) <> '';
+    end if;
+  end if;
+  v_locks := array(select case when u.tenant = '' then v_lacks_tenants is not true else pg_try_advisory_xact_lock(
+      hashtextextended('tenants ' || p_group, '1833036238137245910'::bigint) # (hashtext(u.tenant) & 1023)) end
+    from unnest(p_turns) u(tenant));
+  -- A counter may have been charged since the call began. Against an earlier time, that would refill its bucket.
+  v_now := clock_timestamp();
+  if p_suspects is not null then
+    o_seqs := array(select p_suspects[u.n] from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
+      left join lateral (
+        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked and greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
+        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer > 0);
+    return;
+  end if;
+  with a as materialized (
+    select u.tenant, u.n, greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
+        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer as allowed, ceil(1000 * (1 - least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))) / p_rate) as wait_ms,
+      case when u.tenant = '' then p_front else (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + u.start * interval '1 microsecond') and v_now
+          and m.is_wanted and true
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) end as place
+    from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
+      left join lateral (
+        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked
+  ), s as materialized (
+    select (p_limit - 1) / greatest(count(*), 1) + 1 as share from a where a.allowed > 0 and a.place is not null
+  ), c as materialized (
+    select a.*, case when a.tenant = '' then v_unscoped[:s.share] else array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(1, least(a.allowed, s.share))) end as seqs
+    from a, s
+  ) select array(select r.seq from c, unnest(c.seqs) with ordinality r(seq, round) where c.allowed > 0 order by r.round, c.n),
+    (select json_agg(json_build_array(c.tenant, (date_part('epoch', c.place) * 1000000)::bigint,
+      case when c.seqs[1] is null then 'busy' when c.allowed = 0 then 'limited' else 'ready' end,
+      case when c.seqs[1] is not null and c.wait_ms > 0 then c.wait_ms end)) from c)
+  into o_seqs, o_visits;
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.inbox_wake_key()

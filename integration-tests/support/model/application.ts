@@ -164,7 +164,12 @@ export class Instance {
     }
     return this.#call({ ...common, method: 'schedule', priority }, { ...place, label }, async () => {
       const { outcome, isRepeat } = await (key === 'series'
-        ? scheduleRecurring(caller, timer, '', { key, everyMs, headers: { label } })
+        ? scheduleRecurring(caller, timer, '', {
+            key,
+            everyMs,
+            headers: { label },
+            ...(priority && { priority }),
+          })
         : caller.schedule(timer, '', options))
       return isPerRun && isRepeat ? 'refused' : outcome
     })

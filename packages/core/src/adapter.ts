@@ -17,7 +17,6 @@ export {
   type SendResult,
   type SettlementDriver,
   type DeliveryLedgerOptions,
-  type DeliveryRoom,
   type DeliveryLedger,
 } from './deliveries/delivery-ledger.ts'
 export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './time/timeout-aliases.ts'

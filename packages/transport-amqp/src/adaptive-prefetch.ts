@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { DeliveryRoom, SubscribeRequest } from '@litebus/core/adapter'
+import type { ManagedSubscription, SubscribeRequest } from '@litebus/core/adapter'
 import type { ConsumeChannel } from './consume-channel.ts'
 
 /** Chooses between the `prefetch` and the `maxInFlightIfSmall` of a request. */
@@ -25,7 +25,7 @@ const settleCheckMs = 10
  */
 export function createAdaptivePrefetch(
   { prefetch: low, maxInFlightIfSmall = low }: Pick<SubscribeRequest, 'prefetch' | 'maxInFlightIfSmall'>,
-  subscription: DeliveryRoom & { readonly inFlight: number },
+  subscription: Pick<ManagedSubscription<never>, 'inFlight' | 'buffered' | 'maxInFlight'>,
   { clock, onChange }: { readonly clock: Clock; readonly onChange: (prefetch: number) => void },
 ): AdaptivePrefetch {
   const high = Math.max(low, maxInFlightIfSmall)
@@ -34,9 +34,9 @@ export function createAdaptivePrefetch(
   let changedAt = 0
   let smallInRow = 0
 
-  const held = (): number => subscription.inFlight + subscription.buffered
+  const held = (): number => subscription.inFlight + (subscription.buffered ?? 0)
   const wanted = (): number => {
-    if (current === high) return subscription.maxInFlight < high && held() >= low ? low : high
+    if (current === high) return (subscription.maxInFlight ?? low) < high && held() >= low ? low : high
     return smallInRow >= smallRun && clock.monotonic() >= changedAt + raiseAfterMs ? high : low
   }
   const closeWhenSettled = (channel: ConsumeChannel): void => {

@@ -81,6 +81,8 @@ export interface DeliveryLedger<Ref> {
   readonly waitingReturns: number
   /** Received and not handed out. */
   readonly buffered: number
+  /** The limit for the next delivery, given the bodies that are held; see `maxInFlightIfSmall`. */
+  readonly maxInFlight?: number | undefined
   /** Adds a delivery received from the broker. */
   add(ref: Ref, facts: DeliveryFacts): void
   /** Stops handing out deliveries. */
@@ -129,18 +131,8 @@ export const maxBufferedBytes: number = 32 * 1024 * 1024
 /** Requeue delay after `onDelivery` threw, to avoid a tight redelivery loop. */
 const faultReturnDelayMs = 1000
 
-/** What an adapter needs to follow `maxInFlightIfSmall`. */
-export interface DeliveryRoom {
-  /** The limit that applies to the next delivery, given the bodies that are handed out or buffered. */
-  readonly maxInFlight: number
-  /** Deliveries received and not handed out. */
-  readonly buffered: number
-}
-
 /** Creates an empty, unpaused ledger. */
-export function createDeliveryLedger<Ref>(
-  given: DeliveryLedgerOptions<Ref>,
-): DeliveryLedger<Ref> & DeliveryRoom {
+export function createDeliveryLedger<Ref>(given: DeliveryLedgerOptions<Ref>): DeliveryLedger<Ref> {
   const { options } = resolveOptions<typeof given, 'maxInFlightIfSmall' | 'onRevoked' | 'onWaitingReturns'>(
     'delivery ledger',
     given,

@@ -23,7 +23,6 @@ import {
   ledgerShape,
   type DeliveryFacts,
   type DeliveryLedgerOptions,
-  type DeliveryRoom,
   type SettlementDriver,
 } from './delivery-ledger.ts'
 
@@ -145,6 +144,10 @@ const shape: OptionShape<ManagedSubscriptionOptions<never>> = {
 export interface ManagedSubscription<Ref> extends Subscription {
   /** Deliveries handed out and not settled. */
   readonly inFlight: number
+  /** Deliveries received and not handed out. */
+  readonly buffered?: number
+  /** The limit for the next delivery, given the bodies that are held; see `maxInFlightIfSmall`. */
+  readonly maxInFlight?: number | undefined
   /** In-flight deliveries that wait for a delayed requeue without using a slot. */
   readonly waitingReturns: number
   /** Aborts when the subscription begins to stop, or fails. */
@@ -185,9 +188,7 @@ function defaultFailure(error: unknown): AttachFailure {
  *
  * @throws OptionsError naming every fault.
  */
-export function createSubscription<Ref>(
-  given: ManagedSubscriptionOptions<Ref>,
-): ManagedSubscription<Ref> & DeliveryRoom {
+export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>): ManagedSubscription<Ref> {
   const { options: setup, checks } = resolveOptions<typeof given, 'onWaitingReturns'>('subscription', given, {
     shape,
   })

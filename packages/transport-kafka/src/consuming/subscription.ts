@@ -74,7 +74,10 @@ export async function startKafkaSubscription(
 
   /** The current assignment, if the subscription is consuming and has a free slot. */
   const withRoom = (): Assignment | undefined =>
-    subscription.state === 'consuming' && subscription.inFlight < subscription.maxInFlight ? ready : undefined
+    subscription.state === 'consuming' &&
+    subscription.inFlight < (subscription.maxInFlight ?? request.maxInFlight)
+      ? ready
+      : undefined
   const pump = (): void => {
     if (pumping || subscription.ending.aborted) return
     pumping = true
