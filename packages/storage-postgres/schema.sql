@@ -512,6 +512,13 @@ declare
   v_written bigint;
   v_due boolean;
 begin
+  if p_locks and not p_waits then
+    if set_config('litebus.identities',
+    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0))::text, true)::bigint > 1000 then
+      p_locks := false;
+      return "litebus"."inbox_append_waiting"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+    end if;
+  end if;
   if p_turns then
     perform pg_advisory_xact_lock(t.k) from (
       select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
@@ -833,6 +840,15 @@ declare
   v_seq bigint;
   v_due timestamptz;
 begin
+  if p_given or p_key is not null then
+    if set_config('litebus.identities',
+    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + p_given::integer + (p_key is not null)::integer)::text, true)::bigint > 1000 then
+      return "litebus"."inbox_append_waiting"(array[p_id], array[p_version], array[p_tenant], array[p_contract],
+        array[p_ordering_key], array[p_key], array[p_metadata], array[p_trace], array[p_group_name],
+        array[p_correlation_id], array[p_causation_id], array[p_source_id], array[p_priority], array[p_lane],
+        array[p_at], array[p_after], array[1], array[length(p_body)], p_body, array[p_given], false, true, p_turn);
+    end if;
+  end if;
   if p_turn then perform pg_advisory_xact_lock(hashtextextended('t' || p_lane, '1833036238137245910'::bigint)); end if;
   if p_given and not pg_try_advisory_xact_lock(uuid_hash_extended(p_id, '1833036238137245910'::bigint)) then return '!1'; end if;
   if p_key is not null and not pg_try_advisory_xact_lock(hashtextextended(p_key, hashtextextended(p_tenant, '1833036238137245910'::bigint))) then return '!1'; end if;

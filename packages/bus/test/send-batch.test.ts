@@ -39,6 +39,14 @@ it('merges the options of batch, entry and middleware', async () => {
   ])
 })
 
+it('keeps an option of the batch that an entry leaves undefined', async () => {
+  await using bus = await open()
+  await sendBatch(bus, job, [{ message: { n: 1 }, options: { tenantId: undefined as never } }], {
+    tenantId: 'all',
+  })
+  expect(await bus.sent(job)).toMatchObject([{ tenantId: 'all' }])
+})
+
 it.each<[string, unknown, object?]>([
   ['the schema of contract job', [...entriesOf(1), { message: {} }]],
   ['forbidden', entriesOf(1, 13, 2)],

@@ -13,14 +13,15 @@ const entries = numbers.map((message) => ({ message }))
 afterEach(() => void jest.restoreAllMocks())
 
 async function open(scope: AsyncDisposableStack) {
-  const storage = postgresStorage({ connection: scope.use(await server.createDatabase()).url })
+  const { url } = scope.use(await server.createDatabase())
+  const storage = postgresStorage({ connection: url })
   const handled = { default: [] as number[], mail: [] as number[] }
   const handlers = Object.entries(handled).map(([group, list]) =>
     defineHandler({ contract: job, group, handle: (n) => void list.push(n) }),
   )
   const bus = scope.use(createBus({ storage, handlers, logger: silentLogger }))
   await bus.prepare()
-  return { bus, handled: () => bus.drain().then(() => handled) }
+  return { bus, url, handled: () => bus.drain().then(() => handled) }
 }
 
 it('writes a batch for all groups in one statement and in order, alone or in a transaction', async () => {
@@ -60,4 +61,63 @@ it('takes the largest batch, with an idempotency key for each message', async ()
     options: { idempotency: { key: String(n) } },
   }))
   expect(new Set((await sendBatch(bus, job, all)).map(({ id }) => id)).size).toBe(10_000)
+})
+
+const once = (key: unknown, mode?: 'strict') => ({ idempotency: { key: String(key), ...(mode && { mode }) } })
+
+it.each(['bus', 'caller'])(
+  'keeps a send beside a refused batch with its key, on a client of the %s',
+  async (owner) => {
+    await using scope = new AsyncDisposableStack()
+    const { bus, url, handled } = await open(scope)
+    await bus.send(job, 0, once(0))
+    const batch = [
+      { message: 1, options: once(1) },
+      { message: 2, options: once(0, 'strict') },
+    ]
+    const work = async (transaction: Parameters<Parameters<typeof bus.transaction>[0]>[0]) => {
+      const busy = transaction.query('select pg_sleep(0.05)')
+      const refused = expect(sendBatch(bus, job, batch, { transaction })).rejects.toThrow('is taken')
+      await new Promise(setImmediate)
+      const [{ outcome }] = await Promise.all([bus.send(job, 1, { ...once(1), transaction }), busy, refused])
+      expect(outcome).toBe('sent')
+    }
+    if (owner === 'bus') await bus.transaction(work)
+    else {
+      const client = scope.adopt(new pg.Client(url), (own) => own.end())
+      await client.connect()
+      await client.query('begin')
+      await work(client)
+      await client.query('commit')
+    }
+    expect((await handled()).mail.toSorted()).toEqual([0, 1])
+  },
+)
+
+it.each([1, 300])('bounds the locks of a transaction that sends batches of %i', async (size) => {
+  await using database = await server.createDatabase()
+  const handlers = [defineHandler({ contract: job, handle: () => undefined })]
+  await using bus = createBus({
+    storage: postgresStorage({ connection: database.url }),
+    handlers,
+    logger: silentLogger,
+  })
+  await bus.prepare()
+  await bus.transaction(async (transaction) => {
+    for (let first = 0; first < 1200; first += size)
+      await sendBatch(
+        bus,
+        job,
+        Array.from({ length: size }, (_, n) => ({ message: first + n, options: once(first + n) })),
+      )
+    const locks = await transaction.query(
+      "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()",
+    )
+    expect(locks.rowCount).toBeLessThan(1010)
+    const again = () => bus.send(job, 1199, once(1199))
+    expect(await again()).toMatchObject({ outcome: 'alreadySent' })
+    await expect(bus.transaction(again, { independent: true })).rejects.toMatchObject({
+      code: 'DUPLICATE_IN_FLIGHT',
+    })
+  })
 })

@@ -1,5 +1,6 @@
 import {
   ArgumentError,
+  definedOptions,
   type BusContext,
   type ContractWithInput,
   type MessageContract,
@@ -53,7 +54,14 @@ async function sendAll(
   return writeInRounds(
     entries.map(({ message, options = {} }) => (slot) => {
       const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
-      return send(message, { ...common, ...options, ...headers, [batchSlot]: slot })
+      // An undefined option is passed on, for the check of `send`, unless the batch has a value for it.
+      return send(message, {
+        ...options,
+        ...common,
+        ...definedOptions<WriteOptions>(options),
+        ...headers,
+        [batchSlot]: slot,
+      })
     }),
   )
 }

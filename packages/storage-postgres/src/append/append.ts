@@ -18,6 +18,7 @@ import type { AxisNames } from '../schema/names.ts'
 import { refuseSequenceBehind, SequenceBehindError } from '../schema/sequences.ts'
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
 import { keyScopeOf, meet, readKnown, type KnownMessages } from './known-messages.ts'
+import { UndoableWrites } from './undoable-writes.ts'
 
 /** Evaluates a SQL expression that writes, and returns its value as text. */
 export type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
@@ -71,24 +72,26 @@ export async function append(
   if (messages.length === 0) return []
   assertStorable(messages)
   const results = new Array<AppendResult | undefined>(messages.length).fill(undefined)
-  const progress = { context, messages, results }
-  const written: string[] = []
+  const written = new UndoableWrites(context.axis)
+  const progress = { context, messages, results, written }
   try {
-    for (const slots of independentRuns(messages)) await writeSlots(progress, slots, written)
+    for (const slots of independentRuns(messages)) await writeSlots(progress, slots)
   } catch (error) {
-    if (written.length > 0 && isRefusal(error)) await context.undo(written)
+    if (written.ids.length > 0 && isRefusal(error)) await context.undo(written.ids)
     throw error
+  } finally {
+    written.end()
   }
   return results.filter((result) => result !== undefined)
 }
 
-/** Inserts the given slots or resolves them as duplicates, and adds the inserted ids to `written`. */
-async function writeSlots(progress: Progress, slots: readonly number[], written: string[]): Promise<void> {
-  const { context, messages, results } = progress
+/** Inserts the given slots or resolves them as duplicates. */
+async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
+  const { context, messages, results, written } = progress
   let open = slots
   for (let round = 1, inVain = 0; open.length > 0; round += 1) {
     const before = open.length
-    for (const id of await insert(progress, firstOfEachIdentity(messages, open))) written.push(id)
+    written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((slot) => results[slot] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
     // A slot with no conflict is skipped a second time only if its sequence number is already in use.
@@ -163,6 +166,7 @@ interface Progress {
   readonly context: AppendContext
   readonly messages: readonly NewMessage[]
   readonly results: (AppendResult | undefined)[]
+  readonly written: UndoableWrites
 }
 
 /** Inserts the new messages among the given slots, and returns their ids. */
@@ -199,9 +203,9 @@ const placeholders: readonly string[] = Array.from({ length: 24 }, (_, count) =>
   Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
 )
 
-/** Resolves the skipped slots in order; returns those that turn out to have no conflict. */
+/** Resolves the skipped slots in order; returns those that have to be inserted again. */
 async function resolveTaken(
-  { context, messages, results }: Progress,
+  { context, messages, results, written }: Progress,
   open: readonly number[],
 ): Promise<number[]> {
   const batch = open.map((slot) => messages[slot]).filter((message) => message !== undefined)
@@ -212,8 +216,13 @@ async function resolveTaken(
     const message = messages[slot]
     if (message === undefined) continue
     const decision = decideSlot(message, meet(known.byId.get(message.id), message), byKey(known, message))
-    if (decision.kind === 'existing') results[slot] = { status: 'existing', receipt: decision.receipt }
-    else if (decision.kind === 'conflict') conflicts.push({ index: slot, id: message.id, on: decision.on })
+    if (decision.kind === 'existing') {
+      const dependency = written.dependencyOn(decision.receipt.id)
+      if (dependency === 'later') throw inFlight('1', { slots: [slot], messages })
+      if (dependency !== undefined)
+        return dependency.then(() => open.filter((one) => results[one] === undefined))
+      results[slot] = { status: 'existing', receipt: decision.receipt }
+    } else if (decision.kind === 'conflict') conflicts.push({ index: slot, id: message.id, on: decision.on })
     else free.push(slot)
   }
   if (conflicts.length > 0) {

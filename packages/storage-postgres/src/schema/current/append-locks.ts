@@ -30,3 +30,12 @@ export function largeBatchLock({ lockSeed }: AxisNames): string {
 export function isHeld(lock: string): string {
   return `(case when pg_try_advisory_lock(${lock}) then not pg_advisory_unlock(${lock}) else true end)`
 }
+
+/** Maximum identities that a transaction locks individually; more would crowd the server's lock table. */
+export const lockLimit = 1000
+
+/** Adds to the number of identities that the transaction has written, and tells whether it is over the limit. */
+export function exceedsLockLimit(count: string): string {
+  return `set_config('litebus.identities',
+    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + ${count})::text, true)::bigint > ${String(lockLimit)}`
+}

@@ -1,5 +1,5 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
-import { idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
+import { exceedsLockLimit, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWakeAny, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
 import { copiedColumns, copiedValues } from './group-parts.ts'
@@ -19,6 +19,8 @@ function locks(names: AxisNames): string {
       select ${keyLock(names, `coalesce(u.tenant, '')`, 'u.key')}, u.n
       from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null`
 }
+
+const lockCount = `coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0)`
 
 /** Lets producers of one ordering key take turns. */
 function takeTurns(names: AxisNames): string {
@@ -93,6 +95,12 @@ declare
   v_written bigint;
   v_due boolean;
 begin
+  if p_locks and not p_waits then
+    if ${exceedsLockLimit(lockCount)} then
+      p_locks := false;
+      return ${names.fn('append_waiting')}(${argumentList});
+    end if;
+  end if;
   ${takeLocks(names)}
   v_now := ${writeTime};
   with ${writtenMessages(names)}, q as (
@@ -109,7 +117,7 @@ end $litebus$`
 }
 
 /**
- * The same as {@link appendFunction} where a message may meet one that has no lock: for a batch of more identities than
+ * The same as {@link appendFunction} where a message may meet one that has no lock: for a transaction of more identities than
  * the lock table of the server should hold, which only looks whether others hold theirs, and for whatever is written
  * while such a batch is open. It waits for a moment, in a savepoint, and less long than the server waits before it looks
  * for a deadlock: the caller's transaction stays usable, and so does that of the other one.
