@@ -104,6 +104,11 @@ export class Journal {
   readonly pendingTimers: { service: string; key: string; step: number; dueMs: number }[] = []
   /** The services that have a recurring timer at the end. */
   readonly remainingSeries = new Set<string>()
+  /** When each instance with a schedule was running. */
+  readonly schedules = new Map<
+    object,
+    { service: string; periodMs: number; fromMs: number; untilMs: number }
+  >()
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []

@@ -238,13 +238,26 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
   }
 }
 
-/** While an instance runs, ticks are written on time, and leave no gap longer than the longest period. */
-function* ticks({ runs, isCalm }: Journal) {
+/** Ticks are written on time. A gap exceeds the longest period only if the expression changed, and no instance ran at its tick. */
+function* ticks({ runs, isCalm, schedules }: Journal) {
+  const lacksTick = (service: string, after: number, before: number): boolean => {
+    if (before - after <= 30_000) return false
+    const running = [...schedules.values()].filter(
+      (one) => one.service === service && one.fromMs < before && one.untilMs >= after,
+    )
+    return (
+      new Set(running.map(({ periodMs }) => periodMs)).size < 2 ||
+      running.some(
+        ({ periodMs, fromMs, untilMs }) =>
+          (Math.floor(Math.max(after, fromMs) / periodMs) + 1) * periodMs < Math.min(before, untilMs),
+      )
+    )
+  }
   const all = runs.filter(({ label }) => isCalm && label.startsWith('tick '))
   const timeOf = ({ label }: Run): number => Number(label.split(' ')[1]) * 1000
-  for (const [{ name, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
+  for (const [{ name, service, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
     for (const [index, run] of own.sort((a, b) => timeOf(a) - timeOf(b)).entries()) {
-      if (timeOf(run) - timeOf(own[index - 1] ?? run) > 30_000)
+      if (lacksTick(service, timeOf(own[index - 1] ?? run), timeOf(run)))
         yield `${name} lost the tick before ${run.label}`
       if (run.start < movedAt && run.storedMs - timeOf(run) > 20_000) yield `${name} got ${run.label} late`
     }

@@ -70,9 +70,18 @@ export async function runHistory(history: History, world: World): Promise<string
     const instance = new Instance(environment, release)
     instances.add(instance)
     await complete('start', instance.bus.start())
+    const { service, cronSeconds } = release
+    if (cronSeconds)
+      journal.schedules.set(instance, {
+        service,
+        periodMs: cronSeconds * 1000,
+        fromMs: world.clock.now(),
+        untilMs: Infinity,
+      })
   }
   const stop = async (instance: Instance): Promise<void> => {
     instances.delete(instance)
+    Object.assign(journal.schedules.get(instance) ?? {}, { untilMs: world.clock.now() })
     instance.process.thaw()
     const stopping = instance.bus.stop()
     stops.push(stopping)
