@@ -25,11 +25,11 @@ export interface PostgresResult {
  * same `query`.
  */
 export interface PostgresTransaction {
-  /** Runs one statement of the application, as a client of `pg` does. */
-  query(
+  /** Runs one statement of the application, as a client of `pg` does. `TRow` is not checked against the result. */
+  query<TRow = Record<string, unknown>>(
     text: string,
     values?: unknown[],
-  ): Promise<{ rows: Record<string, unknown>[]; rowCount: number | null }>
+  ): Promise<{ rows: NoInfer<TRow>[]; rowCount: number | null }>
   /** Runs one statement of this package. */
   query(query: PostgresQuery): Promise<PostgresResult>
   /** `I` idle, `T` in a transaction, `E` in a failed one; used if present, to save a round trip. */
