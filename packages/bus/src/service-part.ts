@@ -5,6 +5,7 @@ import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import { forwardStranded } from './forwarding.ts'
 import type { BusPlan } from './plan.ts'
+import { warnOfSecondStart } from './second-start.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 const renewMs = 15_000
@@ -76,6 +77,7 @@ export function createServicePart<TTransaction>(
     try {
       own = current()
       others = await findPeers()
+      warnOfSecondStart(own, others, { stopping: stopping.signal, logger })
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
         logger.error(

@@ -1,0 +1,29 @@
+import type { Logger } from '@litebus/core'
+import type { ServiceInstance } from '@litebus/core/adapter'
+
+/** Global, since a hot reload can load this module anew. Host and pid would not do: a restarted container keeps both. */
+const runningKey: unique symbol = Symbol.for('litebus.runningInstances')
+
+/** Counts a bus as running in this process until `stopping` aborts, and warns if a peer here has the same handlers. */
+export function warnOfSecondStart(
+  own: ServiceInstance,
+  peers: readonly ServiceInstance[],
+  { stopping, logger }: { readonly stopping: AbortSignal; readonly logger: Logger },
+): void {
+  const running = ((globalThis as { [runningKey]?: Set<string> })[runningKey] ??= new Set())
+  if (stopping.aborted || running.has(own.id)) return
+  running.add(own.id)
+  stopping.addEventListener('abort', () => running.delete(own.id))
+  if (peers.some((peer) => running.has(peer.id) && competes(own, peer)))
+    logger.warn(
+      'this process has started the service twice, so after a hot reload old handlers keep taking messages: keep the bus on globalThis, and stop it before you start the next',
+      { service: own.service },
+    )
+}
+
+function competes(a: ServiceInstance, b: ServiceInstance): boolean {
+  return (
+    a.handles.some((name) => b.handles.includes(name)) &&
+    (a.groups ?? []).some((group) => b.groups?.includes(group))
+  )
+}
