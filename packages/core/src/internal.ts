@@ -94,6 +94,7 @@ export {
 } from './handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
 export { alignedClock, coalesce } from './time/shared-polling.ts'
+export { onNextTick, onNextTurn } from './time/event-loop.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
 export { streamTopic } from './messages/stream-topic.ts'
 export { RecreatedSources } from './deliveries/recreated-sources.ts'

@@ -1,6 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { createGivenUpLog, isolateErrorListener, type ProcessorReport } from '@litebus/core/adapter'
-import { hasGroupLimit, hasTenantRate, withTimeoutOr } from '@litebus/core/internal'
+import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { createByteShare } from './byte-limits.ts'
@@ -244,7 +244,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       // A stop or pause during the lease call released only the rows queued at that time: release this batch too.
       if (releasesQueued()) runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
-      else if (leased.batch.more) setImmediate(runner.pump)
+      else if (leased.batch.more) onNextTurn(runner.pump)
       else runner.pump()
       return leased
     } finally {

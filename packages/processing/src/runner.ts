@@ -7,7 +7,7 @@ import type {
   TenantLimits,
 } from '@litebus/core'
 import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
-import { hasTenantRate, inFreshContext, stackFrames } from '@litebus/core/internal'
+import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
@@ -356,7 +356,7 @@ export function createRunner(options: RunnerOptions): Runner {
       started += 1
     }
     pumping = started === startsAtOnce
-    if (pumping) process.nextTick(startSome)
+    if (pumping) onNextTick(startSome)
     else onRoom()
   }
   const pump = (): void => {
@@ -387,7 +387,9 @@ export function createRunner(options: RunnerOptions): Runner {
       const batch = [...runningBatches].find(({ works }) => works.includes(work))
       if (batch !== undefined) {
         // Let the store roll back first: the next runs send messages with the same ids.
-        setImmediate(finishBatch, batch, undefined)
+        onNextTurn(() => {
+          finishBatch(batch, undefined)
+        })
         return
       }
       finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)

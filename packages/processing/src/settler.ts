@@ -7,6 +7,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
+import { onNextTurn } from '@litebus/core/internal'
 import type { HeldWork } from './held-work.ts'
 import type { ErrorLog, StoreOperation } from './error-log.ts'
 
@@ -258,7 +259,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
       if (busy) return
       busy = true
       // Defer to the next turn of the event loop, to batch everything that finishes in this one.
-      setImmediate(() => void run())
+      onNextTurn(() => void run())
     },
   }
 }

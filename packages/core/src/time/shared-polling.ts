@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../ports/clock.ts'
+import { onNextTick } from './event-loop.ts'
 
 /**
  * A clock on which a timer joins a pending one of the same duration. It may fire early, but never late. Loops that sleep
@@ -40,8 +41,8 @@ export function coalesce<TResult, TKey = void>(
   let result: Promise<TResult> | undefined
   return (key) => {
     keys.push(key)
-    return (result ??= new Promise((resolve) => {
-      process.nextTick(resolve)
+    return (result ??= new Promise<void>((resolve) => {
+      onNextTick(resolve)
     }).then(() => {
       const all = keys
       keys = []
