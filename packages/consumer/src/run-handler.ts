@@ -5,6 +5,8 @@ import {
   type HandlerResult,
   type HandlingContext,
   type InboundMessage,
+  type Clock,
+  type ClockContext,
 } from '@litebus/core'
 import {
   classifyFailure,
@@ -95,7 +97,7 @@ export async function runHandler(
   revoked.addEventListener('abort', abort, { once: true })
   const waiting = new AbortController()
   const late = sleep(clock, executionBudgetMs, waiting.signal).then(() => timedOut)
-  const handled = handle(run, handlers, { signal: controller.signal, classifier })
+  const handled = handle(run, handlers, { signal: controller.signal, classifier, clock })
   let outcome = await Promise.race([handled, late])
   waiting.abort()
   forcing.removeEventListener('abort', abort)
@@ -117,8 +119,9 @@ export async function runHandler(
   return forcing.aborted || outcome.failure.category === 'CANCELLED' ? { kind: 'cancelled' } : outcome
 }
 
-/** The abort signal and failure classifier of a handler run. */
+/** The clock, abort signal and failure classifier of a handler run. */
 interface Terms {
+  readonly clock: Clock
   readonly signal: AbortSignal
   readonly classifier: FailureClassifier | undefined
 }
@@ -138,13 +141,14 @@ async function handle(
     return { kind: 'failed', failure: classifyFailure(error, terms.classifier), error }
   }
   try {
-    return await callHandler(run, { decoded, handlers, signal: terms.signal })
+    return await callHandler(run, { decoded, handlers, signal: terms.signal, clock: terms.clock })
   } catch (error) {
     return { kind: 'failed', failure: classifyHandlerFailure(error, terms.classifier), error }
   }
 }
 
 interface HandlerCall {
+  readonly clock: Clock
   readonly decoded: DecodedMessage
   readonly handlers: HandlerRegistry<unknown>
   readonly signal: AbortSignal
@@ -152,12 +156,12 @@ interface HandlerCall {
 
 async function callHandler(
   { message, metadata, messageId, attempt, stopping, inTransaction }: HandlerRun,
-  { decoded, handlers, signal }: HandlerCall,
+  { decoded, handlers, signal, clock }: HandlerCall,
 ): Promise<HandlerOutcome> {
   const { contractName, contractVersion } = metadata
   const handler = handlers.find(decoded.contract.name, decoded.contract.version)
   const { tenantId, orderingKey, correlationId, causationId, trace, headers } = metadata
-  const context: HandlingContext = {
+  const context: HandlingContext & ClockContext = {
     messageId,
     handler: handler.name,
     sent: new Map(),
@@ -166,6 +170,7 @@ async function callHandler(
     signal,
     stopping,
     headers,
+    now: () => new Date(clock.now()),
     completeIn: refuseCompletion,
     ...(tenantId === undefined ? {} : { tenantId }),
     ...(orderingKey === undefined ? {} : { orderingKey }),

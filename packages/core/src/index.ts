@@ -50,11 +50,12 @@ export {
 export {
   type BusContext,
   type SendMessage,
+  type SendOptions,
   type SendReceipt,
   type TransactionalBusContext,
 } from './handlers/message-sender.ts'
 export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
-export { type HandlerContext } from './handlers/handler-context.ts'
+export { type ClockContext, type HandlerContext } from './handlers/handler-context.ts'
 export { postpone, retry, reject, type HandlerResult } from './handlers/handler-result.ts'
 export { fromCloudEvents } from './foreign/cloud-events.ts'
 export { fromDebezium } from './foreign/debezium.ts'
@@ -80,6 +81,7 @@ export {
   type BatchItem,
 } from './handlers/define-batch-handler.ts'
 export { defineHandler, defineTransactionalHandler } from './handlers/define-handler.ts'
+export { handlersFor, type HandlersFor, type TransactionOf } from './handlers/handlers-for.ts'
 export {
   type HandlerReturn,
   type HandlingContext,

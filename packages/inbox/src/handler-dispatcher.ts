@@ -58,6 +58,7 @@ export function createHandlerDispatcher<TTransaction>({
   onUnknownContract,
 }: HandlerDispatcherOptions<TTransaction>): Dispatcher {
   const lines = createBoundedLines({ clock })
+  const now = (): Date => new Date(clock.now())
   const waitIfDuplicate = createDuplicateWaits(clock, givenUp)
   /** Report it explicitly: leasing still works while other handlers hold the connections, so nothing else would show it. */
   const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
@@ -77,7 +78,7 @@ export function createHandlerDispatcher<TTransaction>({
     context: DispatchContext,
   ): Promise<DispatchOutcome> | DispatchOutcome => {
     const handler = registry.find(contract.name, contract.version)
-    const call: HandlerCall<TTransaction> = { handler, envelope, parts: { dispatch: context, store } }
+    const call: HandlerCall<TTransaction> = { handler, envelope, parts: { dispatch: context, store, now } }
     if (handler.transactional === true) {
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> => {
         const own = contextOf(call, transaction)
@@ -157,7 +158,7 @@ export function createHandlerDispatcher<TTransaction>({
           lease,
           context,
           async handle(transaction) {
-            const parts = { dispatch: context, store, transaction }
+            const parts = { dispatch: context, store, now, transaction }
             const items = decoded
               .filter(({ envelope }) => !isCancelled(envelope))
               .map(({ envelope, message }) => ({

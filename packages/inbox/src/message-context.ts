@@ -1,18 +1,19 @@
-import type { HandlingContext, TraceContext } from '@litebus/core'
+import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
 import { leaseKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
 /** The inputs of a handler context, besides handler and message. */
-export interface ContextParts<TTransaction> extends Omit<CompletionTerms<TTransaction>, 'lease'> {
+export interface ContextParts<TTransaction>
+  extends Omit<CompletionTerms<TTransaction>, 'lease'>, ClockContext {
   /** The transaction that completes the message, if any. */
   readonly transaction?: TTransaction
 }
 
 /**
- * What a handler knows about a leased message. A class, so that the abort signal is made only when a handler asks for
- * it: a getter on each object would cost more than the rest of the context.
+ * What a handler knows about a leased message. Its members are own properties, so that a spread copies them. The abort
+ * signal is made only when it is read, by a getter that all contexts share.
  */
 export class MessageContext<TTransaction> implements HandlingContext<TTransaction> {
   readonly messageId: string
@@ -23,6 +24,8 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly headers: Readonly<Record<string, string>>
   readonly createdAt: Date
   readonly stopping: AbortSignal
+  readonly now: () => Date
+  declare readonly signal: AbortSignal
   declare readonly sourceId?: string
   declare readonly tenantId?: string
   declare readonly orderingKey?: string
@@ -33,14 +36,14 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
-  /** Created when the handler first reads `completeIn`. */
+  /** Created when the handler first calls `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
   /** Copies the message's metadata. */
   constructor(
     { name }: Pick<RegisteredHandler<TTransaction>, 'name'>,
     { message, attempt, lease }: LeasedEnvelope,
-    { dispatch, store, transaction }: ContextParts<TTransaction>,
+    { dispatch, store, transaction, now }: ContextParts<TTransaction>,
   ) {
     this.messageId = message.originalId ?? message.id
     this.handler = name
@@ -52,6 +55,8 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
+    this.now = now
+    Object.defineProperty(this, 'signal', MessageContext.#signal)
     if (message.sourceId !== undefined) this.sourceId = message.sourceId
     if (message.tenantId !== undefined) this.tenantId = message.tenantId
     if (message.orderingKey !== undefined) this.orderingKey = message.orderingKey
@@ -69,14 +74,21 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     })
   }
 
-  get signal(): AbortSignal {
-    return this.#dispatch.signal
+  /** A function of its own, since handlers destructure and copy their context. */
+  readonly completeIn = (transaction: TTransaction): Promise<void> => {
+    this.completion ??= new HandlerCompletion({
+      store: this.#store,
+      lease: this.#lease,
+      dispatch: this.#dispatch,
+    })
+    return this.completion.completeIn(transaction)
   }
 
-  /** Returns a bound function, since handlers destructure their context. */
-  get completeIn(): (transaction: TTransaction) => Promise<void> {
-    const terms = { store: this.#store, lease: this.#lease, dispatch: this.#dispatch }
-    const completion = (this.completion ??= new HandlerCompletion(terms))
-    return (transaction) => completion.completeIn(transaction)
+  static readonly #signal: PropertyDescriptor = {
+    enumerable: true,
+    configurable: true,
+    get(this: MessageContext<unknown>) {
+      return this.#dispatch.signal
+    },
   }
 }

@@ -1,6 +1,7 @@
 import { ArgumentError } from '../errors/errors.ts'
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
+import type { ClockContext } from './handler-context.ts'
 import { handlerShape } from './handler-faults.ts'
 import type {
   HandlerBatching,
@@ -61,7 +62,12 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
  * @throws ArgumentError when contract or function are missing, or an option is not valid.
  */
 export function defineBatchHandler<T, TTransaction>(
-  options: BatchHandlerOptions<T, TTransaction>,
+  options: Omit<BatchHandlerOptions<T, TTransaction>, 'handle'> & {
+    readonly handle: (
+      items: readonly (BatchItem<T, TTransaction> & { readonly context: ClockContext })[],
+      context: BatchContext<TTransaction> & ClockContext,
+    ) => HandlerReturn
+  },
 ): MessageHandler<T, TTransaction> {
   const given = options as unknown as BatchHandlerOptions<unknown>
   const malformed = optionFaults('handler.', given, { shape })
@@ -80,9 +86,10 @@ export function defineBatchHandler<T, TTransaction>(
     maxMessages,
     skipMiddleware,
     handle(untyped) {
-      const items = untyped as readonly [BatchItem<T, TTransaction>, ...BatchItem<T, TTransaction>[]]
-      const { transaction, signal, stopping } = items[0].context
-      return handle(items, { transaction, signal, stopping })
+      type Item = Parameters<typeof handle>[0][number]
+      const items = untyped as readonly [Item, ...Item[]]
+      const { transaction, signal, stopping, now } = items[0].context
+      return handle(items, { transaction, signal, stopping, now })
     },
   }
   return Object.freeze<MessageHandler<T, TTransaction>>({

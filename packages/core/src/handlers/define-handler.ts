@@ -1,5 +1,5 @@
 import { ArgumentError } from '../errors/errors.ts'
-import type { HandlerContext } from './handler-context.ts'
+import type { ClockContext, HandlerContext } from './handler-context.ts'
 import { copyHandler, handlerFaults } from './handler-faults.ts'
 import type {
   HandlerReturn,
@@ -20,7 +20,7 @@ export function defineHandler<T, TTransaction = unknown, TReturned = never>(
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
-      context: HandlingContext<TTransaction> & BusContext<TTransaction>,
+      context: HandlingContext<TTransaction> & BusContext<TTransaction> & ClockContext,
     ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
@@ -43,7 +43,7 @@ export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
-      context: TransactionalContext<TTransaction> & BusContext<TTransaction>,
+      context: TransactionalContext<TTransaction> & BusContext<TTransaction> & ClockContext,
     ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
@@ -57,7 +57,7 @@ export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
     handle: (message: T, context: HandlerContext<TTransaction>) =>
       handle(
         message,
-        context as TransactionalContext<TTransaction> & BusContext<TTransaction>,
+        context as TransactionalContext<TTransaction> & BusContext<TTransaction> & ClockContext,
       ) as HandlerReturn,
   })
 }

@@ -39,3 +39,9 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   /** When the message was stored, or published. */
   readonly createdAt?: Date
 }
+
+/** The part of every handler's context that tells the time. */
+export interface ClockContext {
+  /** The current time by the `clock` option. Unlike `Date.now()`, it follows `advance` of a test bus. */
+  readonly now: () => Date
+}

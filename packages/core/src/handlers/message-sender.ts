@@ -11,11 +11,19 @@ export interface SendReceipt {
   readonly outcome: 'sent' | 'alreadySent'
 }
 
+/** Options of `send` and `publish`. A delayed message blocks the later messages of its ordering key. */
+export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTransaction> {
+  /** Milliseconds until the message is due. Short for `visibility: { afterMs }`. @defaultValue at once */
+  readonly afterMs?: number
+  /** When the message is due. Short for `visibility: { at }`. @defaultValue at once */
+  readonly at?: Date
+}
+
 /** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
 export type SendMessage<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   message: Payload<TInput> | PayloadOf<TContract>,
-  options?: TransactionalWriteOptions<TTransaction>,
+  options?: SendOptions<TTransaction>,
 ) => Promise<SendReceipt>
 
 /**

@@ -97,7 +97,7 @@ function refuseFaults(options: WriteOptions): void {
 function refuseTooLarge(body: Uint8Array, { maxMessageBytes }: WriterSettings): void {
   if (maxMessageBytes === 0 || body.byteLength <= maxMessageBytes) return
   throw new ArgumentError(
-    `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}; raise maxMessageBytes if the broker allows it, or send a reference`,
+    `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}; raise maxMessageBytes if the broker allows it, in every receiver first, or send a reference`,
   )
 }
 
