@@ -629,6 +629,9 @@ importers:
         specifier: workspace:^
         version: link:../core
     devDependencies:
+      '@litebus/conformance':
+        specifier: workspace:^
+        version: link:../conformance
       '@litebus/console':
         specifier: workspace:^
         version: link:../console

@@ -7,9 +7,9 @@ import {
   type MessageContract,
   type Payload,
   type PayloadOf,
+  type SendOptions,
   type SendReceipt,
   type Timers,
-  type TransactionalWriteOptions,
 } from '@litebus/core'
 import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
 import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
@@ -49,7 +49,7 @@ export interface Bus<TTransaction> extends Host {
   send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
-    options?: TransactionalWriteOptions<TTransaction>,
+    options?: SendOptions<TTransaction>,
   ): Promise<SendReceipt>
 }
 
@@ -61,7 +61,7 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
-    options?: TransactionalWriteOptions<TTransaction>,
+    options?: SendOptions<TTransaction>,
   ): Promise<SendReceipt>
   /**
    * Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. Inside another

@@ -22,6 +22,7 @@ import {
 import { createLogThrottle, defaultMaxMessageBytes, streamTopic } from '@litebus/core/internal'
 import { batchSlot, type Slotted } from './batches/write-rounds.ts'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
+import { hasDelay, withVisibility } from './delay.ts'
 import { distinct, type BusPlan } from './plan.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -161,10 +162,7 @@ function createRoutedWrite<TTransaction>(
         outbox([...commands, ...publishes], { group: serviceGroup, maxMessageBytes })
       writers.set(maxMessageBytes, named)
       return async (outgoing) => {
-        if ('topic' in outgoing.options)
-          throw new ArgumentError(
-            `expected no topic for ${outgoing.contract.name}, found one; its contract says where it goes`,
-          )
+        refuseTopic(outgoing)
         return store(named, { ...outgoing, options: { ...outgoing.options, topic } })
       }
     }
@@ -181,6 +179,14 @@ function createRoutedWrite<TTransaction>(
     if (write !== undefined) return write(outgoing)
     throw notSendable(outgoing, publishes)
   }
+}
+
+/** For events and commands, whose topic is their route. */
+export function refuseTopic({ contract, options }: OutgoingMessage): void {
+  if ('topic' in options)
+    throw new ArgumentError(
+      `expected no topic for ${contract.name}, found one; its contract says where it goes`,
+    )
 }
 
 /** The error for a contract that a bus cannot send or publish. */
@@ -231,11 +237,13 @@ export function sendersOf<TTransaction>(
   write: Write<TTransaction>,
   from?: HandlerContext<TTransaction>,
 ): Pick<BusContext<TTransaction>, 'send' | 'publish'> {
+  const writeDelayed: Write<TTransaction> = async (outgoing) =>
+    write({ ...outgoing, options: withVisibility(outgoing.options) })
   const method =
     (kind: OutgoingMessage['kind']): SendMessage<TTransaction> =>
     (contract, message, options = {}) =>
       toCaller(
-        write(
+        (hasDelay(options) ? writeDelayed : write)(
           liftSlot({ kind, contract, message, options: from === undefined ? options : { from, ...options } }),
         ),
       )

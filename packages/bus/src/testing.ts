@@ -6,6 +6,7 @@ export {
   type TestDeadLetter,
   type TestMessage,
 } from './testing/test-bus.ts'
+export { handlerErrors, type TestHandlerError } from './testing/handler-errors.ts'
 export type {
   Backlog,
   Bus,

@@ -14,7 +14,8 @@ export function withTestBus<Builder, TTransaction>(
   builder: { overrideProvider(token: string): { useValue(value: unknown): Builder } },
   overrides: TestBusOptions<TTransaction> = {},
 ): Builder {
-  const { storage } = overrides
+  const { strict, ...ofBus } = overrides
+  const { storage, logger } = ofBus
   const factory: BusFactory = {
     adapt(options) {
       // The storage in memory cannot join the transactions of a database.
@@ -23,10 +24,11 @@ export function withTestBus<Builder, TTransaction>(
         ...options,
         ...(detached && { transactionHost: false, requireTransaction: false }),
         logger: silentLogger,
-        ...(overrides as Partial<LiteBusModuleOptions>),
+        ...(ofBus as Partial<LiteBusModuleOptions>),
       }
     },
-    create: (options) => createTestBus(definedOptions<TestBusOptions<unknown>>({ ...options, storage })),
+    create: (options) =>
+      createTestBus(definedOptions<TestBusOptions<unknown>>({ ...options, storage, logger, strict })),
   }
   return builder.overrideProvider(busFactoryToken).useValue(factory)
 }

@@ -6,11 +6,12 @@ import {
   type MessageContract,
   type Payload,
   type PayloadOf,
+  type SendOptions,
   type SendReceipt,
-  type TransactionalWriteOptions,
   type WriteOptions,
 } from '@litebus/core'
 import { toCaller } from '@litebus/core/adapter'
+import { inheritedBy } from '../delay.ts'
 import { batchSlot, writeInRounds, type Slotted } from './write-rounds.ts'
 
 /** One message of {@link sendBatch} or {@link publishBatch}. */
@@ -18,7 +19,7 @@ export interface BatchEntry<T> {
   /** The payload. */
   readonly message: T
   /** Overrides the options of the batch; headers are merged. */
-  readonly options?: WriteOptions
+  readonly options?: Omit<SendOptions<never>, 'transaction'>
 }
 
 /** Stores up to 10 000 messages through a bus, a handler's context or a `LiteBusService`. Returns receipts in their order. */
@@ -31,7 +32,7 @@ export type SendBatch<TMethod extends 'send' | 'publish'> = <
   sender: Pick<BusContext<TTransaction>, TMethod>,
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   entries: readonly BatchEntry<Payload<TInput> | PayloadOf<TContract>>[],
-  options?: Omit<TransactionalWriteOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>,
+  options?: Omit<SendOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>,
 ) => Promise<SendReceipt[]>
 
 /** Like `send` for each entry, but stores all of them or none, in one statement. */
@@ -57,7 +58,7 @@ async function sendAll(
       // An undefined option is passed on, for the check of `send`, unless the batch has a value for it.
       return send(message, {
         ...options,
-        ...common,
+        ...inheritedBy(options, common),
         ...definedOptions<WriteOptions>(options),
         ...headers,
         [batchSlot]: slot,

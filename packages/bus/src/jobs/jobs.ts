@@ -11,6 +11,8 @@ const longestWaitMs = 2 ** 31 - 1
 /** The jobs of one bus. */
 export interface Jobs {
   readonly source: JobSource
+  /** Answers the callers whose jobs have ended. */
+  poll(): Promise<void>
   /** Answers the callers that still wait. */
   stop(limitMs: number): Promise<void>
 }
@@ -53,15 +55,21 @@ export function createJobs<TTransaction>(
         checkLimits(limits)
         if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
         const waiting = waiters.wait({ id, contractName }, limits)
-        const [answer] = await Promise.all([waiting, run?.()])
+        const running = run?.()
+        const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
         if (typeof answer === 'string') return { state: answer }
+        await running
         if (answer === undefined && foreignSends.has(id))
           throw beforeCommit('that the transaction which sent it is open or has rolled back')
         return (await statusOf(contract, answer)) as JobOutcome<unknown>
       },
     }
   }
-  return { source: { [jobKey]: open }, stop: async (limitMs) => waiters?.stop(limitMs) }
+  return {
+    source: { [jobKey]: open },
+    poll: async () => waiters?.poll(),
+    stop: async (limitMs) => waiters?.stop(limitMs),
+  }
 }
 
 function beforeCommit(found: string): Error {

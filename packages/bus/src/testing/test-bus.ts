@@ -1,6 +1,9 @@
+import { types } from 'node:util'
 import {
   ArgumentError,
+  consoleLogger,
   InvalidOperationError,
+  OptionsError,
   silentLogger,
   systemClock,
   type BusContext,
@@ -18,6 +21,7 @@ import {
   createMessageWriter,
   definedOptions,
   isolateLogger,
+  optionFaults,
 } from '@litebus/core/adapter'
 import { defaultGroup, isJob } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
@@ -27,17 +31,22 @@ import type { LiteBus } from '../bus.ts'
 import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
 import { createWorkers } from '../engines.ts'
 import { isReaction } from '../jobs/job-plan.ts'
+import { jobKey } from '../jobs/job.ts'
 import { createJobs } from '../jobs/jobs.ts'
 import { distinct, planBus } from '../plan.ts'
 import { createScheduler } from '../scheduling/scheduler.ts'
 import { createTimers } from '../scheduling/timers.ts'
 import { createStore, createWrite, notSendable, sendersOf, withSendMiddleware } from '../sending.ts'
 import { createSubscriptions } from '../subscriptions.ts'
+import { errorsKey, recordErrors } from './handler-errors.ts'
+import { checkAsInProduction } from './production-checks.ts'
 
 /** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
   /** A PostgreSQL storage on an empty schema, for handlers that run SQL. @defaultValue a storage in memory */
   readonly storage?: BusStorage<TTransaction>
+  /** Throws for options and calls that a bus with this `transport` refuses. @defaultValue false: logs a warning */
+  readonly strict?: boolean
 }
 
 /** A message that was sent or published. */
@@ -70,7 +79,7 @@ export interface TestBus<TTransaction> extends LiteBus<TTransaction> {
   runUntilIdle(): Promise<void>
   /** Advances time, and runs each retry, timer and tick on the way. */
   advance(ms: number): Promise<void>
-  /** The time of this bus: the real time, plus all advances. */
+  /** The time of this bus: `Date.now()`, plus all advances. */
   now(): Date
   /** The committed sends and publishes of a contract, oldest first. */
   sent<T>(contract: MessageContract<T>): Promise<TestMessage<T>[]>
@@ -86,8 +95,11 @@ const maxPasses = 10_000
  * @throws OptionsError naming every fault.
  */
 export async function createTestBus<TTransaction>(
-  given: TestBusOptions<TTransaction>,
+  testOptions: TestBusOptions<TTransaction>,
 ): Promise<TestBus<TTransaction>> {
+  const { strict = false, ...given } = testOptions
+  const faults = optionFaults('', { strict }, { shape: { strict: 'boolean?' } })
+  if (faults.length > 0) throw new OptionsError('bus', faults)
   let offsetMs = 0
   const clock: Clock = {
     // Without `unref`, an advance does not look like a frozen process.
@@ -109,14 +121,20 @@ export async function createTestBus<TTransaction>(
     }),
   )
   const { storage } = plan
-  const { sendMiddleware } = plan.options
+  const logger = isolateLogger(given.logger ?? consoleLogger)
+  const production = checkAsInProduction(given, { strict, logger })
+  const { groups, errors } = recordErrors(plan, logger)
+  const sendMiddleware = [...plan.options.sendMiddleware, production.middleware]
   // The middleware has to run around the record of a message, and not at all for a delivery.
   const options = { ...plan.options, sendMiddleware: [] }
   const subscriptions = createSubscriptions(plan)
 
-  /** A database does not share the clock, so points in time become delays. */
+  /** A database does not share the clock, so points in time become delays. The writer reports an invalid one. */
   const toDelay: SendMiddleware<TTransaction> = ({ options: { visibility } }, next) =>
-    visibility !== undefined && 'at' in visibility
+    visibility !== undefined &&
+    'at' in visibility &&
+    types.isDate(visibility.at) &&
+    !Number.isNaN(visibility.at.getTime())
       ? next({ visibility: { afterMs: Math.max(0, visibility.at.getTime() - clock.now()) } })
       : next()
   // The outbox is the record of what was sent, so that a rollback removes the entry.
@@ -140,8 +158,12 @@ export async function createTestBus<TTransaction>(
       !options.sends.some(({ name }) => name === contract.name)
     // `jobOf` needs the id in the inbox.
     const local = isLocal || isJob(contract) ? await next() : undefined
-    const recorded = await store(outbox, outgoing)
-    return local !== undefined && isJob(contract) ? local : recorded
+    if (local === undefined || (kind === 'publish' && subscriptions.groupsOf(contract.name).length === 0))
+      return store(outbox, outgoing)
+    const { messageId = local.id } = outgoing.options
+    if (local.outcome === 'sent')
+      await store(outbox, { ...outgoing, options: { ...outgoing.options, messageId } })
+    return isJob(contract) ? local : { ...local, id: messageId }
   }
   const write = withSendMiddleware(
     [...sendMiddleware, toDelay, record],
@@ -172,7 +194,7 @@ export async function createTestBus<TTransaction>(
     },
   }
   const workers = createWorkers(
-    { ...plan, storage: { ...storage, inbox } },
+    { ...plan, groups, storage: { ...storage, inbox } },
     { subscriptions, ingresses: new Map(), extend },
   )
   const scheduler = createScheduler(plan, subscriptions, isolateLogger(options.logger))
@@ -193,9 +215,20 @@ export async function createTestBus<TTransaction>(
       `expected the handlers to become idle, found due messages after ${String(maxPasses)} passes; do they send to each other without end?`,
     )
   }
-  const runUntilIdle = (): Promise<void> => run(false)
+  const runUntilIdle = (): Promise<void> => run(false).then(() => jobs.poll())
+  let runsOfWaits: Promise<unknown> = Promise.resolve()
+  /** Time must not jump while a wait runs handlers: their leases would expire. */
+  const settle = async (): Promise<void> => {
+    for (let awaited; awaited !== runsOfWaits;) {
+      awaited = runsOfWaits
+      await awaited
+      await runUntilIdle()
+    }
+  }
   const jobs = createJobs(plan, async () => {
-    await run(true)
+    const running = run(true)
+    runsOfWaits = Promise.allSettled([runsOfWaits, running]).then(() => undefined)
+    await running
     // The pass of a waiting handler is not the last one.
     if (busy.size > 0) nextDueInMs = 0
   })
@@ -215,9 +248,16 @@ export async function createTestBus<TTransaction>(
   if (plan.handled.some(isReaction)) await subscriptions.reconcile(() => Promise.resolve([]))
   await host.start()
 
+  const hidden = {
+    [errorsKey]: errors,
+    [jobKey](contract: MessageContract<unknown>, id: string) {
+      production.expectLocal('jobOf', contract)
+      return jobs.source[jobKey](contract, id)
+    },
+  }
   return {
     ...host,
-    ...jobs.source,
+    ...hidden,
     ...extend(),
     storage,
     prepare: () => Promise.resolve(),
@@ -244,12 +284,12 @@ export async function createTestBus<TTransaction>(
         throw new InvalidOperationError(
           'expected a storage whose time can be advanced, found another one; omit storage to test in memory',
         )
-      await runUntilIdle()
+      await settle()
       for (const end = offsetMs + ms; offsetMs < end;) {
         const stepMs = Math.min(end - offsetMs, Math.ceil(nextDueInMs))
         offsetMs += stepMs
         await storage.advanceTime?.(stepMs)
-        await runUntilIdle()
+        await settle()
       }
     },
     async sent<T>(contract: MessageContract<T>) {
