@@ -62,6 +62,7 @@ interface Place {
   readonly skipsTimers?: boolean
 }
 
+const delayMs = 1500
 const scripted = new Error('scripted')
 const timerScripts: Partial<Record<string, Script>> = {
   unique: { busyMs: 3000 },
@@ -220,8 +221,9 @@ export class Instance {
   }
 
   #entry(operation: Send, { label, context }: Place) {
-    const { key, once, tenantId, priority } = operation
-    const { scripts } = this.#environment
+    const { key, once, tenantId, priority, delay } = operation
+    const { scripts, journal, world } = this.#environment
+    if (delay && !journal.dueMs.has(label)) journal.dueMs.set(label, world.clock.monotonic() + delayMs)
     const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
     scripts.set(label, script)
     const body =
@@ -235,6 +237,9 @@ export class Instance {
       ...(key && { orderingKey: key }),
       ...(priority && { priority }),
       ...(tenantId && { tenantId }),
+      ...(delay === 'afterMs' && { afterMs: delayMs }),
+      // PostgreSQL does not follow the faster clock.
+      ...(delay === 'at' && { at: new Date((world.isVirtual ? world.clock : Date).now() + delayMs) }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
     return { message: body, options }

@@ -18,6 +18,8 @@ export interface Send extends Script {
   readonly key?: string
   readonly tenantId?: string
   readonly priority?: 'high' | 'low'
+  /** The option by which the message is delayed. */
+  readonly delay?: 'afterMs' | 'at'
   /** How a request identifies the message, so that it can be repeated. In a follow-up, either means `sendKey`. */
   readonly once?: 'idempotency' | 'messageId'
   /** Sends this many messages as one batch. Only the first follows the script. */
@@ -148,6 +150,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     priority,
+    delay: maybe(fc.constantFrom('afterMs', 'at'), 6),
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
     batchOf: maybe(fc.constantFrom(2, 3), 5),
     followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),

@@ -89,6 +89,8 @@ export interface SentJob extends Pick<Call, 'label' | 'service' | 'scope'> {
 
 export class Journal {
   readonly calls: Call[] = []
+  /** The earliest start of each delayed message, by label. */
+  readonly dueMs = new Map<string, number>()
   readonly runs: Run[] = []
   readonly jobs: SentJob[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */

@@ -14,6 +14,7 @@ export function judge(journal: Journal): string[] {
     order,
     turns,
     priorities,
+    delays,
     timers,
     maxWait,
     unique,
@@ -140,6 +141,12 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplac
         if (isBefore(a.call, b.call) && start < a.effect.end)
           yield `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
       }
+}
+
+/** A delayed message does not start early, unless an operator runs it. A `Date` drops fractions of a millisecond. */
+function* delays({ runs, dueMs, isCalm }: Journal) {
+  for (const { label, timeMs } of runs)
+    if (isCalm && timeMs + 1 < (dueMs.get(label) ?? 0)) yield `${label} started before it was due`
 }
 
 /** The batches that no other overlapped, and the jobs of backlogs, each of which is ready from its commit on. */

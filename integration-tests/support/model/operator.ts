@@ -88,6 +88,7 @@ export function createOperator(
       label: string,
       orphan?: Release['handlers'][number],
     ): Promise<void> {
+      if (action === 'runNow') journal.dueMs.forEach((_, delayed) => journal.dueMs.set(delayed, 0))
       if (action === 'runNow') await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
       else if (action === 'moveTimer' || action === 'cancelTimer')
         await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
