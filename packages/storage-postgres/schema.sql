@@ -389,6 +389,8 @@ CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 
 CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
+CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
+
 CREATE OR REPLACE FUNCTION litebus.citus_mark()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -514,7 +516,7 @@ declare
 begin
   if p_locks and not p_waits then
     if set_config('litebus.identities',
-    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0))::text, true)::bigint > 1000 then
+    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0))::text, true)::bigint > 5000 then
       p_locks := false;
       return "litebus"."inbox_append_waiting"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
     end if;
@@ -842,7 +844,7 @@ declare
 begin
   if p_given or p_key is not null then
     if set_config('litebus.identities',
-    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + p_given::integer + (p_key is not null)::integer)::text, true)::bigint > 1000 then
+    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + p_given::integer + (p_key is not null)::integer)::text, true)::bigint > 5000 then
       return "litebus"."inbox_append_waiting"(array[p_id], array[p_version], array[p_tenant], array[p_contract],
         array[p_ordering_key], array[p_key], array[p_metadata], array[p_trace], array[p_group_name],
         array[p_correlation_id], array[p_causation_id], array[p_source_id], array[p_priority], array[p_lane],

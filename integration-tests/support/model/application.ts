@@ -26,7 +26,7 @@ import {
   type Transport,
 } from '@litebus/core'
 import type { ContractName, Operation, Script, Send } from './history.ts'
-import { hasJobs, job, reactionsOf } from './jobs.ts'
+import { failedJob, hasJobs, job, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
@@ -409,7 +409,10 @@ function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorag
   const lease: typeof inbox.lease = async (request) => {
     const span = journal.begin()
     const batch = await inbox.lease(request)
-    const labels = batch.envelopes.map(({ message }) => message.headers?.['label'] ?? '')
+    // A reaction inherits the label of the failed message.
+    const labels = batch.envelopes.map(({ message }) =>
+      message.contractName === failedJob.name ? '' : (message.headers?.['label'] ?? ''),
+    )
     const priorities = batch.envelopes.map(({ message }) => message.priority)
     const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
     if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), owner, labels, priorities })

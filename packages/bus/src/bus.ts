@@ -99,7 +99,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   const { clock, transport, shutdownBudgetMs } = options
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
-  const jobs = createJobs(plan)
+  const jobs = createJobs(plan, subscriptions)
   const state: {
     writes: number
     wroteAt: number

@@ -12,12 +12,13 @@ import {
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
-import { isPostponed, reasonOfResult } from '@litebus/core/internal'
+import { isJob, isPostponed, reasonOfResult } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
+import { createStartJobs } from './jobs.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
@@ -30,7 +31,12 @@ export interface HandlerDispatcherOptions<TTransaction> {
   /** Store whose transactions complete messages. */
   readonly store: Pick<
     MessageStore<TTransaction>,
-    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction' | 'startTimers' | 'forgetTimerCalls'
+    | 'completeIn'
+    | 'completeInTransaction'
+    | 'completeBatchInTransaction'
+    | 'startTimers'
+    | 'forgetTimerCalls'
+    | 'jobs'
   >
   /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
   readonly largestBatch?: number
@@ -66,10 +72,13 @@ export function createHandlerDispatcher<TTransaction>({
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
   }
   const startTimers = createStartTimers(store, onNoTransaction)
+  const startJobs = store.jobs ? createStartJobs(store.jobs, startTimers, onNoTransaction) : startTimers
+  const starterOf = ({ contract }: Pick<DecodedMessage, 'contract'>): typeof startTimers =>
+    isJob(contract) ? startJobs : startTimers
   const handle: typeof runHandler = (decoded, envelope, context) =>
-    envelope.message.timerId === undefined
+    envelope.message.timerId === undefined && !isJob(decoded.contract)
       ? runHandler(decoded, envelope, context)
-      : startTimers([envelope], context, (isCancelled) =>
+      : starterOf(decoded)([envelope], context, (isCancelled) =>
           isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(decoded, envelope, context),
         )
   const runHandler = (
@@ -152,7 +161,7 @@ export function createHandlerDispatcher<TTransaction>({
         envelopes.map(async (envelope) => ({ envelope, message: (await decode(envelope)).message })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
-      return startTimers(envelopes, context, (isCancelled) =>
+      return starterOf(handler)(envelopes, context, (isCancelled) =>
         dispatchInTransaction<TTransaction>({
           complete: (work, options) => completeBatch(leases, work, options),
           lease,

@@ -80,7 +80,6 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
-  const jobs = createMemoryJobs({ ...axes.inbox, options: resolved })
   axes.inbox.state.onDeadLetter = (row, now) => {
     announceFailure({ ...axes.inbox, transactions, subscribersOf }, row, now)
   }
@@ -100,6 +99,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
+    const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
     workStore ??= createMemoryWork({ axes, timers, subscriptions, clock: resolved.clock })
     return {
       inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs },

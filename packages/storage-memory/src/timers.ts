@@ -2,6 +2,7 @@ import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@
 import {
   assertStorable,
   type FireOptions,
+  type JobStore,
   type MessageAppender,
   type NewMessage,
   type PendingTimer,
@@ -45,6 +46,8 @@ interface Firing {
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
+  /** The pending timers as jobs. */
+  readonly jobs: Pick<JobStore, 'read' | 'cancel'>
   pending(): readonly PendingTimer[]
   /** The message ids of the fired timers of a business key, latest first. */
   fired(key: string): readonly string[]
@@ -180,8 +183,27 @@ export function createMemoryTimers(
     firings.write(firingId, { at, isCancelled: true }, transaction)
     return 'cancelled'
   }
+  const pendingAmong = (ids: ReadonlySet<string>): (NewMessage & { readonly name: string })[] =>
+    [...timers.committed].flatMap(([name, { message, series }]) =>
+      message !== undefined && series === undefined && ids.has(message.id) ? { ...message, name } : [],
+    )
   return {
     appliesRules: true,
+    jobs: {
+      read: (ids) =>
+        Promise.resolve(
+          pendingAmong(new Set(ids)).map(({ id, contractName }) => ({ id, contractName, state: 'awaiting' })),
+        ),
+      cancel: (id) =>
+        inOwnTransaction(async (transaction) => {
+          const [timer] = pendingAmong(new Set([id]))
+          if (timer === undefined) return false
+          await transactions.takeTurn(timer.name, transaction)
+          if (timers.latest(timer.name)?.message?.id !== id) return false
+          timers.write(timer.name, undefined, transaction)
+          return true
+        }),
+    },
     async set({ message, due, ...call }, transaction) {
       assertStorable([{ ...message, visibility: due }])
       const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs

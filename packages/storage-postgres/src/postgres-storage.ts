@@ -253,6 +253,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       advancedMs: () => advancedMs,
       axis: names[axis],
       sleeper: names.sleeper,
+      timer: names.timer,
       gate,
       signals: signals[axis],
       ownerSession,

@@ -58,6 +58,7 @@ export interface StoreParts {
   readonly axis: AxisNames
   /** Table for short-lived state that instances share. */
   readonly sleeper: string
+  readonly timer: string
   readonly gate: SuspectGate
   readonly signals: AxisSignals
   /** Shows other processes that the lease owners of this one are alive. */
@@ -201,6 +202,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...(axis.axis === 'inbox' && {
       jobs: createJobStore({
         ...context,
+        timer: parts.timer,
         ready: parts.migrated,
         wake: () => {
           signals.raiseAll()

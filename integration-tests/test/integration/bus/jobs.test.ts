@@ -15,6 +15,7 @@ import {
 import type { JobStore } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
+import pg from 'pg'
 import { z } from 'zod'
 import { eventually, postgres } from '../../../support/services/index.ts'
 
@@ -125,6 +126,18 @@ describe.each(['memory', 'PostgreSQL'])('jobs in %s', (kind) => {
     expect([await late, await job.wait(patiently)]).toEqual([{ state: 'stopped' }, { state: 'stopped' }])
   })
 
+  it.each(['default', 'named'])('follow and cancel a timer of the group %s', async (group) => {
+    await using service = await open()
+    const { client } = service
+    await service.start({ handlers: [{ ...doubling, group }] })
+    const schedule = async (afterMs: number) =>
+      jobOf(client, double, (await client.schedule(double, 4, { key: 'k', afterMs, unique: true })).id)
+    const late = await schedule(3_600_000)
+    expect([await late.status(), await late.cancel()]).toEqual([{ state: 'waiting' }, 'cancelled'])
+    expect(await client.cancel(double, { key: 'k' })).toBe('notFound')
+    expect(await (await schedule(0)).wait(patiently)).toEqual(succeeded(8))
+  })
+
   it('refuse a wait in the sending transaction, whoever has opened it', async () => {
     await using service = await open()
     const work = async (transaction: unknown) => (await service.send(1, { transaction })).wait(patiently)
@@ -184,6 +197,20 @@ describe.each(['memory', 'PostgreSQL'])('jobs in %s', (kind) => {
       failure: { code: 'LEASE_EXPIRED' },
     })
   })
+})
+
+it('a transactional job needs no second connection', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url: connectionString } = scope.use(await server.createDatabase())
+  const pool = scope.adopt(new pg.Pool({ connectionString, max: 1 }), (own) => own.end())
+  const handlers = [{ ...doubling, transactional: true }]
+  const bus = scope.use(
+    createBus({ storage: postgresStorage({ pool, listen: false }), handlers, logger: silentLogger }),
+  )
+  await bus.start()
+  expect(await jobOf(bus, double, (await bus.send(double, 1)).id).wait({ timeoutMs: 20_000 })).toEqual(
+    succeeded(2),
+  )
 })
 
 const dated = defineJob({ name: 'dated', version: 1, result: z.object({ at: z.coerce.date() }) })

@@ -1,7 +1,8 @@
+import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, sendBatch } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
-import { defineBatchHandler, defineContract, defineHandler } from '@litebus/core'
+import { defineBatchHandler, defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { inMemory, minute } from '../../../support/operations/in-memory.ts'
@@ -70,6 +71,29 @@ describe.each(['memory', 'PostgreSQL'])('a test bus in %s', (kind) => {
     await bus.advance(0.5 * hour)
     expect(sizes).toEqual([4])
   })
+})
+
+it('gives a slot that a tenant frees during a lease to the priority whose turn it is', async () => {
+  await using database = await server.createDatabase()
+  const seen: string[] = []
+  const handle = (text: string) => setTimeout(seen.push(text) % 5, undefined)
+  await using bus = createBus({
+    storage: postgresStorage({ connection: database.url }),
+    handlers: [defineHandler({ contract: job, handle })],
+    worker: { tenantLimits: { concurrency: 1 } },
+    logger: silentLogger,
+  })
+  await bus.prepare()
+  for (const priority of ['low', 'normal', 'high'] as const)
+    await sendBatch(
+      bus,
+      job,
+      Array.from({ length: 40 }, () => ({ message: priority })),
+      { priority, tenantId: 'a' },
+    )
+  await bus.start()
+  await bus.drain()
+  expect(seen.slice(0, 50).filter((text) => text === 'high').length).toBeGreaterThanOrEqual(34)
 })
 
 it('explains the backlog of a limited tenant, which is no stall, and starts other tenants at once', async () => {

@@ -94,7 +94,7 @@ it.each(['bus', 'caller'])(
   },
 )
 
-it.each([1, 300])('bounds the locks of a transaction that sends batches of %i', async (size) => {
+it.each([1, 50])('bounds the locks of a transaction that ends with batches of %i', async (size) => {
   await using database = await server.createDatabase()
   const handlers = [defineHandler({ contract: job, handle: () => undefined })]
   await using bus = createBus({
@@ -104,17 +104,13 @@ it.each([1, 300])('bounds the locks of a transaction that sends batches of %i', 
   })
   await bus.prepare()
   await bus.transaction(async (transaction) => {
-    for (let first = 0; first < 1200; first += size)
-      await sendBatch(
-        bus,
-        job,
-        Array.from({ length: size }, (_, n) => ({ message: first + n, options: once(first + n) })),
-      )
+    const rest = Array.from({ length: 5100 }, (_, n) => ({ message: n, options: once(n) }))
+    while (rest.length > 0) await sendBatch(bus, job, rest.splice(0, rest.length > 100 ? 1000 : size))
     const locks = await transaction.query(
       "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()",
     )
-    expect(locks.rowCount).toBeLessThan(1010)
-    const again = () => bus.send(job, 1199, once(1199))
+    expect(locks.rowCount).toBeLessThan(5010)
+    const again = () => bus.send(job, 5099, once(5099))
     expect(await again()).toMatchObject({ outcome: 'alreadySent' })
     await expect(bus.transaction(again, { independent: true })).rejects.toMatchObject({
       code: 'DUPLICATE_IN_FLIGHT',

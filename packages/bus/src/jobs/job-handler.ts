@@ -1,21 +1,19 @@
 import {
   InvalidOperationError,
   isLiteBusError,
-  postpone,
   reject,
   type AnyMessageHandler,
   type HandlerResult,
   type HandlingContext,
 } from '@litebus/core'
 import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
-import { coalesce, createLogThrottle, isJob, isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import { createLogThrottle, isJob, isRetryOrReject, leaseKey } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../bus-options.ts'
 import type { HandlerGroup } from '../groups.ts'
 import { progressKey, progressWriter } from './progress.ts'
 import { encodeResult } from './values.ts'
 
 const heartbeatMs = 1000
-const unreadableDelayMs = 1000
 
 /** A running handler learns of a cancellation from the next renewal, so groups with jobs renew more often. */
 export function jobTuning<TTransaction>({
@@ -44,9 +42,6 @@ export function asJobHandler<TTransaction>(
       if (count > 0)
         isolateLogger(logger).warn(text, { contractName: contract.name, count, ...errorFields(error) })
     }
-  const read = coalesce((ids: readonly string[]) =>
-    store.read(ids).catch(warnOf('a job waits, because its state could not be read')),
-  )
   const handle: typeof handler.handle = async (message, given): Promise<HandlerResult> => {
     const context = given as HandlingContext<TTransaction> & { readonly [leaseKey]?: Lease }
     const { [leaseKey]: lease } = context
@@ -55,11 +50,6 @@ export function asJobHandler<TTransaction>(
         'expected an inbox that supports jobs, found an older one; update @litebus/inbox',
       )
     lease.result = undefined
-    // It may have been cancelled while it was prefetched.
-    const records = await read(lease.id)
-    if (records === undefined) return postpone({ afterMs: unreadableDelayMs })
-    if (!records.some(({ id, state }) => id === lease.id && state === 'leased'))
-      return postpone({ afterMs: 0 })
 
     const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
     const completeIn = context.completeIn

@@ -2,8 +2,10 @@ import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
 import { coalesce, isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../plan.ts'
+import type { Subscriptions } from '../subscriptions.ts'
 import { jobKey, type Job, type JobOutcome, type JobSource } from './job.ts'
 import { isUnfinished, readJobs, statusOf } from './records.ts'
+import { withTimerCopies } from './timer-copies.ts'
 import { createWaiters } from './waiters.ts'
 
 const longestWaitMs = 2 ** 31 - 1
@@ -20,9 +22,10 @@ export interface Jobs {
 /** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
 export function createJobs<TTransaction>(
   { storage, options, jobs, transactions, foreignSends }: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
   runHandlers?: () => Promise<void>,
 ): Jobs {
-  const { jobs: store } = storage.inbox
+  const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, jobs, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 

@@ -225,7 +225,7 @@ export async function createTestBus<TTransaction>(
       await runUntilIdle()
     }
   }
-  const jobs = createJobs(plan, async () => {
+  const jobs = createJobs(plan, subscriptions, async () => {
     const running = run(true)
     runsOfWaits = Promise.allSettled([runsOfWaits, running]).then(() => undefined)
     await running

@@ -79,6 +79,7 @@ export async function show(invocation: Invocation<{ readonly headers?: boolean }
 function describe(
   {
     message,
+    job,
     reason,
     warning,
     causedBy,
@@ -91,11 +92,12 @@ function describe(
   }: Shown,
   terminal: Terminal,
 ): string {
+  const state = job?.isCancelled === true ? 'cancelled' : stateNames[message.state]
   const fields = {
     id: message.id,
     place: placeOf(message),
     contract: `${message.contractName} version ${String(message.contractVersion)}`,
-    state: stateNames[message.state],
+    state,
     why: reason?.text,
     'waits for': reason?.waitsFor?.id,
     'ordering key': message.orderingKey,
@@ -128,7 +130,7 @@ function describe(
     ...redrives
       .filter(({ step }) => step === 'intended')
       .map(({ at, approver, reason: why }) => ({ at, text: `redrive by ${approver}: ${why}` })),
-    ...(message.endedAt === undefined ? [] : [{ at: message.endedAt, text: stateNames[message.state] }]),
+    ...(message.endedAt === undefined ? [] : [{ at: message.endedAt, text: state }]),
   ].sort((a, b) => a.at.getTime() - b.at.getTime())
   const heading =
     caused.next === undefined

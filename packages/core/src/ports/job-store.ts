@@ -24,10 +24,10 @@ export interface JobRecord {
  * and writes the messages of `failureOf` together with each dead letter.
  */
 export interface JobStore {
-  /** Reads the rows that exist, in one statement. */
+  /** Reads the rows that exist, in one statement. A pending timer counts as `awaiting`. */
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
-  /** Ends a waiting or leased row, and lets its ordering key continue. Returns false for any other row. */
+  /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. */
   cancel(id: string): Promise<boolean>
 }

@@ -5,8 +5,10 @@ import { storedGroup } from '../database/group-name.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
 import { priorityCodes } from '../database/priority.ts'
-import { lockLimit } from '../schema/current/append-locks.ts'
 import { storedId } from '../schema/current/message-columns.ts'
+
+/** Maximum identities of one batch that are locked individually; more would crowd the server's lock table. */
+const lockLimit = 1000
 
 /** All bodies are sent as one value, whose size the protocol limits. */
 const batchBytes = 512 * 1024 * 1024

@@ -8,6 +8,8 @@ import type { AxisNames } from '../schema/names.ts'
 interface JobParts {
   readonly database: Database
   readonly axis: AxisNames
+  /** The table of timers. */
+  readonly timer: string
   /** Rejects while the schema is not migrated. */
   readonly ready: () => Promise<void>
   /** Wakes the processors of this process. */
@@ -15,7 +17,7 @@ interface JobParts {
 }
 
 /** Builds the jobs of an inbox. */
-export function createJobStore({ database, axis, ready, wake }: JobParts): JobStore {
+export function createJobStore({ database, axis, timer, ready, wake }: JobParts): JobStore {
   return {
     async read(ids) {
       await ready()
@@ -24,8 +26,10 @@ export function createJobStore({ database, axis, ready, wake }: JobParts): JobSt
         'read jobs',
         // The retention of schema version 3 leaves the result until it deletes the row.
         `select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${columns.state} end,
-          q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text ${rows}`,
-        values,
+          q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text ${rows}
+        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null from ${timer} t
+        where t.message_id = any ($${String(values.length + 1)}::uuid[]) and t.fired_at is null`,
+        [...values, ids],
       )
       return found.map(([id, contractName, state, progress, result, failures, movedTo]) => ({
         id: String(id),
@@ -48,6 +52,11 @@ export function createJobStore({ database, axis, ready, wake }: JobParts): JobSt
     async cancel(id) {
       await ready()
       const ended = await database.transaction('cancel a job', async (run) => {
+        const timers = await run(
+          `delete from ${timer} where message_id = $1::uuid and fired_at is null returning null`,
+          [id],
+        )
+        if (timers.length > 0) return timers
         const change = { axis: axis.axis, action: 'cancel', filter: { ids: [id] } } as const
         const { rows } = await lockChangedRows(run, axis, change, { limit: 1 })
         return run(

@@ -11,6 +11,7 @@ import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-le
 import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-statement.ts'
 import type { ParkedMessages } from './parked-messages.ts'
 import type { LostResponses } from './lost-responses.ts'
+import type { TenantRotation } from './tenant-rotation.ts'
 
 /** Dependencies of the leasing operations. */
 export interface LeaseContext {
@@ -32,6 +33,8 @@ export interface LeaseContext {
 export interface LineRequest extends LeaseRequest {
   /** Absent while the group is believed to have only `normal` rows. */
   readonly priority?: Priority
+  /** The tenants of the lines that fill the same batch first. */
+  readonly ahead?: readonly TenantRotation[]
 }
 
 /** The arguments for `lineParameters`. */

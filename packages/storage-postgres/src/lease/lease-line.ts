@@ -42,11 +42,11 @@ async function visitTenants(
 ): Promise<LineLease> {
   const { rotation } = state.passed
   await findTenants(context, state.passed, request)
-  const turns = rotation.next(request.limit, context.monotonic())
+  const turns = rotation.next(request.limit, context.monotonic(), request.ahead)
   const leased = await scan(context, state, request, { turns })
   return leased.header.hasPriorities
     ? leased
-    : { ...leased, ...rotation.learn(turns, leased, context.monotonic()) }
+    : { ...leased, ...rotation.learn(turns, leased, context.monotonic(), request.ahead) }
 }
 
 /** Runs one lease statement: on the front of the line, or else on some suspects or tenants. */

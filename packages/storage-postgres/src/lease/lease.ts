@@ -3,6 +3,7 @@ import { priorities, type PriorityTurns } from '@litebus/core/internal'
 import type { LeaseContext, LineRequest } from './lease-context.ts'
 import { leaseLine, scan, type LineLease } from './lease-line.ts'
 import type { ScanStates } from './scan-state.ts'
+import type { TenantRotation } from './tenant-rotation.ts'
 
 /** How long a group reads all its lines before it checks again whether any row has a priority. */
 const priorityMemoryMs = 10_000
@@ -36,11 +37,14 @@ export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Pr
 /** Fills a batch from one line after another. */
 async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise<LeaseBatch> {
   const lines: LineLease[] = []
+  const ahead: TenantRotation[] = []
   let { limit, maxBytes } = request
   for (const priority of leasing.priorities.order(request)) {
-    const rest = { ...request, priority, limit, ...(maxBytes !== undefined && { maxBytes }) }
+    const rest = { ...request, priority, ahead, limit, ...(maxBytes !== undefined && { maxBytes }) }
     try {
-      const leased = await leaseLine(leasing.context, leasing.states.of(rest), rest)
+      const state = leasing.states.of(rest)
+      const leased = await leaseLine(leasing.context, state, rest)
+      ahead.push(state.passed.rotation)
       lines.push(leased)
       if (leased.header.isFull || (leased.more && leased.envelopes.length > 0)) break
       limit -= leased.envelopes.length

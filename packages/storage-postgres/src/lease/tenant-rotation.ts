@@ -45,13 +45,24 @@ export class TenantRotation {
     })
   }
 
+  /** Whether a tenant has rows here that wait for a slot, a token or their turn. */
+  isWaiting(tenant: string): boolean {
+    return tenant !== '' && (this.#turns.get(tenant)?.state ?? 'busy') !== 'busy'
+  }
+
+  /** A tenant that waits in a line ahead leaves its next slot or token to that line. */
+  *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
+    for (const turn of this.#turns.values())
+      if (!ahead.some((line) => line.isWaiting(turn.tenant))) yield turn
+  }
+
   /** The tenants for the next lease. Those that wait for a lease to end do not count: there are no more of them than leases. */
-  next(limit: number, nowMs: number): readonly Turn[] {
+  next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []
     const breadth = Math.min(limit, Math.max(leastBreadth, Math.ceil(limit / this.#rowsPerTurn)))
     let wanted = this.#isSearching ? Math.max(limit, searchBreadth) : breadth
     let samples = 0
-    for (const turn of this.#turns.values()) {
+    for (const turn of this.#eligible(ahead)) {
       const waitMs = waitOf(turn, nowMs)
       if (waitMs > 0 && waitMs < Infinity && ++samples > sampled) continue
       turns.push(turn)
@@ -66,6 +77,7 @@ export class TenantRotation {
     turns: readonly Turn[],
     { header, envelopes }: DecodedLease,
     nowMs: number,
+    ahead: readonly TenantRotation[] = [],
   ): Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'> {
     const visits = new Map(header.visits?.map((visit) => [visit[0], visit]))
     const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
@@ -91,7 +103,7 @@ export class TenantRotation {
     if (header.more || this.#isPartial) return { more: true }
     const hasLimitedTenants = header.visits?.some(([, , state]) => state === 'limited') ?? false
     let nextDueInMs = Infinity
-    for (const turn of this.#turns.values()) nextDueInMs = Math.min(nextDueInMs, waitOf(turn, nowMs))
+    for (const turn of this.#eligible(ahead)) nextDueInMs = Math.min(nextDueInMs, waitOf(turn, nowMs))
     if (nextDueInMs <= 0) return { more: true }
     return hasLimitedTenants
       ? { more: false, hasLimitedTenants, nextDueInMs }

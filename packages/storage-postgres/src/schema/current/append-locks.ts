@@ -31,8 +31,8 @@ export function isHeld(lock: string): string {
   return `(case when pg_try_advisory_lock(${lock}) then not pg_advisory_unlock(${lock}) else true end)`
 }
 
-/** Maximum identities that a transaction locks individually; more would crowd the server's lock table. */
-export const lockLimit = 1000
+/** Maximum identities that a transaction locks individually; the server's lock table has 6400 slots by default. */
+const lockLimit = 5000
 
 /** Adds to the number of identities that the transaction has written, and tells whether it is over the limit. */
 export function exceedsLockLimit(count: string): string {

@@ -8,7 +8,6 @@ export function historyTables(names: Names): readonly string[] {
   const { action, history, historyMark } = names
   return [
     ...[names.inbox, names.outbox].flatMap(formerLetters),
-    `alter table ${names.timer} add column message_id uuid`,
     `alter table ${names.schedule} add column requested_at timestamptz, add column outcome json`,
     `create table ${action} (
   at timestamptz not null default clock_timestamp(),

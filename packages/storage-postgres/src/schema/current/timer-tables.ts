@@ -16,10 +16,11 @@ export function timerRecords(names: Names): readonly string[] {
   const { timer, timerFiring, timerCall, schedule } = names
   return [
     `alter table ${timer} add column set_at timestamptz, add column firing_id uuid, add column deadline_at timestamptz,
-  add column is_unique boolean not null default false, add column recurrence text, add column tick_ms bigint`,
+  add column is_unique boolean not null default false, add column recurrence text, add column tick_ms bigint, add column message_id uuid`,
     `alter table ${schedule} add column checked_at timestamptz`,
     `drop index ${names.schema}.${names.index('timer_due')}`,
     `create index ${names.index('timer_due')} on ${timer} (due_at, set_at nulls first) where ${isPending}`,
+    `create index ${names.index('timer_message')} on ${timer} (message_id) where fired_at is null`,
     // The first handler deletes the row, and a cancel marks it. Its lock decides between them.
     `create table ${timerFiring} (
   id uuid primary key,
