@@ -1,3 +1,4 @@
+import { env } from 'node:process'
 import type { Logger } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
 
@@ -10,6 +11,8 @@ export function warnOfSecondStart(
   peers: readonly ServiceInstance[],
   { stopping, logger }: { readonly stopping: AbortSignal; readonly logger: Logger },
 ): void {
+  // Tests start replicas in one process on purpose.
+  if (env['NODE_ENV'] === 'test') return
   const running = ((globalThis as { [runningKey]?: Set<string> })[runningKey] ??= new Set())
   if (stopping.aborted || running.has(own.id)) return
   running.add(own.id)

@@ -1,5 +1,9 @@
-import { expect, it } from '@jest/globals'
+import { beforeEach, expect, it, jest } from '@jest/globals'
 import { fixture } from './fixture.ts'
+
+beforeEach(() => {
+  jest.replaceProperty(process.env, 'NODE_ENV', 'development')
+})
 
 it('warns once if a process starts the same handlers twice', async () => {
   await using world = fixture()
