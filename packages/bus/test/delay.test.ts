@@ -30,9 +30,9 @@ it.each<[object, string]>([
   [{ afterMs: 1, visibility: { afterMs: 1 } }, 'found afterMs and visibility'],
   [{ afterMs: '5' }, 'found string'],
   [{ at: undefined }, 'found undefined'],
-  [{ afterMs: -1 }, 'expected afterMs from 0'],
-  [{ at: 'tomorrow' }, 'expected at to be a valid Date'],
-  [{ at: new Date(Number.NaN) }, 'expected at to be a valid Date'],
+  [{ afterMs: -1 }, 'expected afterMs (visibility.afterMs) from 0'],
+  [{ at: 'tomorrow' }, 'expected at (visibility.at) to be a valid Date'],
+  [{ at: new Date(Number.NaN) }, 'expected at (visibility.at) to be a valid Date'],
 ])('refuses %j', async (options, text) => {
   await using bus = await createTestBus({ sends: [note] })
   await expect(bus.send(note, '', options)).rejects.toThrow(text)

@@ -77,10 +77,12 @@ function visibilityFaults(visibility: Visibility): readonly string[] {
   }
   if ('at' in visibility) {
     const valid = visibility.at instanceof Date && !Number.isNaN(visibility.at.getTime())
-    return valid ? [] : ['expected at to be a valid Date']
+    return valid ? [] : ['expected at (visibility.at) to be a valid Date']
   }
   const valid = visibility.afterMs >= 0 && visibility.afterMs <= maxDelayMs
-  return valid ? [] : [`expected afterMs from 0 to ten years, found ${String(visibility.afterMs)}`]
+  return valid
+    ? []
+    : [`expected afterMs (visibility.afterMs) from 0 to ten years, found ${String(visibility.afterMs)}`]
 }
 
 function headerFaults(headers: Readonly<Record<string, string>>): readonly string[] {
