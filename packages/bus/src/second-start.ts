@@ -3,7 +3,7 @@ import type { Logger } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
 
 /** Global, since a hot reload can load this module anew. Host and pid would not do: a restarted container keeps both. */
-const runningKey: unique symbol = Symbol.for('litebus.runningInstances')
+const runningKey = Symbol.for('litebus.runningInstances')
 
 /** Counts a bus as running in this process until `stopping` aborts, and warns if a peer here has the same handlers. */
 export function warnOfSecondStart(
@@ -13,7 +13,7 @@ export function warnOfSecondStart(
 ): void {
   // Tests start replicas in one process on purpose.
   if (env['NODE_ENV'] === 'test') return
-  const running = ((globalThis as { [runningKey]?: Set<string> })[runningKey] ??= new Set())
+  const running = ((globalThis as Record<symbol, Set<string> | undefined>)[runningKey] ??= new Set())
   if (stopping.aborted || running.has(own.id)) return
   running.add(own.id)
   stopping.addEventListener('abort', () => running.delete(own.id))

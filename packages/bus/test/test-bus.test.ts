@@ -65,7 +65,11 @@ it.each(['bus', 'worker', 'group'])(
     const [onError, warn] = [jest.fn(), jest.fn()]
     await using bus = await createTestBus({
       handlers: [
-        defineHandler({ contract: local, maxAttempts: 2, handle: () => Promise.reject<never>(error) }),
+        defineHandler({
+          contract: local,
+          maxAttempts: 2,
+          handle: (): Promise<void> => Promise.reject(error),
+        }),
       ],
       logger: { ...silentLogger, warn },
       ...{ bus: { onError }, worker: { worker: { onError } }, group: { groups: { default: { onError } } } }[

@@ -1,6 +1,5 @@
 import {
   ArgumentError,
-  definedOptions,
   type BusContext,
   type ContractWithInput,
   type MessageContract,
@@ -10,7 +9,7 @@ import {
   type SendReceipt,
   type WriteOptions,
 } from '@litebus/core'
-import { toCaller } from '@litebus/core/adapter'
+import { definedOptions, toCaller } from '@litebus/core/adapter'
 import { inheritedBy } from '../delay.ts'
 import { batchSlot, writeInRounds, type Slotted } from './write-rounds.ts'
 

@@ -13,7 +13,7 @@ import { toCaller } from '@litebus/core/adapter'
 
 /** Options of {@link scheduleRecurring}: the key, either `cron` or `everyMs`, and the metadata of each tick. */
 export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
-  Pick<WriteOptions, 'orderingKey' | 'priority' | 'priority' | 'correlationId' | 'causationId' | 'headers'> &
+  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers'> &
   (
     | {
         /** Cron expression of five fields, or six with seconds first. Weekday 1 is Monday. */
