@@ -7,6 +7,7 @@ import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
+import { storedDigest } from './encrypted-sql.ts'
 
 interface Target {
   readonly database: Database
@@ -86,7 +87,7 @@ function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): 
   return `d as (
     update ${axis.done} d set payload_deleted = true, result = null where d.seq = any (array(${sequences})) returning d.seq
   ), m as (
-    update ${axis.message} m set body = null, original_body = null, body_digest = coalesce(m.body_digest, sha256(m.body)), ordering_key = null,
+    update ${axis.message} m set body = null, original_body = null, body_digest = ${storedDigest}, ordering_key = null,
       correlation_id = null, causation_id = null, source_id = null, group_name = ${keptGroup},
       metadata = '{"group":"' || ${keptGroup} || '"}'
     where m.seq in (select d.seq from d) returning m.id

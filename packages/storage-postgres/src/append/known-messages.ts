@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
-import type { KnownMessage, NewMessage, StoredReceipt } from '@litebus/core/adapter'
+import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
 import { decodeMetadataIfAny, decodeTrace } from '../database/metadata.ts'
 import type { AxisNames } from '../schema/names.ts'
+import { storedDigest } from '../admin/encrypted-sql.ts'
 
 /** The stored messages that have the ids or keys of a batch. */
 export interface KnownMessages {
@@ -15,7 +15,7 @@ export interface KnownMessages {
 export interface Known {
   readonly receipt: StoredReceipt
   readonly idempotencyKey: string | undefined
-  /** SHA-256 in hexadecimal. */
+  /** Its `bodyDigest`. */
   readonly digest: string
   /** As stored; undefined once retention has deleted it. */
   readonly metadata: string | undefined
@@ -26,11 +26,6 @@ export function keyScopeOf(tenantId: string | undefined, key: string): string {
   return `${tenantId ?? ''}\0${key}`
 }
 
-/** SHA-256 of a body. */
-function digestOf(body: Uint8Array): string {
-  return createHash('sha256').update(body).digest('hex')
-}
-
 /** Reads what is stored under the ids and keys of the messages, with a snapshot of its own. */
 export async function readKnown(
   run: Run,
@@ -39,7 +34,7 @@ export async function readKnown(
 ): Promise<KnownMessages> {
   const columns = `m.id::text, m.contract_name, m.contract_version::text,
     (date_part('epoch', m.created_at) * 1000)::bigint::text as created, m.tenant, m.idempotency_key, m.trace,
-    encode(coalesce(m.body_digest, sha256(m.body)), 'hex') as digest,
+    encode(${storedDigest}, 'hex') as digest,
     case when m.body is not null then coalesce(m.metadata, '{}') end as metadata`
   const keyed = messages.filter((message) => message.idempotency !== undefined)
   const rows = await run(
@@ -81,7 +76,7 @@ export function meet(known: Known | undefined, message: NewMessage): KnownMessag
   if (known === undefined) return undefined
   return {
     receipt: known.receipt,
-    sameBody: known.receipt.id === message.id && known.digest === digestOf(message.body),
+    sameBody: known.receipt.id === message.id && isSameBody(known.digest, message.body),
     otherTopic: known.metadata !== undefined && decodeMetadataIfAny(known.metadata).topic !== message.topic,
     ...(known.idempotencyKey === undefined ? {} : { idempotencyKey: known.idempotencyKey }),
   }
