@@ -2,6 +2,7 @@ import {
   OptionsError,
   type AnyMessageHandler,
   type Clock,
+  type EncryptionOptions,
   type ErrorListener,
   type HandlerMiddleware,
   type IgnoredContracts,
@@ -28,6 +29,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { cipherOf, encryptionRule } from '@litebus/core/internal'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
@@ -69,7 +71,7 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled' | 'handledElsewhere'
+  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled' | 'handledElsewhere' | 'encryption'
 >
 
 /** Options of one handler group. They override those of `worker`. */
@@ -163,6 +165,8 @@ export interface BusOptions<TTransaction> {
    * @defaultValue false: they are only logged
    */
   readonly strictPayloads?: boolean
+  /** Encrypts payloads, results and error texts, at rest and on the broker. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /** Largest body that is sent or received, in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /** Whether `start` brings the schema of the storage up to date. @defaultValue true */
@@ -182,12 +186,12 @@ export interface BusOptions<TTransaction> {
   /** Additional options for the outbox processor, which publishes messages. */
   readonly relay?: Omit<
     OutboxProcessorOptions<TTransaction>,
-    'store' | 'transport' | 'dispatcher' | 'routing' | 'group'
+    'store' | 'transport' | 'dispatcher' | 'routing' | 'group' | 'encryption'
   >
   /** Additional options for the ingress, which receives messages from the broker. */
   readonly ingress?: Omit<
     IngressOptions,
-    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'service'
+    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'service' | 'encryption'
   >
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
@@ -231,6 +235,7 @@ const shape: OptionShape<BusOptions<never>> = {
   strictPayloads: optional.kind('boolean?', false),
   // The writers and the ingress check it and apply its default.
   maxMessageBytes: 'any?',
+  encryption: encryptionRule,
   migrate: optional.kind('boolean?', true),
   onError: 'function?',
   worker: 'object?',
@@ -288,7 +293,9 @@ export function readBusOptions<TTransaction>(
     },
   )
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
-  return options
+  return options.encryption
+    ? { ...options, encryption: cipherOf(options.encryption, options.clock) }
+    : options
 }
 
 /** The named options that are set, to pass on to a part. */

@@ -12,7 +12,7 @@ import {
   type TransactionalWriteOptions,
 } from '@litebus/core'
 import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
-import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
+import { canClearContext, cipherOf, withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
 import { countBacklog, drainAll, type Backlog } from './backlog.ts'
 import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
@@ -195,6 +195,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   // In start order: dependencies first.
   const parts: HostedPart[] = [
     { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
+    options.encryption && { name: 'encryption', start: () => cipherOf(options.encryption).verify(logger) },
     schema?.part,
     service && monitor.attachTo(service.part),
     groupRetentionPart(plan, logger),
@@ -229,7 +230,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   let draining: Promise<unknown> = Promise.resolve()
   const preparation = createHost({
     parts: [
-      ...parts.filter(({ name }) => ['storage', 'schema', 'transport'].includes(name)),
+      ...parts.filter(({ name }) => ['storage', 'encryption', 'schema', 'transport'].includes(name)),
       { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
     ],
     clock,

@@ -50,7 +50,7 @@ export function createRelays<TTransaction>(
   if (transport === undefined) return []
   const common = {
     retention: partDefaults.retention,
-    ...pick(options, 'clock', 'logger', 'telemetry'),
+    ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
     ...more,
     store: storage.outbox,
     transport,
@@ -100,7 +100,7 @@ export function createIngresses<TTransaction>(
   const events = topology?.eventSources ?? []
   const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
   const inbox = createInbox({
-    ...pick(options, 'logger', 'telemetry'),
+    ...pick(options, 'logger', 'telemetry', 'encryption'),
     store: storage.inbox,
     contracts,
     allowUnknownContracts: true,
@@ -130,7 +130,7 @@ export function createIngresses<TTransaction>(
       probe: () => storage.inbox.probe(),
       trustTenant: derived.includes(source),
       ...(more?.holdLimitMs === undefined && { handOverMs: 10_000 }),
-      ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
+      ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'maxMessageBytes'),
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
@@ -215,7 +215,7 @@ export function createWorkers<TTransaction>(
     const engine = createInboxProcessor({
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
-      ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
+      ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
       ...(storage.control && { control: storage.control }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...jobTuning({ handlers, options: more }),

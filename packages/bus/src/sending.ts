@@ -100,6 +100,7 @@ function createRoutedWrite<TTransaction>(
     'requireTransaction',
     'strictPayloads',
     'maxMessageBytes',
+    'encryption',
     'logger',
     'telemetry',
   )

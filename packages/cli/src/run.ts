@@ -99,6 +99,10 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       `database schema, "${postgresStorageDefaults.schema}" by default (LITEBUS_SCHEMA)`,
     )
     .option('--table-prefix <prefix>', 'prefix of the table names (LITEBUS_TABLE_PREFIX)')
+    .option(
+      '--encryption <module>',
+      'decrypt with the encryption that it exports (LITEBUS_ENCRYPTION_MODULE)',
+    )
     .option('--config <file>', 'JSON file with these options, named in camel case')
     .option('--json', 'print JSON')
   const globals = (): Globals => program.opts()

@@ -14,6 +14,8 @@ export interface Settings {
   readonly schema?: string
   /** The prefix of the table names. */
   readonly tablePrefix?: string
+  /** Path of a module that exports the `encryption` of the bus. */
+  readonly encryption?: string
   /** RabbitMQ: URL. */
   readonly amqp?: string
   /** Kafka: comma-separated addresses, or a URL with user and password. */
@@ -38,6 +40,7 @@ const variables = {
   service: 'LITEBUS_SERVICE',
   schema: 'LITEBUS_SCHEMA',
   tablePrefix: 'LITEBUS_TABLE_PREFIX',
+  encryption: 'LITEBUS_ENCRYPTION_MODULE',
   amqp: 'LITEBUS_AMQP_URL',
   kafka: 'LITEBUS_KAFKA_BROKERS',
   sqs: 'LITEBUS_SQS_URL',
@@ -58,6 +61,7 @@ const fileShape: OptionShape<Settings> = {
   service: 'text?',
   schema: 'text?',
   tablePrefix: 'text?',
+  encryption: 'text?',
   amqp: 'text?',
   kafka: 'text?',
   sqs: 'text?',

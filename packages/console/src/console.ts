@@ -33,6 +33,7 @@ const shape: OptionShape<ConsoleOptions> = {
   places: 'any?',
   credentials: 'any?',
   principal: 'any?',
+  encryption: 'any?',
   logger: optional.logger,
   clock: optional.clock,
 }

@@ -1,4 +1,5 @@
 import type { GivenUpLog, HandlerRegistry, ResolvedRetryProfile, TimeoutBudget } from '@litebus/core/adapter'
+import type { Cipher } from '@litebus/core/internal'
 import type { HeaderRule, DeploymentWait, Handoff, TellOmitted, SettlementBudget } from '@litebus/delivery'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { CountContractFault } from './contract-faults.ts'
@@ -12,6 +13,8 @@ import type { UnderWay } from './under-way.ts'
 export interface ConsumeContext {
   /** Options of the consumer. */
   readonly options: ResolvedConsumerOptions
+  /** Decrypts messages. */
+  readonly cipher: Cipher
   /** The retry profile. */
   readonly retry: ResolvedRetryProfile
   /** Handlers by contract. */

@@ -12,7 +12,14 @@ import {
   type ReturnOptions,
   type WireMetadata,
 } from '@litebus/core/adapter'
-import { readForeign, type Recognized } from '@litebus/core/internal'
+import {
+  isEncrypted,
+  missingKeyOf,
+  readForeign,
+  type Cipher,
+  type DataKey,
+  type Recognized,
+} from '@litebus/core/internal'
 import {
   admit,
   headerBoundsHold,
@@ -76,8 +83,24 @@ export async function consumeDelivery(
   const { attempt, metadata } = admitted
   context.tellOmitted(metadata, messageId)
   if (isOverLimit) return park(delivery, { ...attempt, messageId, failure: overLimit, delayMs: 0 }, context)
-  const { suspects } = context
+  const { suspects, cipher, takenAtMs } = context
   const revoked = context.revoked()
+  let decrypted: Awaited<ReturnType<Cipher['decryptMessage']>>
+  try {
+    if (options.encryption !== undefined)
+      cipher.admit(
+        metadata.contractName,
+        message.body,
+        options.handlers.map(({ contract }) => contract),
+      )
+    if (isEncrypted(message.body))
+      decrypted = await cipher.decryptMessage({ ...metadata, body: message.body })
+  } catch (error) {
+    if (missingKeyOf(error) !== undefined)
+      return context.deployment.wait(delivery, { takenAtMs, attempt, keyError: error })
+    return park(delivery, { ...attempt, messageId, failure: classifyFailure(error), delayMs: 0 }, context)
+  }
+  const clear = decrypted && { message: { ...message, body: decrypted.body }, key: decrypted.key }
   const isSuspect = suspects.includes(delivery)
   // A requeue would dead-letter a last delivery, so it keeps its turn during the grace period of a stop.
   const stopping = isSuspect && suspects.isLast(delivery) ? context.forcing : context.stopping
@@ -86,7 +109,7 @@ export async function consumeDelivery(
     // A stop ends the wait of all suspects at once.
     if (endTurn !== undefined && stopping.aborted)
       return await settleDelivery(delivery, { act: 'return' }, context.budget)
-    return await handleUntilSettled(delivery, { ...admitted, messageId, revoked, endTurn }, context)
+    return await handleUntilSettled(delivery, { ...admitted, ...clear, messageId, revoked, endTurn }, context)
   } finally {
     endTurn?.()
     context.outage?.release(delivery)
@@ -121,6 +144,7 @@ function readDelivery(
 }
 
 interface Handling extends Admitted {
+  readonly key?: DataKey | undefined
   readonly messageId: string
   /** Aborts when this delivery is lost. */
   readonly revoked: AbortSignal
@@ -130,7 +154,7 @@ interface Handling extends Admitted {
 
 async function handleUntilSettled(
   delivery: Delivery,
-  { message, messageId, metadata, attempt: first, revoked, endTurn }: Handling,
+  { message, key, messageId, metadata, attempt: first, revoked, endTurn }: Handling,
   context: ConsumeContext,
 ): Promise<SettlementTerminal> {
   const { options, stopping, forcing, underWay } = context
@@ -139,6 +163,7 @@ async function handleUntilSettled(
     const formerId = messageId === delivery.identity ? delivery.formerIdentity : undefined
     const run = {
       message,
+      key,
       metadata,
       messageId,
       formerId,

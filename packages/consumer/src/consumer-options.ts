@@ -2,6 +2,7 @@ import {
   OptionsError,
   type AnyMessageHandler,
   type Clock,
+  type EncryptionOptions,
   type ErrorContext,
   type ErrorListener,
   type ContractOf,
@@ -27,6 +28,7 @@ import {
   type OptionShape,
   type TransportCapabilities,
 } from '@litebus/core/adapter'
+import { encryptionRule } from '@litebus/core/internal'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 import { assumedCapabilities } from './assumed-capabilities.ts'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
@@ -101,6 +103,8 @@ export interface ConsumerOptions<TTransaction = unknown> {
    * @defaultValue such messages are dead-lettered
    */
   readonly contractOf?: ContractOf
+  /** Decrypts messages. Retries and dead letters stay encrypted. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /** Whether to trust the tenant and idempotency key that the publisher set in the headers. @defaultValue false */
   readonly trustApplicationHeaders?: boolean
   /** Delay before resubscribing after a subscription is lost, in milliseconds. @defaultValue 5000 */
@@ -141,6 +145,7 @@ const shape: OptionShape<ConsumerOptions> = {
   maxDeliveries: optional.integer(20, { min: 1 }),
   allowLossyLimit: optional.any(false),
   contractOf: 'function?',
+  encryption: encryptionRule,
   trustApplicationHeaders: optional.any(false),
   timeoutBudget: timeoutBudgetRule,
   restartDelayMs: optional.duration(5000),
@@ -154,9 +159,9 @@ const shape: OptionShape<ConsumerOptions> = {
 
 /** Options with every default filled in. */
 export type ResolvedConsumerOptions = Required<
-  Omit<ConsumerOptions, 'classifier' | 'contractOf' | 'onError' | 'timeoutBudget' | 'dedup'>
+  Omit<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption' | 'onError' | 'timeoutBudget' | 'dedup'>
 > &
-  Pick<ConsumerOptions, 'classifier' | 'contractOf'> & {
+  Pick<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption'> & {
     readonly onError: (error: unknown, context: ErrorContext) => void
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
     readonly dedup: ResolvedDedup | undefined
@@ -168,13 +173,12 @@ export type ResolvedConsumerOptions = Required<
  * @throws OptionsError naming every fault.
  */
 export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumerOptions {
-  const { options, checks } = resolveOptions<ConsumerOptions, 'classifier' | 'contractOf' | 'onError'>(
-    'consumer',
-    given,
-    {
-      shape,
-    },
-  )
+  const { options, checks } = resolveOptions<
+    ConsumerOptions,
+    'classifier' | 'contractOf' | 'encryption' | 'onError'
+  >('consumer', given, {
+    shape,
+  })
   const logger = isolateLogger(options.logger)
   const resolved: ResolvedConsumerOptions = {
     ...options,

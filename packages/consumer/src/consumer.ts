@@ -1,5 +1,5 @@
 import { createHandlerRegistry, resolveRetryProfile, createTimeoutBudget } from '@litebus/core/adapter'
-import { copyHandler } from '@litebus/core/internal'
+import { cipherOf, copyHandler } from '@litebus/core/internal'
 import {
   headerRuleOf,
   createDeliveryPipeline,
@@ -99,6 +99,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   }
   const context: Omit<ConsumeContext, 'takenAtMs'> = {
     options,
+    cipher: cipherOf(options.encryption, options.clock),
     retry: resolveRetryProfile(options.retry),
     handlers,
     dedup: stored && createDeduplication({ ...stored, options, handlers, stopping }),

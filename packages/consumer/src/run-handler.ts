@@ -18,7 +18,7 @@ import {
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
-import { isPostponed, withTimeoutOr } from '@litebus/core/internal'
+import { isPostponed, withHandlerKey, withTimeoutOr, type DataKey } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
@@ -52,6 +52,8 @@ export type InTransaction = (
 export interface HandlerRun {
   /** The message as delivered. */
   readonly message: InboundMessage
+  /** The key that has decrypted its body. */
+  readonly key?: DataKey | undefined
   /** Metadata read from its headers. */
   readonly metadata: WireMetadata
   /** Its id. */
@@ -151,7 +153,7 @@ interface HandlerCall {
 }
 
 async function callHandler(
-  { message, metadata, messageId, attempt, stopping, inTransaction }: HandlerRun,
+  { message, key, metadata, messageId, attempt, stopping, inTransaction }: HandlerRun,
   { decoded, handlers, signal }: HandlerCall,
 ): Promise<HandlerOutcome> {
   const { contractName, contractVersion } = metadata
@@ -174,6 +176,7 @@ async function callHandler(
     ...(trace === undefined ? {} : { trace }),
     ...(message.timestamp === undefined ? {} : { createdAt: message.timestamp }),
   }
+  withHandlerKey(context, key)
   if (handler.transactional !== true || inTransaction === undefined) {
     return outcomeOf(await handler.handle(decoded.message, context))
   }

@@ -356,6 +356,7 @@ export type {
   ActionRecord,
   GroupLoad,
   HistoryPoint,
+  KeyUse,
   MessageChange,
   PastFailure,
   ServiceChange,
@@ -369,3 +370,4 @@ export type { ScheduleState } from './stalls/schedule-state.ts'
 export type { WaitReason } from './stalls/wait-reason.ts'
 export type { MessageSummary } from './ports/message-summary.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
+export { bodyDigest, isSameBody } from './encryption/body-digest.ts'

@@ -141,3 +141,4 @@ export { defineJob, type ContractReturning, type JobContract, type Returning } f
 export { failureOf, type FailedMessage, type FinalFailure } from './jobs/failure-of.ts'
 export type { Priority } from './messages/priority.ts'
 export type { TenantLimit, TenantLimits } from './ports/lease.ts'
+export type { EncryptionKey, EncryptionOptions } from './encryption/encryption-options.ts'

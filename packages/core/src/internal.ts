@@ -18,7 +18,7 @@ export {
 export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
-export { countErrors, errorContains, statusCodePattern } from './stores/error-texts.ts'
+export { countErrors, errorContains, normalizeError, statusCodePattern } from './stores/error-texts.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
 export {
   createPublishCall,
@@ -100,3 +100,18 @@ export { RecreatedSources } from './deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './jobs/failure-of.ts'
 export { isJob, isRetryOrReject, leaseKey } from './jobs/job-rules.ts'
+export { keyedDigestBytes } from './encryption/body-digest.ts'
+export { andThen, cipherOf, type Cipher } from './encryption/cipher.ts'
+export { isStoreOutage, missingKeyOf, type DataKey } from './encryption/data-key.ts'
+export { encryptionRule } from './encryption/encryption-options.ts'
+export {
+  encryptedContentType,
+  envelopePrefix,
+  headerPattern,
+  isEncrypted,
+  keyIdOf,
+  maxHeaderBytes,
+  payloadOf,
+} from './encryption/envelope.ts'
+export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
+export { unreadableContract } from './messages/unreadable-contract.ts'

@@ -2,6 +2,7 @@ import { wireHeaders, type Clock, type Failure, type Logger, type Transport } fr
 import {
   backoffDelayMs,
   clampTimerMs,
+  errorFields,
   portRules,
   readLenientText,
   readOptions,
@@ -32,6 +33,8 @@ export interface AwaitedArrival {
   readonly attempt?: Pick<Attempt, 'copies' | 'firstFailureAt'>
   /** Aborts when the held deliveries of its subscription must be requeued. @defaultValue only a stop requeues them */
   readonly givenUp?: AbortSignal
+  /** The error of an unavailable encryption key, if the delivery waits for that instead. */
+  readonly keyError?: unknown
 }
 
 /** Options of {@link createDeploymentWait}. */
@@ -147,7 +150,15 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   return {
     async wait(delivery, arrival) {
       const { takenAtMs, givenUp } = arrival
-      tell(delivery)
+      if (arrival.keyError === undefined) tell(delivery)
+      else
+        options.lines.tell('missing key', (count) => {
+          logger.warn('messages wait for an encryption key', {
+            source,
+            count,
+            ...errorFields(arrival.keyError),
+          })
+        })
       const capabilities = transport.capabilitiesOf(source)
       const { perMessageAck, orderedStream, delayedDelivery, undeclaredDeliveryLimit } = capabilities
       const mayMove = takesCopies(capabilities)

@@ -5,14 +5,20 @@ import {
   errorFields,
   failureOfResult,
   isContractUnknownHere,
-  type DecodedMessage,
   type GivenUpLog,
   type HandlerRegistry,
   type Lease,
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
-import { isPostponed, reasonOfResult } from '@litebus/core/internal'
+import {
+  cipherOf,
+  isPostponed,
+  missingKeyOf,
+  reasonOfResult,
+  withHandlerKey,
+  type Cipher,
+} from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
@@ -22,6 +28,7 @@ import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
+import { decodeStored, type DecodedRow } from './decode-stored.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
 export interface HandlerDispatcherOptions<TTransaction> {
@@ -36,6 +43,8 @@ export interface HandlerDispatcherOptions<TTransaction> {
   readonly largestBatch?: number
   /** Decides on messages without a handler. */
   readonly onUnknownContract: UnknownContractPolicy
+  /** Decrypts messages. */
+  readonly cipher?: Cipher
   /** Time source. */
   readonly clock: Clock
   /** Logs messages that are skipped because no transaction is available. */
@@ -51,6 +60,7 @@ export function createHandlerDispatcher<TTransaction>({
   registry,
   store,
   largestBatch = 0,
+  cipher = cipherOf(),
   clock,
   givenUp,
   logger,
@@ -72,12 +82,12 @@ export function createHandlerDispatcher<TTransaction>({
           isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(decoded, envelope, context),
         )
   const runHandler = (
-    { contract, message }: DecodedMessage,
+    { contract, message, key }: DecodedRow,
     envelope: LeasedEnvelope,
     context: DispatchContext,
   ): Promise<DispatchOutcome> | DispatchOutcome => {
     const handler = registry.find(contract.name, contract.version)
-    const call: HandlerCall<TTransaction> = { handler, envelope, parts: { dispatch: context, store } }
+    const call: HandlerCall<TTransaction> = { handler, envelope, key, parts: { dispatch: context, store } }
     if (handler.transactional === true) {
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> => {
         const own = contextOf(call, transaction)
@@ -89,7 +99,7 @@ export function createHandlerDispatcher<TTransaction>({
         context,
         handle: inTransaction,
         onNoTransaction,
-      }).catch((error: unknown) => waitIfDuplicate(envelope.message.id, error))
+      }).catch((error: unknown) => waitForKey(error) ?? waitIfDuplicate(envelope.message.id, error))
     }
     const own = contextOf(call)
     const result = handler.handle(message, own)
@@ -137,9 +147,9 @@ export function createHandlerDispatcher<TTransaction>({
   const undecodable = (envelope: LeasedEnvelope, error: unknown): ReturnType<UnknownContractPolicy> =>
     isContractUnknownHere(error)
       ? onUnknownContract(envelope, error)
-      : { kind: 'failed', failure: classifyFailure(error, classifier), error }
-  const decode = ({ message }: LeasedEnvelope): DecodedMessage | Promise<DecodedMessage> =>
-    registry.contracts.decodeNow(message.contractName, message.contractVersion, message.text ?? message.body)
+      : (waitForKey(error) ?? { kind: 'failed', failure: classifyFailure(error, classifier), error })
+  const decode = ({ message }: LeasedEnvelope): DecodedRow | Promise<DecodedRow> =>
+    decodeStored(message, registry.contracts, cipher)
   const completeBatch = store.completeBatchInTransaction?.bind(store)
   const batches: HandlerBatches | undefined = completeBatch && {
     largest: largestBatch,
@@ -148,7 +158,7 @@ export function createHandlerDispatcher<TTransaction>({
       const [{ lease, message: first }] = envelopes
       const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
       const decoded = await Promise.all(
-        envelopes.map(async (envelope) => ({ envelope, message: (await decode(envelope)).message })),
+        envelopes.map(async (envelope) => ({ envelope, ...(await decode(envelope)) })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
       return startTimers(envelopes, context, (isCancelled) =>
@@ -157,12 +167,12 @@ export function createHandlerDispatcher<TTransaction>({
           lease,
           context,
           async handle(transaction) {
-            const parts = { dispatch: context, store, transaction }
+            const parts = { dispatch: context, store }
             const items = decoded
               .filter(({ envelope }) => !isCancelled(envelope))
-              .map(({ envelope, message }) => ({
+              .map(({ envelope, message, key }) => ({
                 message,
-                context: new MessageContext(handler, envelope, parts),
+                context: contextOf({ handler, envelope, key, parts }, transaction),
                 span: spans?.get(envelope),
               }))
             if (items.length === 0) return { kind: 'succeeded' }
@@ -176,7 +186,7 @@ export function createHandlerDispatcher<TTransaction>({
   return {
     ...(batches !== undefined && largestBatch > 0 ? { batches } : {}),
     dispatch(envelope, context) {
-      let decoded: DecodedMessage | Promise<DecodedMessage>
+      let decoded: DecodedRow | Promise<DecodedRow>
       try {
         decoded = decode(envelope)
       } catch (error) {
@@ -184,7 +194,11 @@ export function createHandlerDispatcher<TTransaction>({
       }
       return decoded instanceof Promise
         ? decoded.then(
-            (message) => handle(message, envelope, context),
+            // The wait for a key does not count towards the timeout.
+            (row) =>
+              row.key === undefined || context.begin()
+                ? handle(row, envelope, context)
+                : { kind: 'unavailable', delayMs: 0 },
             (error: unknown) => undecodable(envelope, error),
           )
         : handle(decoded, envelope, context)
@@ -204,7 +218,13 @@ function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result i
 interface HandlerCall<TTransaction> {
   readonly handler: RegisteredHandler<TTransaction>
   readonly envelope: LeasedEnvelope
+  readonly key: DecodedRow['key']
   readonly parts: Omit<ContextParts<TTransaction>, 'transaction'>
+}
+
+/** Only for a handler that has not run or was rolled back. Any other would repeat its effects without end. */
+function waitForKey(keyError: unknown): DispatchOutcome | undefined {
+  return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
 }
 
 function outcomeOf(result: HandlerResult): DispatchOutcome {
@@ -217,8 +237,11 @@ function outcomeOf(result: HandlerResult): DispatchOutcome {
 }
 
 function contextOf<TTransaction>(
-  { handler, envelope, parts }: HandlerCall<TTransaction>,
+  { handler, envelope, key, parts }: HandlerCall<TTransaction>,
   transaction?: TTransaction,
 ): MessageContext<TTransaction> {
-  return new MessageContext(handler, envelope, transaction === undefined ? parts : { ...parts, transaction })
+  return withHandlerKey(
+    new MessageContext(handler, envelope, transaction === undefined ? parts : { ...parts, transaction }),
+    key,
+  )
 }

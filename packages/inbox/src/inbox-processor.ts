@@ -21,6 +21,8 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
+  cipherOf,
+  encryptionRule,
   ignoredNames,
   ignoreRule,
   readableVersions,
@@ -72,6 +74,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
 const ownRules = {
   store: storeRule('inbox', processorStoreRule),
   ignore: ignoreRule,
+  encryption: encryptionRule,
   unknownContractWaitMs: optional.duration(Number.POSITIVE_INFINITY, { or: Number.POSITIVE_INFINITY }),
 }
 
@@ -100,7 +103,11 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     ...options
   } = readOptions('inbox processor', given, { shape })
   // The processor checks the ranges of its own options.
-  const faults = rangeFaults('', { store: options.store, ignore, unknownContractWaitMs }, ownRules)
+  const faults = rangeFaults(
+    '',
+    { store: options.store, encryption: options.encryption, ignore, unknownContractWaitMs },
+    ownRules,
+  )
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
   warnOfUndefinedProcessorFilters('inbox processor', given)
   const registry = createHandlerRegistry(handlers)
@@ -143,7 +150,9 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     givenUp,
     telemetry: isolateTelemetry(telemetry),
   })
+  const cipher = cipherOf(options.encryption, clock)
   const dispatcher = createHandlerDispatcher({
+    cipher,
     registry,
     store,
     largestBatch,
@@ -155,6 +164,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   })
   return createProcessor({
     ...options,
+    ...(options.encryption && { encryption: cipher }),
     batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
     maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
     dispatcher: recordedDispatcher(

@@ -6,7 +6,7 @@ import {
   type WriteItem,
 } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { isStoreOutage, withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { createGroupCommit } from './group-commit.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
@@ -117,7 +117,7 @@ function createBatchAcceptor<Entry extends Accepting>(
     const facts = { source, size: entries.length }
     logger.error('batch flush failed', { eventId: eventFlushFailed, ...facts })
     // An outage affects all entries. Any other error is caused by one entry, which must not fail the others.
-    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
+    if (isStoreOutage(error)) {
       for (const entry of entries) entry.failed(error)
       return
     }

@@ -1,5 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
-import { isLiteBusError, type WriteItem } from '@litebus/core'
+import type { WriteItem } from '@litebus/core'
+import { isStoreOutage } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import type { Successor } from './write-ahead.ts'
 
@@ -54,8 +55,7 @@ export function createGroupCommit<Entry extends Accepting>({
       await writeAll([...entries, ...successors].map(({ item }) => item))
     } catch (error) {
       // An outage affects all entries. Any other error is caused by one message, which must not fail the others.
-      if (isLiteBusError(error, 'STORE_UNAVAILABLE'))
-        for (const entry of [...entries, ...waiting.splice(0)]) entry.failed(error)
+      if (isStoreOutage(error)) for (const entry of [...entries, ...waiting.splice(0)]) entry.failed(error)
       else await Promise.all(entries.map(writeOne))
       return
     }

@@ -12,18 +12,19 @@ import { isLiteBusError, type WriteItem } from '@litebus/core'
 import {
   backoffDelayMs,
   classifyFailure,
+  errorFields,
   IngressAckPolicy,
   isNewerVersion,
   transportInstruments,
   type BoundedLines,
   type Delivery,
 } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { isStoreOutage, missingKeyOf, unreadableContract, withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { acknowledge, type Acknowledging } from './acknowledge.ts'
 import type { Discarder } from './discard.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
-import { authorize, unreadableContract, type MapDelivery, type Mapped } from './map-delivery.ts'
+import { authorize, type MapDelivery, type Mapped } from './map-delivery.ts'
 import type { RequeueLog } from './requeue-log.ts'
 import { unreadableItem } from './unreadable.ts'
 import type { Successor, WriteAhead } from './write-ahead.ts'
@@ -163,14 +164,22 @@ async function holdDelivery(held: Held, context: IngestContext): Promise<Settlem
   for (let attempt = 1; ; attempt++) {
     const failure = IngressAckPolicy.unwrapException(error)
     const metOutage = unavailable
-    unavailable = isLiteBusError(failure, 'STORE_UNAVAILABLE')
+    unavailable = isStoreOutage(failure)
     // Ignore a late failure of an abandoned delivery: the store may be back, and no delivery would be left to end the
     // outage.
     if (unavailable && !givenUp.aborted) outage.began()
     // A delivery that saw the outage ends it on any other result, since no other delivery may be left to do so.
     else if (metOutage && !unavailable) outage.ended()
-    const isHeld = unavailable || isLiteBusError(failure, 'DUPLICATE_IN_FLIGHT')
+    const isHeld = isLiteBusError(failure, 'STORE_UNAVAILABLE', 'DUPLICATE_IN_FLIGHT')
     if (!isHeld) return byPolicy(held, error, context)
+    if (missingKeyOf(failure) !== undefined)
+      context.lines.tell('missing key', (count) => {
+        options.logger.warn('messages wait for an encryption key', {
+          source: options.source,
+          count,
+          ...errorFields(failure),
+        })
+      })
     if (stopping.aborted || givenUp.aborted) return settleDelivery(delivery, { act: 'return' }, budget)
     const leftMs = heldUntil - options.clock.monotonic()
     if (leftMs <= 0) {
@@ -260,7 +269,10 @@ async function keepUnreadable(arrival: Arrival, context: IngestContext): Promise
       ? requeue(delivery, error, context)
       : context.discarder.discard(delivery, error, takenAtMs)
   }
-  return acceptFirst(arrival, unreadableItem(delivery, options), context)
+  return unreadableItem(delivery, options).then(
+    (item) => acceptFirst(arrival, item, context),
+    (error: unknown) => requeue(delivery, error, context),
+  )
 }
 
 function requeue(

@@ -3,6 +3,7 @@ import {
   type BackoffOptions,
   type Clock,
   type ContractOf,
+  type EncryptionOptions,
   type IgnoredContracts,
   type Inbox,
   type InboundMessage,
@@ -24,7 +25,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { ignoreRule } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, ignoreRule, type Cipher } from '@litebus/core/internal'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 
 /** Options of {@link createIngress}. */
@@ -89,6 +90,8 @@ export interface IngressOptions {
    * @defaultValue such messages are discarded
    */
   readonly contractOf?: ContractOf
+  /** The `encryption` of the inbox, for `requireEncrypted` and the ids of unreadable deliveries. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /**
    * Called for each delivery before its headers are read; returning `false` discards it.
    * @defaultValue everything is allowed
@@ -227,6 +230,7 @@ const shape: OptionShape<IngressOptions> = {
   service: 'text?',
   refresh: 'function?',
   contractOf: 'function?',
+  encryption: encryptionRule,
   authorizeDelivery: 'function?',
   maxInFlightMessages: optional.derived(
     optional.integer(undefined, { min: 1, max: 65_535 }),
@@ -254,6 +258,7 @@ const shape: OptionShape<IngressOptions> = {
 }
 
 type Optional =
+  | 'encryption'
   | 'contractOf'
   | 'probe'
   | 'service'
@@ -268,6 +273,7 @@ type Optional =
 export type ResolvedIngressOptions = Required<Omit<IngressOptions, Optional>> &
   Pick<IngressOptions, Exclude<Optional, 'batch' | 'backlog'>> & {
     readonly batchesByItself: boolean
+    readonly cipher: Cipher
     readonly maxInFlightIfSmall: number | undefined
     readonly batch: Required<IngressBatchOptions>
     readonly backlog: Required<IngressBacklogOptions> | undefined
@@ -307,6 +313,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     given.maxInFlightMessages === undefined && options.batch === undefined && hasDeliveriesToSpare(options)
   const resolved: ResolvedIngressOptions = {
     ...options,
+    cipher: cipherOf(checks.faults.length === 0 ? options.encryption : undefined, options.clock),
     trustTenant: options.trustTenant || options.trustApplicationHeaders,
     maxInFlightIfSmall: followsBodies ? largestPrefetch : undefined,
     batchesByItself: options.batch === undefined,

@@ -4,7 +4,6 @@ import {
   InvocationError,
   isLiteBusError,
   wireHeaders,
-  type ContractName,
   type InboundMessage,
   type WriteItem,
   type WriteOptions,
@@ -23,7 +22,13 @@ import {
   type WireMetadata,
   type Mutable,
 } from '@litebus/core/adapter'
-import { ignoredNames, readForeign, type Recognized } from '@litebus/core/internal'
+import {
+  ignoredNames,
+  isEncrypted,
+  readForeign,
+  unreadableContract,
+  type Recognized,
+} from '@litebus/core/internal'
 import { CallbackFault } from './callback-fault.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { nameRows, type RowNames } from './row-names.ts'
@@ -43,9 +48,6 @@ export type Mapped = WriteItem | 'ignored'
  * error of the authorization callback, or the error of an unavailable service that the contract calls.
  */
 export type MapDelivery = (delivery: Received, isAuthorized?: boolean) => Mapped | Promise<Mapped>
-
-/** The contract under which a delivery that cannot be mapped is stored. */
-export const unreadableContract: ContractName = { name: 'litebus.unreadable', version: 1 }
 
 /** Builds the mapping of one source. */
 export function createDeliveryMapping(
@@ -96,6 +98,7 @@ export function createDeliveryMapping(
       const trace = metadata.trace ?? options.telemetry.currentTrace?.()
       if (trace !== undefined) metadata.trace = trace
       checkTenant(metadata)
+      options.cipher.admit(metadata.contractName, message.body, options.contracts)
       warnOfTenant(message)
       tellOmitted(metadata, sourceId)
       const { identity, formerIdentity, deliveryId } = delivery
@@ -105,6 +108,11 @@ export function createDeliveryMapping(
       // The registry rejects the reserved name, under which a publisher could bypass `authorizeDelivery`.
       if (options.storeEverything && metadata.contractName !== unreadableContract.name)
         return itemOf(undefined, parts, names)
+      // Its key may be missing, so the inbox processor validates it.
+      if (isEncrypted(message.body)) {
+        contracts.resolve(metadata.contractName, metadata.contractVersion)
+        return itemOf(undefined, parts, names)
+      }
       const decoded = contracts.decodeNow(metadata.contractName, metadata.contractVersion, message.body)
       return decoded instanceof Promise
         ? decoded.then(({ message: payload }) => itemOf(payload, parts, names))

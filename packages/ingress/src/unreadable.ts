@@ -23,11 +23,11 @@ import {
   readLenientText,
   storableId,
 } from '@litebus/core/adapter'
-import { applicationHeaders } from '@litebus/core/internal'
+import { applicationHeaders, isEncrypted, unreadableContract } from '@litebus/core/internal'
 import { orderingKeyOf } from '@litebus/delivery'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
-import { unreadableContract, type MapDelivery, type Received } from './map-delivery.ts'
+import type { MapDelivery, Received } from './map-delivery.ts'
 import { nameRows } from './row-names.ts'
 
 /** The stored header that holds {@link DeliveryProperties} as JSON. */
@@ -45,7 +45,10 @@ interface DeliveryProperties
 }
 
 /** The write that keeps an unreadable delivery. It has no ordering key, since a redrive appends it to its key. */
-export function unreadableItem(delivery: Received, { source }: ResolvedIngressOptions): WriteItem {
+export async function unreadableItem(
+  delivery: Received,
+  { source, cipher }: ResolvedIngressOptions,
+): Promise<WriteItem> {
   const { message } = delivery
   const { body } = message
   const properties = definedOptions<DeliveryProperties>({
@@ -77,7 +80,11 @@ export function unreadableItem(delivery: Received, { source }: ResolvedIngressOp
   const contract = readLenientText(message.headers, wireHeaders.contractName)
   const digest = createHash('sha256')
     .update(JSON.stringify([sourceId, contract, properties.tenant]))
-    .update(body)
+    .update(
+      cipher.encrypts && !isEncrypted(body)
+        ? await cipher.digest(`unreadable ${sourceId ?? ''}`, body)
+        : body,
+    )
     .digest('hex')
   const messageId = sourceId === undefined ? undefined : nameRows(source).idOf(`unreadable ${digest}`)
   const options = definedOptions<WriteOptions>({ body, bodyIsValidated: true, headers, messageId, sourceId })

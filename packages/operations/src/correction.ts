@@ -12,7 +12,7 @@ const mostBytes = 1_048_576
  * @throws PayloadError if its contract refuses it.
  */
 export async function checkCorrection(
-  { storage, contracts }: ServiceContext,
+  { storage, contracts, cipher }: ServiceContext,
   { axis, id }: { readonly axis: Axis; readonly id: string },
   given: unknown,
 ): Promise<{ readonly body: Uint8Array; readonly note?: string }> {
@@ -30,17 +30,18 @@ export async function checkCorrection(
     throw new ArgumentError(
       `expected a body of at most ${String(limit)} bytes, found ${String(body.byteLength)}`,
     )
+  const encrypted = await cipher.encryptLike(record.message, body)
   const known = contracts.filter(({ name }) => name === contractName)
   if (known.length > 0) {
     await createContractRegistry(known).decode(contractName, contractVersion, body)
-    return { body }
+    return { body: encrypted }
   }
   if (!isJson(body))
     throw new ArgumentError(
       `expected a body in JSON, found other bytes: fix its syntax or, for another format, pass ${contractName} in contracts`,
     )
   return {
-    body,
+    body: encrypted,
     note: `Only the JSON syntax was checked. The schema of ${contractName} is checked before its handler runs.`,
   }
 }

@@ -57,3 +57,4 @@ export type {
   ServiceOperationsOptions,
 } from './service-types.ts'
 export { followMessage, type Trail, type TrailStep } from './trail.ts'
+export type { KeyInUse } from './encryption/keys-in-use.ts'

@@ -10,6 +10,7 @@ import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
+import { decryptPayload } from './encryption/decrypt-payload.ts'
 
 /**
  * Creates the operations API of one service. It opens no connections of its own, and does not close the storage.
@@ -40,13 +41,13 @@ export function operationsOf(context: Context): Operations {
       if (record?.payload !== 'stored') return undefined
       const originalBody = await store.work?.originalBody(axis, id)
       const { progress, result } = (await storage[axis].jobs?.read([id]))?.[0] ?? {}
-      return {
+      return decryptPayload(context.cipher, record.message, {
         body: record.message.body,
         headers: record.message.headers ?? {},
         ...(originalBody && { originalBody }),
         ...(progress && { progress }),
         ...(result && { result }),
-      }
+      })
     },
     async blockedKeys(page = {}) {
       const lists = axes.map(

@@ -1,4 +1,11 @@
-import { OptionsError, type Clock, type Logger, type MessageContract, type MessageStore } from '@litebus/core'
+import {
+  OptionsError,
+  type Clock,
+  type EncryptionOptions,
+  type Logger,
+  type MessageContract,
+  type MessageStore,
+} from '@litebus/core'
 import {
   optional,
   resolveOptions,
@@ -10,7 +17,9 @@ import {
   type TimerStore,
   type WorkStore,
 } from '@litebus/core/adapter'
+import { cipherOf, encryptionRule, type Cipher } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOptions } from '@litebus/redrive'
+import { withReadableErrors } from './encryption/readable-errors.ts'
 
 /** The parts of a storage that operators use. */
 export interface OperationsStorage {
@@ -40,6 +49,8 @@ export interface OperationsOptions {
   readonly credentials?: Credentials
   /** The user of `storage`, if it cannot report one itself. @defaultValue none */
   readonly principal?: string
+  /** The `encryption` of the bus, to read payloads and error texts, and to correct payloads. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
   /** The clock. @defaultValue the clock of the machine */
@@ -54,6 +65,7 @@ export interface Context extends OperationsOptions {
   readonly store: OperationsStore
   readonly control: ControlLog
   readonly audit: RedriveAudit
+  readonly cipher: Cipher
   readonly timers: OperationsStorage['timers']
 }
 
@@ -63,29 +75,37 @@ export interface ServiceContext extends Context {
   readonly contracts: readonly MessageContract<unknown>[]
 }
 
+/** Lists must open during an outage of the key provider. */
+const keyWaitMs = 5000
+
 const shape: OptionShape<OperationsOptions> = {
   storage: { members: ['inbox', 'outbox', 'operations', 'control'] },
   places: optional.kind('list?', []),
   credentials: { members: ['application'], optional: true },
   principal: 'text?',
+  encryption: encryptionRule,
   logger: optional.logger,
   clock: optional.clock,
 }
 
 /** @throws OptionsError naming every fault. */
 export function readOptions(given: OperationsOptions): Context {
-  const { options, checks } = resolveOptions<OperationsOptions, 'credentials' | 'principal'>(
+  const { options, checks } = resolveOptions<OperationsOptions, 'credentials' | 'principal' | 'encryption'>(
     'operations',
     given,
     { shape },
   )
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
-  const { operations: store, control } = options.storage as Required<OperationsStorage>
+  const cipher = cipherOf(options.encryption, options.clock, keyWaitMs)
+  const storage = withReadableErrors(options.storage, cipher)
+  const { operations: store, control } = storage as Required<OperationsStorage>
   return {
     ...options,
+    cipher,
+    storage,
     store,
     control,
-    timers: options.storage.timers,
+    timers: storage.timers,
     audit: options.storage.redriveAudit ?? memoryAudit(),
   }
 }

@@ -14,6 +14,7 @@ import type { ReplayEntry } from './replay/types.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry } from './types.ts'
+import { keysInUse } from './encryption/keys-in-use.ts'
 
 const minuteMs = 60_000
 
@@ -52,6 +53,7 @@ export function createServiceOperations({
       const { axis, ...filter } = readRequest('counts', { ...selection, by })
       return work.count(axis, filter, by)
     },
+    encryptionKeys: () => keysInUse(work),
     heldKeys: (page = {}) => listHeldKeys(context, page),
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),

@@ -17,6 +17,7 @@ import type {
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
+import type { KeyInUse } from './encryption/keys-in-use.ts'
 
 /** Options of {@link createServiceOperations}. */
 export interface ServiceOperationsOptions extends OperationsOptions {
@@ -128,6 +129,8 @@ export interface ServiceOperations extends Operations, ReplayOperations {
   heldKeys(page?: PageRequest): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */
   groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
+  encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */
   scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
   /** Validates an action and counts its messages, without changing anything. */

@@ -87,7 +87,7 @@ export interface MessageDetails {
 
 /** The parts of a message that may contain personal data. */
 export interface MessagePayload {
-  /** The stored bytes. */
+  /** The stored bytes, decrypted. */
   readonly body: Uint8Array
   /** The bytes that were sent, if an operator has corrected them. */
   readonly originalBody?: Uint8Array
@@ -95,6 +95,8 @@ export interface MessagePayload {
   readonly progress?: string
   /** The result of a job, as JSON. */
   readonly result?: string
+  /** Why a part is still encrypted. */
+  readonly decryptionError?: string
   /** The application's headers. */
   readonly headers: Readonly<Record<string, string>>
 }

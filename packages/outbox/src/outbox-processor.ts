@@ -12,7 +12,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import {
   createProcessor,
   processorStoreRule,
@@ -82,7 +82,8 @@ const shape: OptionShape<OutboxProcessorOptions<never>> = {
   ...ownShape,
 }
 
-type Optional = 'transport' | 'dispatcher' | 'routing' | 'contentType' | 'validate' | 'circuitBreaker'
+type Optional =
+  'encryption' | 'transport' | 'dispatcher' | 'routing' | 'contentType' | 'validate' | 'circuitBreaker'
 
 /**
  * Builds the processor that publishes enqueued messages. With a transport, two batches are in flight at a time
@@ -105,7 +106,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     ...tuning
   } = options
   // The processor reports the range faults of its own options, under its own name.
-  const faults = rangeFaults('', options, ownShape)
+  const faults = rangeFaults('', options, { ...ownShape, encryption: encryptionRule })
   if ((transport === undefined) === (dispatcher === undefined)) {
     faults.push(
       `expected exactly one of transport and dispatcher, found ${transport === undefined ? 'none' : 'both'}`,
@@ -115,11 +116,14 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
   warnOfUndefinedProcessorFilters('outbox processor', given)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
+  const cipher = cipherOf(tuning.encryption, tuning.clock)
   return createProcessor({
     ...tuning,
+    ...(tuning.encryption && { encryption: cipher }),
     dispatcher: createTransportDispatcher({
       ...withDefaults(routing ?? {}, routingShape),
       transport,
+      cipher,
       validate: validate === undefined ? undefined : createContractRegistry(validate),
       contentType,
       publishTimeoutMs,

@@ -19,7 +19,13 @@ import {
   type OutboundMessage,
   type PublishOutcome,
 } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import {
+  createLogThrottle,
+  encryptedContentType,
+  isEncrypted,
+  missingKeyOf,
+  type Cipher,
+} from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import { createBrokerWatch } from './broker-watch.ts'
@@ -36,6 +42,8 @@ export interface TransportDispatcherOptions extends RoutingOptions {
   readonly transport: Transport
   /** Contracts against which payloads are validated before they are published; absent: no validation. */
   readonly validate: ContractRegistry | undefined
+  /** Decrypts bodies that are validated, or published in clear text. */
+  readonly cipher: Cipher
   /** MIME type of all bodies; absent: that of each message. */
   readonly contentType: string | undefined
   /** How long a publish may take. */
@@ -202,20 +210,31 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       ? sendOnceAdmitted({ message, context, breaker })
       : send({ message, context, breaker, admitted })
   }
-  const publishValid = async (
+  const { validate, cipher } = options
+  const readAndPublish = async (
     envelope: LeasedEnvelope,
     context: DispatchContext,
-    contracts: ContractRegistry,
   ): Promise<DispatchOutcome> => {
-    const refused = await payloadFailure(envelope, contracts)
-    if (refused === undefined) return publish(envelope, context)
-    const isPermanent = nonRetryableCategories.has(refused.failure.category)
-    return { kind: isPermanent ? 'rejected' : 'failed', ...refused }
+    const { message } = envelope
+    let { body } = message
+    try {
+      body = (await cipher.decryptMessage(message, 'brief'))?.body ?? body
+      await validate?.decode(message.contractName, message.contractVersion, body)
+    } catch (error) {
+      // An unknown contract passes: a newer version of the service wrote the message, and validated it then.
+      if (!isContractUnknownHere(error)) return unreadable(error)
+    }
+    if (!context.begin()) return notBegun
+    return publish(
+      leavesDecrypted(message) ? { ...envelope, message: { ...message, body } } : envelope,
+      context,
+    )
   }
-  const { validate } = options
   return {
-    dispatch:
-      validate === undefined ? publish : (envelope, context) => publishValid(envelope, context, validate),
+    dispatch: (envelope, context) =>
+      validate !== undefined || leavesDecrypted(envelope.message)
+        ? readAndPublish(envelope, context)
+        : publish(envelope, context),
     onStart(stopping, setAvailable) {
       void reportMissingBroker(options, stopping)
       const { waits } = options.breaker
@@ -273,17 +292,15 @@ function failed(failure: Failure): DispatchOutcome {
   return { kind: 'failed', failure }
 }
 
-async function payloadFailure(
-  { message }: LeasedEnvelope,
-  contracts: ContractRegistry,
-): Promise<{ readonly failure: Failure; readonly error: unknown } | undefined> {
-  try {
-    await contracts.decode(message.contractName, message.contractVersion, message.text ?? message.body)
-    return undefined
-  } catch (error) {
-    // An unknown contract passes: a newer version of the service wrote the message, and validated it then.
-    return isContractUnknownHere(error) ? undefined : { failure: classifyFailure(error), error }
-  }
+function unreadable(error: unknown): DispatchOutcome {
+  if (missingKeyOf(error) !== undefined) return { kind: 'unavailable', delayMs: 0, keyError: error }
+  const failure = classifyFailure(error)
+  return { kind: nonRetryableCategories.has(failure.category) ? 'rejected' : 'failed', failure, error }
+}
+
+/** For `clearOnBroker`, an encrypted body is stored with the content type of its clear text. */
+function leavesDecrypted({ contentType = encryptedContentType, body }: StoredMessage): boolean {
+  return contentType !== encryptedContentType && isEncrypted(body)
 }
 
 /** For messages that were stored without a content type: by an earlier version, or by a store that keeps none. */
@@ -305,6 +322,7 @@ function outboundOf({ message }: LeasedEnvelope, options: TransportDispatcherOpt
     body: message.body,
     headers: writeHeaders(message),
     contentType:
+      (isEncrypted(message.body) ? encryptedContentType : undefined) ??
       options.contentType ??
       message.contentType ??
       knownContentType(message, options.validate) ??

@@ -58,6 +58,8 @@ export type DispatchOutcome =
       readonly isPostponed?: boolean
       /** This instance cannot process the message, so one outside `handles` is available to others at once. */
       readonly needsOtherInstance?: boolean
+      /** The error of an unavailable encryption key. The processor then chooses the delay. */
+      readonly keyError?: unknown
     }
   | { readonly kind: 'settled' }
   | { readonly kind: 'leaseLost' }

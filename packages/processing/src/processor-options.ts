@@ -2,6 +2,7 @@ import {
   OptionsError,
   type BackoffOptions,
   type Clock,
+  type EncryptionOptions,
   type ErrorListener,
   type FailureClassifier,
   type Logger,
@@ -33,7 +34,12 @@ import {
   type PortRule,
   type ControlStore,
 } from '@litebus/core/adapter'
-import { leaseFeatureShape, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
+import {
+  cipherOf,
+  encryptionRule,
+  leaseFeatureShape,
+  warnOfUndefinedProcessorFilters,
+} from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
 import { leaseFeaturesOf } from './lease-features.ts'
 
@@ -101,6 +107,8 @@ export interface ProcessorTuning {
    * @defaultValue true
    */
   readonly keepErrorText?: boolean
+  /** Decrypts messages, and encrypts their error texts. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /** Called with each error thrown for a message, for example to report it to Sentry. */
   readonly onError?: ErrorListener
   /** Hooks around each dispatch. */
@@ -214,6 +222,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   tenants: filterRule,
   contracts: filterRule,
   keepErrorText: optional.any(true),
+  encryption: encryptionRule,
   onError: 'function?',
   hooks: groupRule(hooksShape, {}),
   onHookFailure: optional.oneOf('deadLetter', ['deadLetter', 'completeDespiteHookFailure']),
@@ -259,6 +268,7 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
 }
 
 type WithoutDefault =
+  | 'encryption'
   | 'control'
   | 'sharedBudget'
   | 'tenants'
@@ -319,6 +329,7 @@ export function resolveProcessorOptions<TTransaction>(
     ...resolved,
     logger,
     telemetry: isolateTelemetry(resolved.telemetry),
+    ...(resolved.encryption && { encryption: cipherOf(resolved.encryption, resolved.clock) }),
     ...(classifier === undefined ? {} : { classifier }),
   })
 }

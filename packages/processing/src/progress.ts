@@ -1,7 +1,8 @@
-import type { Clock, StoredMessage } from '@litebus/core'
+import type { Clock, Logger, StoredMessage } from '@litebus/core'
 import type { Axis, LeaseBatch, ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
 import { overdueMs } from '@litebus/core/internal'
 import type { HeldLeases } from './held-work.ts'
+import { createMissingKeys, type MissingKeys } from './missing-keys.ts'
 
 /** Keeps what a processor reports to operators. */
 export interface Progress {
@@ -9,6 +10,8 @@ export interface Progress {
   leased(batch: LeaseBatch): void
   /** Records a message that is released without an attempt, although no handler has asked for that. */
   readonly deferred: (message: StoredMessage, delayMs: number) => void
+  /** Records a message that waits for an encryption key, and returns its delay. */
+  readonly lacksKey: MissingKeys['defer']
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
   report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): ProcessorReport
 }
@@ -18,6 +21,7 @@ interface ProgressOptions extends ProcessorLimits {
   readonly group: string
   readonly onKeyDeadLetter: string
   readonly clock: Clock
+  readonly logger: Logger
 }
 
 /** Creates the record. It does no work for each message. */
@@ -27,7 +31,9 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
   const deferred = new Map<string, { readonly id: string; readonly until: number }>()
+  const missingKeys = createMissingKeys(options)
   return {
+    lacksKey: missingKeys.defer,
     deferred({ id, contractName, createdAt }, delayMs) {
       if (clock.now() - createdAt.getTime() > overdueMs && (deferred.size < 20 || deferred.has(contractName)))
         deferred.set(contractName, { id, until: clock.monotonic() + delayMs + overdueMs })
@@ -61,6 +67,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
         deferred: [...deferred.values()].map(({ id }) => id),
+        ...missingKeys.report(),
         running: running
           .filter(({ startedAt }) => now - startedAt >= 1000)
           .slice(0, 20)

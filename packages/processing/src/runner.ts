@@ -75,6 +75,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called when a message is released because its destination is unavailable. */
   readonly onDeferred: (message: StoredMessage, delayMs: number) => void
+  /** Called when a message is released for lack of an encryption key. Returns the delay to apply. */
+  readonly onMissingKey: (message: StoredMessage, keyError: unknown) => number
   /** Called when the store has refused an outcome. Other held rows may have lost their leases too. */
   readonly onRefused: () => void
   /** Called for a row whose outcome or release could not be persisted. */
@@ -314,6 +316,7 @@ export function createRunner(options: RunnerOptions): Runner {
   /** Returns the delay to apply. */
   const announceRelease = (message: StoredMessage, outcome: DispatchOutcome, delayMs: number): number => {
     if (outcome.kind !== 'unavailable' || outcome.isPostponed === true) return delayMs
+    if (outcome.keyError !== undefined) return options.onMissingKey(message, outcome.keyError)
     if (outcome.needsOtherInstance === true) return options.onNeedsOtherInstance(message, delayMs)
     if (delayMs > 0) options.onDeferred(message, delayMs)
     return delayMs

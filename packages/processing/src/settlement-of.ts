@@ -1,4 +1,4 @@
-import type { BackoffOptions, Failure } from '@litebus/core'
+import type { BackoffOptions, EncryptionOptions, Failure } from '@litebus/core'
 import {
   backoffDelayMs,
   shortLived,
@@ -8,6 +8,7 @@ import {
   type LeasedEnvelope,
   type SettleOutcome,
 } from '@litebus/core/adapter'
+import { cipherOf } from '@litebus/core/internal'
 import type { DispatchOutcome } from './dispatcher.ts'
 
 /** The store write for an envelope: a settle, a release, or none. */
@@ -24,6 +25,8 @@ export interface SettlementPolicy {
   readonly backoff: BackoffOptions
   /** Whether error texts are stored. */
   readonly keepErrorText: boolean
+  /** Encrypts them. */
+  readonly encryption?: EncryptionOptions
   /** Random number source, uniform in [0, 1). */
   readonly random: () => number
 }
@@ -65,10 +68,12 @@ export function settlementOf(
 function failureOf(
   { message }: LeasedEnvelope,
   { failure, error }: Extract<DispatchOutcome, { readonly failure: Failure }>,
-  { keepErrorText }: SettlementPolicy,
+  { keepErrorText, encryption }: SettlementPolicy,
 ): Failure & { readonly text?: string } {
   if (!keepErrorText || error === undefined) return failure
-  const text = errorText(error, message.text ?? Buffer.from(message.body).toString())
+  const text = encryption
+    ? cipherOf(encryption).errorText(error, message)
+    : errorText(error, message.text ?? Buffer.from(message.body).toString())
   return text === undefined ? failure : { ...failure, text }
 }
 

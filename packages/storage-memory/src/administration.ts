@@ -7,9 +7,13 @@ import type {
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
-import { leaseExpired, type ResolvedMessageQuery, type RetentionScope } from '@litebus/core/adapter'
+import {
+  bodyDigest,
+  leaseExpired,
+  type ResolvedMessageQuery,
+  type RetentionScope,
+} from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import { digestOf } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { dueAtOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 
@@ -121,7 +125,7 @@ export function runRetention(
 }
 
 function stripPayload(row: Row): void {
-  row.bodyDigest ??= digestOf(row.message.body)
+  row.bodyDigest ??= bodyDigest(row.message.body)
   row.originalBody = undefined
   row.result = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   DuplicateInFlightError,
   IdempotencyConflictError,
@@ -8,7 +7,9 @@ import {
 import {
   assertRoom,
   assertStorable,
+  bodyDigest,
   decideSlot,
+  isSameBody,
   type AppendResult,
   type KnownMessage,
   type Mutable,
@@ -163,10 +164,7 @@ function knownMessage(row: Row, message: NewMessage): KnownMessage {
   const { idempotencyKey } = row.message
   return {
     receipt: receiptOf(row),
-    sameBody:
-      row.bodyDigest === undefined
-        ? sameBytes(row.message.body, message.body)
-        : row.bodyDigest === digestOf(message.body),
+    sameBody: isSameBody(row.bodyDigest ?? bodyDigest(row.message.body), message.body),
     otherTopic: row.payload === 'stored' && row.message.topic !== message.topic,
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   }
@@ -182,13 +180,4 @@ function receiptOf(row: Row): StoredReceipt {
     ...(tenantId === undefined ? {} : { tenantId }),
     ...(trace === undefined ? {} : { trace }),
   }
-}
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.byteLength === b.byteLength && Buffer.compare(a, b) === 0
-}
-
-/** Digest of a body, kept when retention deletes the body. */
-export function digestOf(body: Uint8Array): string {
-  return createHash('sha256').update(body).digest('hex')
 }

@@ -5,7 +5,7 @@ import {
   type WorkFilter,
   type WorkItem,
 } from '@litebus/core/adapter'
-import { defaultGroup, summaryOf } from '@litebus/core/internal'
+import { defaultGroup, keyIdOf, payloadOf, summaryOf } from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
@@ -49,6 +49,7 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
     readyMs: row.place === 'queue' ? now - readyAt(row) : undefined,
     isSetAside: row.isSetAside === true,
+    keyId: keyIdOf(payloadOf(row.message)),
   }
 }
 

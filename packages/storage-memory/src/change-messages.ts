@@ -1,6 +1,5 @@
-import type { MessageChange } from '@litebus/core/adapter'
+import { bodyDigest, type MessageChange } from '@litebus/core/adapter'
 import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
-import { digestOf } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
@@ -48,7 +47,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
         break
       case 'correct':
         row.originalBody ??= row.message.body
-        row.bodyDigest ??= digestOf(row.message.body)
+        row.bodyDigest ??= bodyDigest(row.message.body)
         row.message = { ...row.message, body: Uint8Array.from(change.body) }
     }
 }

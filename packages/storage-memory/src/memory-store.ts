@@ -45,6 +45,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   return {
     axis,
     isVolatile: true,
+    supportsEncryption: true,
     leaseFeatures: {
       group: true,
       globalConcurrency: true,

@@ -46,6 +46,7 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
   pending(): readonly PendingTimer[]
+  bodies(): readonly Uint8Array[]
   /** The message ids of the fired timers of a business key, latest first. */
   fired(key: string): readonly string[]
   /** Makes an operator's change. Returns the ids of its messages, or undefined if its object does not exist. */
@@ -232,6 +233,7 @@ export function createMemoryTimers(
           ...(series && { recurrence: series.recurrence }),
         }
       }),
+    bodies: () => [...timers.committed.values()].flatMap(({ message }) => (message ? [message.body] : [])),
     fired: (key) =>
       [...timers.committed.values()]
         .filter((timer) => timer.key === key)

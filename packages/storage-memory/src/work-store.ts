@@ -14,6 +14,7 @@ import { changedRows, changeRows } from './change-messages.ts'
 import { inRange } from './list-range.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
+import { keyUsesOf, usesOf } from './key-uses.ts'
 
 interface Parts {
   readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
@@ -101,6 +102,8 @@ export function createMemoryWork({ axes, timers, subscriptions, clock }: Parts):
         actions.filter(({ item }) => id === undefined || item.messageIds.includes(id)),
         range,
       ),
+    keyUses: () =>
+      [usesOf('timers', timers.bodies()), keyUsesOf(axes.inbox.state), keyUsesOf(axes.outbox.state)].flat(),
     originalBody: (axis, id) => Promise.resolve(axes[axis].state.byId.get(id)?.originalBody?.slice()),
     record(axis) {
       const { state } = axes[axis]

@@ -182,6 +182,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   }
   return {
     axis: axis.axis,
+    supportsEncryption: true,
     leaseFeatures: {
       group: true,
       globalConcurrency: true,

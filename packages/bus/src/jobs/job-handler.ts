@@ -8,7 +8,15 @@ import {
   type HandlingContext,
 } from '@litebus/core'
 import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
-import { coalesce, createLogThrottle, isJob, isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import {
+  cipherOf,
+  coalesce,
+  createLogThrottle,
+  handlerKeyOf,
+  isJob,
+  isRetryOrReject,
+  leaseKey,
+} from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../bus-options.ts'
 import type { HandlerGroup } from '../groups.ts'
 import { progressKey, progressWriter } from './progress.ts'
@@ -32,7 +40,7 @@ export function jobTuning<TTransaction>({
 export function asJobHandler<TTransaction>(
   handler: AnyMessageHandler<TTransaction>,
   store: JobStore | undefined,
-  { clock, logger }: ResolvedBusOptions<TTransaction>,
+  { clock, logger, encryption }: ResolvedBusOptions<TTransaction>,
 ): AnyMessageHandler<TTransaction> {
   const { contract } = handler
   if (store === undefined || !isJob(contract)) return handler
@@ -61,13 +69,18 @@ export function asJobHandler<TTransaction>(
     if (!records.some(({ id, state }) => id === lease.id && state === 'leased'))
       return postpone({ afterMs: 0 })
 
+    // Taken first: a missing key must not fail a handler that has had its effects.
+    const key = encryption && (handlerKeyOf(context) ?? (await cipherOf(encryption).keyFor(context.tenantId)))
+    const stored = (purpose: string, text: string): string =>
+      text === '' ? text : (key?.encrypt(purpose, text) ?? text)
     const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
     const completeIn = context.completeIn
     const keep = async (result: unknown): Promise<void> => {
-      lease.result = await encodeResult(contract, result).catch((error: unknown) => {
+      const text = await encodeResult(contract, result).catch((error: unknown) => {
         run.refusal = error
         throw error
       })
+      lease.result = stored('result', text)
     }
     const added = {
       completeIn(transaction: TTransaction, result?: unknown) {
@@ -78,7 +91,9 @@ export function asJobHandler<TTransaction>(
         return run.completed
       },
       [progressKey]: progressWriter(clock, (text) =>
-        store.setProgress(lease, text).catch(warnOf('the progress of a job could not be stored')),
+        store
+          .setProgress(lease, stored('progress', text))
+          .catch(warnOf('the progress of a job could not be stored')),
       ),
     }
     Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))

@@ -1,6 +1,6 @@
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
-import { coalesce, isJob } from '@litebus/core/internal'
+import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../plan.ts'
 import { jobKey, type Job, type JobOutcome, type JobSource } from './job.ts'
 import { isUnfinished, readJobs, statusOf } from './records.ts'
@@ -22,6 +22,7 @@ export function createJobs<TTransaction>(
 ): Jobs {
   const { jobs: store } = storage.inbox
   const waiters = store && createWaiters(store, options.clock)
+  const cipher = cipherOf(options.encryption)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
   const open: JobSource[typeof jobKey] = (contract, given) => {
@@ -47,7 +48,7 @@ export function createJobs<TTransaction>(
       return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
     }
     return {
-      status: async () => statusOf(contract, await read()),
+      status: async () => statusOf(contract, await read(), cipher),
       cancel: () => cancel(),
       async wait(limits) {
         checkLimits(limits)
@@ -57,7 +58,7 @@ export function createJobs<TTransaction>(
         if (typeof answer === 'string') return { state: answer }
         if (answer === undefined && foreignSends.has(id))
           throw beforeCommit('that the transaction which sent it is open or has rolled back')
-        return (await statusOf(contract, answer)) as JobOutcome<unknown>
+        return (await statusOf(contract, answer, cipher)) as JobOutcome<unknown>
       },
     }
   }

@@ -1,6 +1,6 @@
 import type { MessageContract } from '@litebus/core'
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
-import { cancelledByOperator } from '@litebus/core/internal'
+import { cancelledByOperator, type Cipher } from '@litebus/core/internal'
 import type { JobStatus } from './job.ts'
 import { decode, decodeResult } from './values.ts'
 
@@ -31,20 +31,28 @@ export function isUnfinished({ state }: JobRecord): boolean {
 export async function statusOf(
   contract: MessageContract<unknown>,
   record: JobRecord | undefined,
+  cipher: Cipher,
 ): Promise<JobStatus<unknown>> {
   if (record?.contractName !== contract.name) return { state: 'unknown' }
   const { state, progress, result, failure } = record
   if (isUnfinished(record))
     return {
       state: state === 'leased' ? 'running' : 'waiting',
-      ...(progress !== undefined && { progress: decode(progress) }),
+      ...(progress !== undefined && { progress: decode(await cipher.decryptText('progress', progress)) }),
     }
   if (state === 'cancelled' || failure?.code === cancelledByOperator.code) return { state: 'cancelled' }
   if (state === 'parked') {
     const { category = 'UNKNOWN', code = 'UNKNOWN', text } = failure ?? {}
-    return { state: 'failed', failure: { category, code, ...(text !== undefined && { text }) } }
+    return {
+      state: 'failed',
+      failure: {
+        category,
+        code,
+        ...(text !== undefined && { text: await cipher.decryptText('error', text) }),
+      },
+    }
   }
   return result === undefined
     ? { state: 'noResult' }
-    : { state: 'succeeded', result: await decodeResult(contract, result) }
+    : { state: 'succeeded', result: await decodeResult(contract, await cipher.decryptText('result', result)) }
 }

@@ -2,7 +2,6 @@ import { isLiteBusError, type Logger } from '@litebus/core'
 import {
   classifyFailure,
   createMessageWriter,
-  errorText,
   errorType,
   isolateErrorListener,
   liteBusNamespace,
@@ -12,6 +11,7 @@ import {
   type ScheduleRow,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { cipherOf, missingKeyOf } from '@litebus/core/internal'
 import { pick } from '../bus-options.ts'
 import type { BusPlan } from '../plan.ts'
 import type { Subscriptions } from '../subscriptions.ts'
@@ -48,7 +48,7 @@ export function createTicker<TTransaction>(
 ): Ticker {
   const { name, expression, contract } = schedule
   const writer = createMessageWriter('inbox', {
-    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger'),
+    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger'),
     store: inbox,
     contracts: jobs,
   })
@@ -177,7 +177,9 @@ export function createTicker<TTransaction>(
       })
     isFailing = true
     if (own === undefined || own.outcome?.isFailing === true) return
-    const text = (options.worker?.keepErrorText === false ? undefined : errorText(error)) ?? errorType(error)
+    const text =
+      (options.worker?.keepErrorText === false ? undefined : cipherOf(options.encryption).errorText(error)) ??
+      errorType(error)
     await save(
       own,
       { nextAt: own.nextAt, outcome: { ...own.outcome, isFailing, error: { at: now, text } } },
@@ -189,6 +191,7 @@ export function createTicker<TTransaction>(
     async start() {
       let at = options.clock.now()
       await rowsOfTick(schedule.after(at)).catch((error: unknown) => {
+        if (missingKeyOf(error) !== undefined) return
         if (isLiteBusError(error)) error.message = `schedule ${name}: ${error.message}`
         logger.error('the message of a schedule cannot be built', { schedule: name })
         throw error

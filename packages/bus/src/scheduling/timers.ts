@@ -64,7 +64,7 @@ export function createTimers<TTransaction>({
 }: BusPlan<TTransaction>): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
   const contracts = createContractRegistry(jobs)
   const writer = createMessageWriter('inbox', {
-    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger', 'telemetry'),
+    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
     store: storage.inbox,
     contracts: jobs,
   })

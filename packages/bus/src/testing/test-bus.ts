@@ -19,7 +19,7 @@ import {
   definedOptions,
   isolateLogger,
 } from '@litebus/core/adapter'
-import { defaultGroup, isJob } from '@litebus/core/internal'
+import { cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { countBacklog } from '../backlog.ts'
@@ -33,6 +33,7 @@ import { createScheduler } from '../scheduling/scheduler.ts'
 import { createTimers } from '../scheduling/timers.ts'
 import { createStore, createWrite, notSendable, sendersOf, withSendMiddleware } from '../sending.ts'
 import { createSubscriptions } from '../subscriptions.ts'
+import { decryptRecord } from './decrypt-record.ts'
 
 /** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
@@ -121,7 +122,7 @@ export async function createTestBus<TTransaction>(
       : next()
   // The outbox is the record of what was sent, so that a rollback removes the entry.
   const outbox = createMessageWriter('outbox', {
-    ...pick(options, 'requireTransaction', 'strictPayloads', 'maxMessageBytes', 'logger'),
+    ...pick(options, 'requireTransaction', 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger'),
     store: storage.outbox,
     contracts: distinct([...plan.jobs, ...options.publishes]),
   })
@@ -210,6 +211,8 @@ export async function createTestBus<TTransaction>(
     ],
     ...pick(options, 'logger'),
   })
+  const cipher = cipherOf(options.encryption)
+  await cipher.verify(isolateLogger(options.logger))
   if (options.migrate) await storage.schema?.migrate()
   await subscriptions.refresh()
   if (plan.handled.some(isReaction)) await subscriptions.reconcile(() => Promise.resolve([]))
@@ -254,7 +257,7 @@ export async function createTestBus<TTransaction>(
     },
     async sent<T>(contract: MessageContract<T>) {
       const contracts = createContractRegistry([contract])
-      const records = await readAll(storage.outbox, { contracts: [contract.name] })
+      const records = await readAll(cipher, storage.outbox, { contracts: [contract.name] })
       return Promise.all(
         records.map(async ({ message }) => ({
           ...message,
@@ -264,7 +267,7 @@ export async function createTestBus<TTransaction>(
       )
     },
     async deadLetters() {
-      return (await readAll(storage.inbox, { states: ['parked'] })).map(
+      return (await readAll(cipher, storage.inbox, { states: ['parked'] })).map(
         ({ message, failures, attempts }) => ({
           contract: message.contractName,
           group: message.group ?? defaultGroup,
@@ -278,12 +281,16 @@ export async function createTestBus<TTransaction>(
   }
 }
 
-async function readAll(store: Pick<MessageStore, 'query'>, query: MessageQuery): Promise<MessageRecord[]> {
+async function readAll(
+  cipher: Cipher,
+  store: Pick<MessageStore, 'query'>,
+  query: MessageQuery,
+): Promise<MessageRecord[]> {
   let page = await store.query(query)
   const records = [...page.records]
   while (page.next !== undefined) {
     page = await store.query({ ...query, after: page.next })
     records.push(...page.records)
   }
-  return records
+  return Promise.all(records.map((record) => decryptRecord(record, cipher)))
 }

@@ -9,6 +9,7 @@ import { withoutSecrets } from '../said.ts'
 import { credentialsOf, readSettings, secretsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
+import { loadEncryption } from '../load-encryption.ts'
 
 interface ConsoleFlags {
   readonly port?: number
@@ -87,6 +88,7 @@ async function serve(
     permissions,
     dataPermissions,
     ...credentialsOf(settings),
+    ...(await loadEncryption(settings)),
   })
   const interrupted = untilInterrupted()
   terminal.out(json ? JSON.stringify({ url: server.url }) : server.url)
@@ -121,7 +123,7 @@ async function openOthers(
           `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
         )
       const storage = openStorage(await locateService(settings))
-      services.set(name, { storage, ...credentialsOf(settings) })
+      services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
       await storage.control?.pauses().catch((error: unknown) => {
         err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))
       })

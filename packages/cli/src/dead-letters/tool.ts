@@ -7,6 +7,7 @@ import { openBrokers, openStorage } from '../connections.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
+import { loadEncryption } from '../load-encryption.ts'
 
 interface Progress {
   isPurge: boolean
@@ -75,7 +76,15 @@ export async function openTool(
         terminal.err(plain(line))
       },
     }
-    const operations = storage && createOperations({ storage, places, logger, ...credentialsOf(settings) })
+    const operations =
+      storage &&
+      createOperations({
+        storage,
+        places,
+        logger,
+        ...credentialsOf(settings),
+        ...(await loadEncryption(settings)),
+      })
     const audit = storage?.redriveAudit ?? memoryAudit()
     if (storage === undefined) {
       const onKafka = settings.kafka === undefined ? '' : ', so redriven Kafka records may be listed'

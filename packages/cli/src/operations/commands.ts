@@ -19,6 +19,8 @@ import { confirmed } from './perform.ts'
 import { inStore, selecting } from './selection.ts'
 import { trace } from './trace.ts'
 import { pause, resume, workers } from './workers.ts'
+import { loadEncryption } from '../load-encryption.ts'
+import { encryptionKeys } from './encryption-keys.ts'
 
 /** Runs `work` with the settings that the options of a command select. False from `work` means exit code 3. */
 type WithSettings = (
@@ -48,6 +50,7 @@ export function addOperationsCommands(
           storage,
           logger: silentLogger,
           ...credentialsOf(settings),
+          ...(await loadEncryption(settings)),
         })
         const { args } = command
         const service = { storage, operations, scope: scopeOf(program) }
@@ -70,8 +73,15 @@ export function addOperationsCommands(
 
 /** Repeats the connection options that were typed, except for the URL, which may contain a password. */
 function scopeOf(program: Command): Flags {
-  const { database, config, service, schema, tablePrefix } = program.opts<Flags>()
-  return { database: database !== undefined && 'URL', config, service, schema, 'table-prefix': tablePrefix }
+  const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
+  return {
+    database: database !== undefined && 'URL',
+    config,
+    service,
+    schema,
+    'table-prefix': tablePrefix,
+    encryption,
+  }
 }
 
 function addInspection(add: Add): void {
@@ -104,6 +114,7 @@ function addInspection(add: Add): void {
   paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys))
   inStore(add('groups', 'show backlog, throughput, limits and largest tenants of each group', groups))
   add('workers', 'list the running instances with their health, and the handler groups', workers)
+  add('encryption-keys', 'list the encryption keys that stored content needs', encryptionKeys)
   paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
   paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
   inStore(add('history', 'show successes, dead letters and backlog over time', history))

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { pathToFileURL } from 'node:url'
 import { silentLogger, type MessageContract } from '@litebus/core'
+import { isEncrypted } from '@litebus/core/internal'
 import { createServiceOperations, type MessageSummary } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
@@ -10,6 +11,7 @@ import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
+import { loadEncryption } from '../load-encryption.ts'
 
 interface CorrectOptions extends ActionOptions, Pick<SelectionOptions, 'outbox'> {
   readonly file: string
@@ -39,6 +41,8 @@ export async function payload(
   if (stored === undefined)
     throw new UsageError(`expected a payload of ${id}, found that retention has deleted it`)
   const bytes = options.original === true ? (stored.originalBody ?? stored.body) : stored.body
+  if (stored.decryptionError !== undefined && isEncrypted(bytes))
+    throw new UsageError(`${stored.decryptionError}. The keys come from --encryption`)
   const text = jsonTextOf(bytes)
   const body = text ?? Buffer.from(bytes).toString('base64')
   if (json) {
@@ -83,6 +87,7 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
     contracts,
     logger: silentLogger,
     ...credentialsOf(settings),
+    ...(await loadEncryption(settings)),
   })
   const { count } = await perform({ ...invocation, operations }, { action: 'correct', axis, id, body })
   if (count === 0 || options.redrive !== true || options.dryRun === true || state !== 'parked')

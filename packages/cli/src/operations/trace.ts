@@ -15,6 +15,7 @@ import { json as toJson, plain } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
+import { loadEncryption } from '../load-encryption.ts'
 
 type Tracing = Invocation<{ readonly withConfig?: readonly string[] }>
 type Closers = (() => Promise<void>)[]
@@ -125,7 +126,11 @@ async function openServices(
       closers.push(() => storage.close())
       services.set(services.has(name) ? `${name} (${String(seen.size)})` : name, {
         storage,
-        operations: createServiceOperations({ storage, logger: silentLogger }),
+        operations: createServiceOperations({
+          storage,
+          logger: silentLogger,
+          ...(await loadEncryption(source.settings)),
+        }),
         scope: { ...source.scope, service, schema: service === undefined && schema },
       })
     }

@@ -22,11 +22,12 @@ export async function readPayload({
 }
 
 export async function payloadPage(visit: Visit): Promise<View> {
-  const { axis, id, body, originalBody, headers } = await readPayload(visit)
+  const { axis, id, body, originalBody, headers, decryptionError } = await readPayload(visit)
   return {
     heading: 'Payload',
     tools: button(urlOf('message', { axis, id }), 'Back to the message'),
     content: [
+      decryptionError && notice('warning', `It cannot be decrypted: ${decryptionError}.`),
       bodyCard('Body', body),
       originalBody && bodyCard('Original body', originalBody),
       card(

@@ -21,6 +21,7 @@ const shape: OptionShape<Contract> = {
   stream: 'text?',
   movedFrom: 'text?',
   receiver: 'text?',
+  clearOnBroker: 'boolean?',
   schema: optional.checked(
     optional.any(undefined),
     (checks, _option, schema: unknown, { name }: Contract) => {

@@ -33,6 +33,8 @@ export interface MessageContract<T> {
   readonly upcast?: Readonly<Record<number, Upcaster>>
   /** Serializer of this contract. @defaultValue JSON in UTF-8 */
   readonly serializer?: PayloadSerializer
+  /** With `encryption`: it crosses the broker in clear text, and is encrypted only at rest. @defaultValue false */
+  readonly clearOnBroker?: boolean
   /** Set by `defineJob`: the Standard Schema of the handler's result, or `true`. */
   readonly result?: StandardSchemaV1 | true
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import { nameUuids } from './uuid.ts'
+import { handlerKeyOf } from '../encryption/handler-key.ts'
 
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
 export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'
@@ -29,7 +30,8 @@ export interface SendIdentity {
 export function idOfSend({ from, contractName, body, sendKey, address = [] }: SendIdentity): string {
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
-  const digest = createHash('sha256').update(body).digest('hex')
+  // A plain hash would let a reader of the id confirm a guessed body.
+  const digest = handlerKeyOf(from)?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
   // Omit an empty address, so that ids still match those of stored messages.
   const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
   const counted = [contractName, digest, ...place].join(':')

@@ -220,6 +220,8 @@ export interface MessageStore<TTransaction = unknown>
   >
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
+  /** Whether it recognizes a repeated id with `bodyDigest` and `isSameBody`. @defaultValue false */
+  readonly supportsEncryption?: boolean
   /**
    * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's work
    * for processors.

@@ -33,6 +33,8 @@ export interface ProcessorReport {
   readonly caughtUpAgoMs?: number | undefined
   /** For up to 20 contracts, an overdue message that it has lately released because its destination was unavailable. */
   readonly deferred?: readonly string[]
+  /** Up to 100 encryption keys that it has lately lacked, each with the last message that it released. */
+  readonly missingKeys?: readonly { readonly keyId: string; readonly messageId: string }[]
   /** Its 20 longest dispatches, of those that have run for a second. */
   readonly running: readonly {
     readonly id: string

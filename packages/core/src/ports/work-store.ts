@@ -34,6 +34,8 @@ export interface WorkItem {
   readonly readyMs?: number | undefined
   /** Whether it is a dead letter that an operator has skipped or cancelled. */
   readonly isSetAside?: boolean | undefined
+  /** The encryption key of its payload. */
+  readonly keyId?: string | undefined
 }
 
 /** The number of messages that have one state, group, contract or tenant. */
@@ -123,6 +125,16 @@ export interface ActionRecord extends ActionNote {
   readonly messageIds: readonly string[]
 }
 
+/** Stored content that needs one encryption key. */
+export interface KeyUse {
+  /** Absent for clear text. */
+  readonly keyId?: string | undefined
+  /** `retained`: the payloads of succeeded messages, results, progress and error texts. */
+  readonly place: 'unfinished' | 'deadLetters' | 'timers' | 'retained'
+  /** The number of payloads and texts. */
+  readonly count: number
+}
+
 /** Lets operators browse and change unfinished work, and keeps its history. */
 export interface WorkStore {
   /** Messages in the order in which they were stored; succeeded ones newest first. */
@@ -159,6 +171,8 @@ export interface WorkStore {
   changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
   /** The audited changes, newest first; with an id, those of that message. */
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** Reads all stored content. A key and place can occur several times. */
+  keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The body of a message before its first correction. It is deleted with the payload. */
   originalBody(axis: Axis, id: string): Promise<Uint8Array | undefined>
   /** Stores counts and a sample of the backlog, and deletes expired history. Returns whether more is left to do. */

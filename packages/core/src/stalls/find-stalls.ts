@@ -12,6 +12,7 @@ export const stallCauses: readonly Stall['cause'][] = [
   'noWorker',
   'noHandler',
   'noBroker',
+  'noKey',
   'limited',
   'unclaimed',
   'running',
@@ -28,6 +29,7 @@ export interface Stall {
     | 'noWorker'
     | 'noHandler'
     | 'noBroker'
+    | 'noKey'
     | 'limited'
     | 'unclaimed'
     | 'running'
@@ -56,9 +58,10 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
 async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
   const ids = situation.instances
     .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
-    .flatMap(({ running, deferred = [] }) => [
+    .flatMap(({ running, deferred = [], missingKeys = [] }) => [
       ...running.filter(({ elapsedMs }) => elapsedMs > standstillMs).map(({ id }) => id),
       ...deferred,
+      ...missingKeys.map(({ messageId }) => messageId),
     ])
     .slice(0, 1000)
   const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })

@@ -20,7 +20,8 @@ export interface WaitReason {
   readonly code:
     'deadLettered' | 'blocked' | 'paused' | 'noWorker' | 'behind' | 'retry' | 'delayed' | 'running' | 'queued'
   /** Narrows the code: `setAside` for `deadLettered`, `noHandler` for `noWorker`, and the others for `queued`. */
-  readonly detail?: 'setAside' | 'noHandler' | 'limited' | 'tenantLimited' | 'noBroker' | 'unclaimed'
+  readonly detail?:
+    'setAside' | 'noHandler' | 'limited' | 'tenantLimited' | 'noBroker' | 'noKey' | 'unclaimed'
   /** The reason as a sentence. */
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
@@ -107,6 +108,19 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       'Restore the connection to the broker; the logs of the instances name the error.',
     )
   if (behind !== undefined) return behind
+  const missing = processorsOf(able, message).flatMap(({ missingKeys = [] }) => missingKeys)
+  const reported = missing.find(({ messageId }) => messageId === message.id)
+  const { keyId } = reported ?? missing.find((one) => one.keyId === item.keyId) ?? {}
+  if (keyId !== undefined)
+    return {
+      code: 'queued',
+      detail: 'noKey',
+      text: `It waits for the encryption key ${keyId}.`,
+      ...(reported && {
+        remedy:
+          'Give all instances that key, or restore its provider. If the key is gone for good, purge its messages.',
+      }),
+    }
   if (isDeferred)
     return {
       code: 'queued',

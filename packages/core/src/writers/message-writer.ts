@@ -22,13 +22,15 @@ import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } fr
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
 import { createRoundTripCheck } from './round-trip.ts'
 import { createWarnOnce, warnOfOptions, warnOfRepeat } from './write-warnings.ts'
+import { cipherOf } from '../encryption/cipher.ts'
+import { encryptionRule, type EncryptionOptions } from '../encryption/encryption-options.ts'
 
 /** Options of a writer of either axis. */
 export interface WriterOptions<TTransaction> {
   /** The inbox or outbox of a storage. */
   readonly store: Pick<
     MessageStore<TTransaction>,
-    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures'
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
   >
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
@@ -64,6 +66,8 @@ export interface WriterOptions<TTransaction> {
    * @defaultValue false
    */
   readonly strictPayloads?: boolean
+  /** Encrypts the bodies. @defaultValue none */
+  readonly encryption?: EncryptionOptions
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
 }
@@ -87,6 +91,7 @@ const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
   telemetry: optional.telemetry,
   requireTransaction: optional.kind('boolean?', false),
   strictPayloads: optional.kind('boolean?', false),
+  encryption: encryptionRule,
   logger: optional.logger,
 })
 
@@ -113,15 +118,18 @@ export function createMessageWriter<TTransaction>(
   axis: Axis,
   given: WriterOptions<TTransaction>,
 ): MessageWriter<TTransaction> {
-  const { options, checks } = resolveOptions<typeof given, 'group' | 'groupsOf' | 'lineageOf' | 'refresh'>(
-    axis,
-    given,
-    {
-      shape: writerShape(axis),
-    },
-  )
+  const { options, checks } = resolveOptions<
+    typeof given,
+    'group' | 'groupsOf' | 'lineageOf' | 'refresh' | 'encryption'
+  >(axis, given, {
+    shape: writerShape(axis),
+  })
   const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
     options
+  checks.that(
+    options.encryption === undefined || options.store.supportsEncryption === true,
+    'expected a store that supports encryption, found one without supportsEncryption: upgrade the storage package',
+  )
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
   const store = appenderOf(options)
   const isolated = isolateTelemetry(telemetry)
@@ -130,6 +138,7 @@ export function createMessageWriter<TTransaction>(
     registry: createContractRegistry(contracts),
     maxMessageBytes,
     allowUnknownContracts: options.allowUnknownContracts,
+    encryption: options.encryption && cipherOf(options.encryption),
     storesContentType: axis === 'outbox',
     lacksPriorities: options.store.leaseFeatures?.priority !== true,
     currentTrace: () => isolated.currentTrace?.(),

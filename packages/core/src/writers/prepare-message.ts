@@ -14,6 +14,10 @@ import type { WriteItem, WriteOptions } from '../ports/writers.ts'
 import type { RoundTripCheck } from './round-trip.ts'
 import { writeFaults } from './write-faults.ts'
 import { type HandlerIdentity } from '../handlers/handler-context.ts'
+import { andThen, cipherOf } from '../encryption/cipher.ts'
+import type { EncryptionOptions } from '../encryption/encryption-options.ts'
+import { encryptedContentType, isEncrypted } from '../encryption/envelope.ts'
+import { jsonSerializer } from '../contracts/json-serializer.ts'
 
 /** A writer's settings for preparing messages. */
 export interface WriterSettings {
@@ -30,6 +34,8 @@ export interface WriterSettings {
   readonly storesContentType?: boolean
   /** Whether the store would ignore a priority. @defaultValue false */
   readonly lacksPriorities?: boolean
+  /** Encrypts bodies once their ids are derived. */
+  readonly encryption?: EncryptionOptions | undefined
   /** Checks messages before they are serialized. */
   readonly inspect?: PayloadInspector
   /** Checks messages after they are serialized. */
@@ -52,6 +58,28 @@ export async function prepareMessage(item: WriteItem, settings: WriterSettings):
 
 /** Like `prepareMessage`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
 export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
+  const prepared = prepareClear(item, settings)
+  const cipher = settings.encryption && cipherOf(settings.encryption)
+  // A delivery that is encrypted is stored as it is, so that receiving needs no key.
+  if (cipher?.encrypts !== true || (isValidated(item) && isEncrypted(item.options.body))) return prepared
+  return andThen(prepared, (clear) =>
+    andThen(cipher.encryptMessage(clear, isValidated(item) ? 'brief' : 'full'), (message) => {
+      if (!isValidated(item)) refuseTooLarge(message.body, settings)
+      if (settings.storesContentType !== true) return message
+      // The row says what the broker gets, since the relay may be of a release that does not know the contract.
+      const { clearOnBroker, serializer = jsonSerializer } = settings.registry.resolve(
+        clear.contractName,
+        clear.contractVersion,
+      )
+      return {
+        ...message,
+        contentType: clearOnBroker === true ? serializer.contentType : encryptedContentType,
+      }
+    }),
+  )
+}
+
+function prepareClear(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   if (isValidated(item)) return prepareValidated(item, settings)
   const { contract, message, options = {} } = item
   refuseFaults(options)
@@ -97,7 +125,7 @@ function refuseFaults(options: WriteOptions): void {
 function refuseTooLarge(body: Uint8Array, { maxMessageBytes }: WriterSettings): void {
   if (maxMessageBytes === 0 || body.byteLength <= maxMessageBytes) return
   throw new ArgumentError(
-    `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}; raise maxMessageBytes if the broker allows it, or send a reference`,
+    `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}${isEncrypted(body) ? ' after encryption' : ''}; raise maxMessageBytes if the broker allows it, or send a reference`,
   )
 }
 

@@ -8,6 +8,7 @@ import { failureRecord, rowsOfLane, withFailure } from '../schema/current/functi
 import { wakeUp } from '../schema/current/line.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { isHeld, workSql } from './work-filter.ts'
+import { storedDigest } from '../admin/encrypted-sql.ts'
 
 const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
   runNow: 'q.lease_expires_at is null and q.due_at > now()',
@@ -97,7 +98,7 @@ export async function changeMessages(
     case 'correct':
       // With the digest of the original, a redelivery of that is still a duplicate.
       await run(
-        `update ${names.message} set original_body = coalesce(original_body, body), body_digest = coalesce(body_digest, sha256(body)),
+        `update ${names.message} m set original_body = coalesce(original_body, body), body_digest = ${storedDigest},
           body = decode($2::text, 'base64') where seq = any ($1::bigint[])`,
         [seqs, Buffer.from(change.body).toString('base64')],
       )

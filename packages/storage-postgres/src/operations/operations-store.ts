@@ -17,6 +17,7 @@ import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createActions, type Write } from './actions.ts'
 import { createBrowsing } from './browse.ts'
 import { createHistory } from './history.ts'
+import { readKeyUses } from './key-uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
 export function createOperationsStore(
@@ -44,6 +45,7 @@ export function createOperationsStore(
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
       ...createHistory(read, write, names),
+      keyUses: () => readKeyUses(read, names),
       async firedTimers(key) {
         const rows = await read(
           `select t.message_id::text from ${names.timer} t where t.key = $1::text and not ${isPending}
