@@ -60,6 +60,7 @@ export async function openChain(
       transport: transport(),
       publishes: [contract],
       ...(tuning?.relay && { relay: tuning.relay }),
+      ...(tuning?.encryption && { encryption: tuning.encryption }),
     }),
   )
   await Promise.all([direct.connect(), billing.start(), orders.start()])

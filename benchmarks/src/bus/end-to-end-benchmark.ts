@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import type { Transport } from '@litebus/core'
 import type { Benchmark, BenchmarkContext } from '../harness/benchmark.ts'
 import { compare } from '../harness/compare.ts'
@@ -8,12 +9,19 @@ import { bareSide, createInvoices, invoiceBatchHandler } from './one-insert.ts'
 
 type Case = ChainCase & { readonly delayMs?: number }
 
+const encryption = {
+  keys: { data: randomBytes(32), identity: randomBytes(32) },
+  currentKey: 'data',
+  identityKey: 'identity',
+}
+
 const cases: readonly Case[] = [
   { name: 'one key per message', keys: Infinity },
   { name: 'ten keys', keys: 10 },
   { name: 'no keys', keys: 0 },
   { name: '2 ms to the database', keys: Infinity, delayMs: 2 },
   { name: 'batch handler', keys: Infinity, handler: invoiceBatchHandler },
+  { name: 'encrypted', keys: Infinity, tuning: { encryption } },
   { name: 'tuned', keys: Infinity, handler: invoiceBatchHandler, tuning: { maxMessageBytes: 256 * 1024 } },
 ]
 
@@ -58,11 +66,14 @@ async function runCase(one: Case, transport: () => Transport, context: Benchmark
     scope.use(bareSide(databaseUrl, invoices, setup.messages)),
     context,
   )
+  const clear = one.tuning?.encryption && (await openChain(scope, { name: 'clear', keys: one.keys }, setup))
+  const ofClear = clear && (await compare(chain, clear, context)).ratio
   const livePerSecond = await chain.liveRate()
   return {
     perSecond: Math.round(product.median),
     barePerSecond: Math.round(floor.median),
     ratio: Number(ratio.toFixed(2)),
+    ...(ofClear !== undefined && { ratioToClear: Number(ofClear.toFixed(2)) }),
     livePerSecond,
     idleP50P99Ms: await chain.latency(20, 100),
     halfLoadP50P99Ms: await chain.latency(livePerSecond / 2, 2 * livePerSecond),

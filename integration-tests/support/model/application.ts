@@ -32,6 +32,7 @@ import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
+import { encryptionOf } from './encryption.ts'
 
 /** What all instances share. */
 export interface Environment {
@@ -44,6 +45,8 @@ export interface Environment {
     Script & { readonly messageId: string; readonly failed: Map<Subscriber, number> }
   >
   readonly random: () => number
+  /** The generation of keys with which an instance starts. */
+  keys: number | undefined
   readonly connect: (service: string) => Transport | undefined
 }
 
@@ -120,6 +123,7 @@ export class Instance {
       schedules: cronSeconds ? [schedule] : [],
       ...(release.ignoreAll && { ignore: () => true }),
       ...middlewareOf(release),
+      ...(environment.keys !== undefined && { encryption: encryptionOf(service, environment.keys) }),
       worker: { random },
       relay: { random },
       clock: this.process.clock,

@@ -81,6 +81,8 @@ export type Command = { readonly on: number } & (
   | { readonly freezeMs: number }
   | { readonly crashAfterCalls: number }
   | { readonly restart: true }
+  /** Restarts the instance with the next generation of keys. The others keep theirs until they restart. */
+  | { readonly rotateKeys: true }
   | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' | 'forgetBindings' }
   | { readonly togglePause: string }
   | { readonly redrive: true }
@@ -109,6 +111,8 @@ export interface History {
   readonly broker: 'none' | 'queues' | 'log'
   readonly services: readonly ServiceSpec[]
   readonly commands: readonly Command[]
+  /** The first generation of encryption keys; with 0, the first rotation adopts encryption. */
+  readonly keys?: number
 }
 
 const yes = fc.constant(true as const)
@@ -210,6 +214,7 @@ const command = (mix: Mix) =>
     [2 * mix.faults, record({ on: index, freezeMs: fc.constantFrom(10_000, 70_000) })],
     [2 * mix.faults, record({ on: index, crashAfterCalls: fc.nat(30) })],
     [1, record({ on: index, restart: yes })],
+    [4, record({ on: index, rotateKeys: yes })],
     [
       3,
       record({ on: index, broker: fc.constantFrom('redeliverAll', 'loseAck', 'loseConfirm', 'disconnect') }),
@@ -238,6 +243,7 @@ export const histories: fc.Arbitrary<History> = record<History>({
   commands: fc.oneof(...mixes.map((mix) => list(command(mix), 30, 1))),
   services: list(service, 2, 1),
   broker: fc.constantFrom('none', 'queues', 'log'),
+  keys: fc.constantFrom(undefined, 0, 1),
 }).map((history) => ({
   ...history,
   [fc.toStringMethod]: () => inspect(history, { depth: null, breakLength: 140, compact: 10 }),

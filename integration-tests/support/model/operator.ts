@@ -7,6 +7,7 @@ import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 import { failedJob } from './jobs.ts'
+import { decryption } from './encryption.ts'
 
 const by = { actor: 'on-call', reason: 'history' }
 const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
@@ -21,6 +22,7 @@ export function createOperator(
     storage,
     clock,
     logger: silentLogger,
+    encryption: decryption,
     principal: 'on-call',
     credentials: { application: ['app'] },
   })

@@ -49,6 +49,7 @@ export async function runHistory(history: History, world: World): Promise<string
     services: services.map(({ name }) => name),
     scripts: new Map(),
     random: seededRandom(1),
+    keys: history.keys,
     connect: (service) => connect(history.broker, broker, service),
   }
   const instances = new Set<Instance>()
@@ -155,7 +156,11 @@ export async function runHistory(history: History, world: World): Promise<string
       await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
-    else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
+    else if ('rotateKeys' in command) {
+      if (environment.keys === undefined) return
+      environment.keys += 1
+      await replace(instance)
+    } else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
     else if ('redrive' in command) await service.operator.redrive()
     else if ('act' in command)
       await complete(
