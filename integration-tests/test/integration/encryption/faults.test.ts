@@ -1,0 +1,226 @@
+import { expect, it, jest } from '@jest/globals'
+import { createBus, type BusOptions } from '@litebus/bus'
+import { createConsumer } from '@litebus/consumer'
+import { defineContract, defineHandler, silentLogger as logger, type EncryptionOptions } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { memoryWorld } from '../../../support/model/worlds.ts'
+import { encryption, keys, secret } from '../../../support/payloads/keys.ts'
+
+const job = defineContract<string>({ name: 'job', version: 1 })
+const byTenant = { ...encryption, currentKey: (tenant = 'k1') => tenant }
+const faults = {
+  'is unknown': () => undefined,
+  'has other bytes': () => keys.identity,
+  'has a wrong length': () => Buffer.alloc(16),
+  'cannot be fetched': () => Promise.reject(new Error(secret)),
+  'never arrives': () => new Promise<never>(() => undefined),
+}
+
+/** Services on virtual time, with a provider whose key `k2` can fail. */
+function open(fault?: (typeof faults)[keyof typeof faults]) {
+  const world = memoryWorld()
+  const { clock } = world
+  const broker = memoryBroker({ clock, queues: [{ name: 'job' }, { name: 'dead' }] })
+  const handled: string[] = []
+  const running: { stop(): Promise<unknown> }[] = []
+  const state = { fault }
+  const provider = jest.fn((id: string) =>
+    id === 'k2' && state.fault ? state.fault() : Promise.resolve(keys[id as 'k1']),
+  )
+  const transport = () => memoryTransport({ broker, logger })
+  const handler = defineHandler({
+    contract: job,
+    handle: (text, { attempt }) => void handled.push(`${text} ${String(attempt)}`),
+  })
+  const run = async <T extends (typeof running)[0] & { start(): Promise<void> }>(part: T) => {
+    running.push(part)
+    await Promise.all([part.start(), world.pass(100)])
+    return part
+  }
+  const start = (name: string, options: Partial<BusOptions<unknown>>) =>
+    run(createBus({ storage: world.open(name), clock, logger, ...options }))
+  return {
+    ...{ world, broker, handled, handler, state, provider },
+    sender: (options: Partial<BusOptions<unknown>> = { encryption: byTenant }) =>
+      start('a', { transport: transport(), sends: [job], ...options }),
+    receiver: (options: Partial<BusOptions<unknown>>) =>
+      start('b', { transport: transport(), source: 'job', handlers: [handler], ...options }),
+    consumer: (given: EncryptionOptions) =>
+      run(
+        createConsumer({
+          transport: transport(),
+          source: 'job',
+          handlers: [handler],
+          retry: { deadLetterDestination: 'dead' },
+          encryption: given,
+          clock,
+          logger,
+        }),
+      ),
+    operations: createServiceOperations({ storage: world.open('b'), clock, encryption }),
+    put(messageId: string, body: string, version = '1') {
+      const headers = { 'litebus-contract-name': 'job', 'litebus-contract-version': version }
+      broker.put('job', { messageId, headers, body: Buffer.from(body) })
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all([...running.map((part) => part.stop()), world.pass(30_000)])
+    },
+  }
+}
+
+it.each(Object.entries(faults))(
+  'a message whose key %s waits in order, without an attempt',
+  async (_, fault) => {
+    await using system = open(fault)
+    const { world, handled, operations } = system
+    await system.receiver({ encryption: { keys: system.provider }, worker: { concurrency: 1 } })
+    const sender = await system.sender()
+    await sender.send(job, 'first', { tenantId: 'k2', orderingKey: 'k' })
+    await world.pass(100)
+    await sender.send(job, 'second', { orderingKey: 'k' })
+    await sender.send(job, 'other')
+    await world.pass(5000)
+    expect(handled).toEqual(['other 1'])
+    await world.pass(120_000)
+    expect(await operations.stalls()).toMatchObject([
+      { cause: 'noKey', problem: expect.stringContaining('key k2') },
+    ])
+    system.state.fault = undefined
+    await world.pass(400_000)
+    expect(handled).toEqual(['other 1', 'first 1', 'second 1'])
+    expect(await operations.stalls()).toEqual([])
+  },
+)
+
+it('an instance without the option leaves encrypted messages waiting', async () => {
+  await using system = open()
+  await system.receiver({ ingress: { storeEverything: false } })
+  await (await system.sender()).send(job, secret)
+  await system.world.pass(20_000)
+  expect((await system.operations.messages()).items).toMatchObject([{ reason: { detail: 'noKey' } }])
+})
+
+it('a missing key holds up neither the other clear deliveries nor the rest of a batch', async () => {
+  await using system = open(faults['never arrives'])
+  const clear = await system.sender({})
+  const encrypting = await system.sender()
+  for (const tenantId of ['k2', 'k1'])
+    for (const sender of [clear, encrypting]) await sender.send(job, tenantId, { tenantId })
+  await system.receiver({
+    encryption: { ...byTenant, keys: system.provider },
+    ingress: { trustTenant: true },
+    handlers: [{ ...system.handler, transactional: true, maxPerCommit: 10 }],
+  })
+  await system.world.pass(5000)
+  expect(system.handled).toEqual(['k1 1', 'k1 1'])
+  system.state.fault = undefined
+  await system.world.pass(60_000)
+  expect(system.handled.slice(2)).toEqual(['k2 1', 'k2 1'])
+})
+
+it('a send fails while its key hangs, outlasts a later outage, and notices a deleted key', async () => {
+  await using system = open(faults['never arrives'])
+  const { world, state, provider } = system
+  const sender = await system.sender({ encryption: { ...byTenant, keys: provider } })
+  const send = () => sender.send(job, secret, { tenantId: 'k2' }).then(({ outcome }) => outcome, String)
+  const [one, other] = await Promise.all([send(), send(), world.pass(12_000)])
+  expect([one, other]).toEqual(Array(2).fill(expect.stringMatching(/StoreUnavailableError.*k2/u)))
+  expect(provider.mock.calls.map(([id]) => id)).toEqual(['identity', 'k2'])
+  for (const fault of [undefined, faults['cannot be fetched'], faults['is unknown']]) {
+    state.fault = fault
+    expect(await send()).toBe('sent')
+    await world.pass(301_000)
+  }
+  expect(await send()).toContain('k2, found none')
+})
+
+it('altered and, on request, clear deliveries become dead letters that can be redriven', async () => {
+  await using system = open()
+  const { world, operations } = system
+  await (await system.sender()).send(job, 'genuine')
+  await world.pass(100)
+  const body = Buffer.from(system.broker.peek('job')[0] ?? []).toString()
+  system.put('cut', body.slice(0, -2))
+  system.put('clear', '"clear"')
+  system.put('no version', body, 'x')
+  const strict = await system.receiver({ encryption: { ...encryption, requireEncrypted: true } })
+  await world.pass(2000)
+  const { items } = await operations.messages({ state: 'parked' })
+  expect(
+    Object.fromEntries(
+      items.map(({ message }) => [message.sourceId, message.failures.map(({ text }) => text).join()]),
+    ),
+  ).toEqual({
+    cut: expect.stringContaining('found it altered'),
+    clear: expect.stringContaining('found clear text'),
+    'no version': expect.stringContaining('litebus-contract-version'),
+  })
+  await Promise.all([strict.stop(), world.pass(2000)])
+  await (await system.receiver({ encryption })).storage.inbox.requeue({ states: ['parked'] })
+  await world.pass(2000)
+  expect(system.handled).toEqual(['genuine 1', 'clear 1'])
+})
+
+it('a contract with clearOnBroker is encrypted only at rest', async () => {
+  await using system = open()
+  const contract = { ...job, clearOnBroker: true }
+  const sender = await system.sender({ encryption, sends: [contract], relay: { validate: [contract] } })
+  await sender.send(contract, secret)
+  await system.world.pass(100)
+  expect(system.broker.peek('job').map((body) => Buffer.from(body).toString())).toEqual([`"${secret}"`])
+  const receiver = await system.receiver({
+    encryption: { ...encryption, requireEncrypted: true },
+    handlers: [{ ...system.handler, contract }],
+  })
+  expect(system.handled).toEqual([`${secret} 1`])
+  for (const { storage } of [sender, receiver])
+    expect(await createServiceOperations({ storage }).encryptionKeys()).toMatchObject([{ keyId: 'k1' }])
+})
+
+it('a consumer decrypts, waits for a key, and dead-letters altered and clear messages as they are', async () => {
+  await using system = open(faults['is unknown'])
+  const sender = await system.sender()
+  for (const tenantId of ['k1', 'k2']) await sender.send(job, tenantId, { tenantId })
+  await system.world.pass(100)
+  const refused = [
+    '"clear"',
+    Buffer.from(system.broker.peek('job')[0] ?? [])
+      .toString()
+      .slice(0, -2),
+  ]
+  for (const body of refused) system.put(body, body)
+  await system.consumer({ keys: system.provider, requireEncrypted: true })
+  await system.world.pass(60_000)
+  system.state.fault = undefined
+  await system.world.pass(300_000)
+  expect(system.handled).toEqual(['k1 1', 'k2 1'])
+  expect(system.broker.peek('dead').map((body) => Buffer.from(body).toString())).toEqual(refused)
+})
+
+it.each([
+  [{ keys: { ...keys, k2: Buffer.alloc(31) } }, 'k2 to be 32 bytes or their Base64 text, found 31 bytes'],
+  [{ keys: { ...keys, k1: keys.k1.toString('hex') } }, 'found 64 characters'],
+  [{ keys: faults['has a wrong length'] }, 'found 16 bytes'],
+  [{ keys: faults['is unknown'] }, 'found undefined'],
+  [{ currentKey: 'k3' }, 'currentKey to be an id'],
+  [{ currentKey: undefined }, 'currentKey'],
+  [{ identityKey: undefined }, 'identityKey'],
+])('a start refuses wrong keys (%#)', async (change, text) => {
+  await using system = open()
+  await expect(async () =>
+    system.sender({ encryption: { ...encryption, ...change } as never }),
+  ).rejects.toThrow(text)
+})
+
+it('a start outlasts an outage of the provider, and its schedule continues afterwards', async () => {
+  await using system = open(faults['cannot be fetched'])
+  await system.receiver({
+    encryption: { ...encryption, currentKey: 'k2', keys: system.provider },
+    schedules: [{ contract: job, cron: '* * * * *', message: () => 'tick' }],
+  })
+  await system.world.pass(70_000)
+  system.state.fault = undefined
+  await system.world.pass(20_000)
+  expect(system.handled).toEqual(['tick 1'])
+})
