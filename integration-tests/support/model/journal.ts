@@ -89,6 +89,8 @@ export interface SentJob extends Pick<Call, 'label' | 'service' | 'scope'> {
 
 export class Journal {
   readonly calls: Call[] = []
+  /** The earliest start of each delayed message, by label. */
+  readonly dueMs = new Map<string, number>()
   readonly runs: Run[] = []
   readonly jobs: SentJob[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
@@ -104,6 +106,11 @@ export class Journal {
   readonly pendingTimers: { service: string; key: string; step: number; dueMs: number }[] = []
   /** The services that have a recurring timer at the end. */
   readonly remainingSeries = new Set<string>()
+  /** When each instance with a schedule was running. */
+  readonly schedules = new Map<
+    object,
+    { service: string; periodMs: number; fromMs: number; untilMs: number }
+  >()
   readonly scopes: Scope[] = []
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []
