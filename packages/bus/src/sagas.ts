@@ -1,0 +1,143 @@
+import {
+  noTelemetry,
+  OptionsError,
+  type Logger,
+  type MessageContract,
+  type MessageStore,
+} from '@litebus/core'
+import {
+  errorFields,
+  isolateLogger,
+  isolateTelemetry,
+  runRetentionLoop,
+  type NewMessage,
+  type SagaHost,
+} from '@litebus/core/adapter'
+import type { HostedPart } from '@litebus/host'
+import type { ResolvedBusOptions } from './bus-options.ts'
+import type { BusPlan } from './plan.ts'
+
+/** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
+export function withSagas<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  inbox: () => MessageStore<TTransaction>,
+): ResolvedBusOptions<TTransaction> {
+  const { sagas = [], storage, clock, sendOnly } = options
+  if (sagas.length === 0) return options
+  const host = { inbox, clock, logger: isolateLogger(options.logger) } as SagaHost
+  const handlers = [...options.handlers]
+  const groups = { ...options.groups }
+  const faults: string[] = []
+  if (storage.inbox.sagas === undefined || storage.timers === undefined)
+    faults.push(
+      'expected a storage with timers and inbox.sagas, found one without; update the storage package',
+    )
+  for (const saga of sagas) {
+    const { name } = saga
+    const own = saga.handlers(host)
+    if (handlers.some(({ group }) => group === name) || groups[name]?.storedAs !== undefined)
+      faults.push(
+        `expected group ${name} to belong to its saga alone, found other handlers or storedAs; give them another group`,
+      )
+    if (!sendOnly && storage.lendsTransactions === false && own.some(({ transactional }) => transactional))
+      faults.push(
+        `expected the option transaction in saga ${name}, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work)`,
+      )
+    handlers.push(...own)
+    groups[name] = { onKeyDeadLetter: 'skip', ...groups[name] }
+  }
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+  return { ...options, handlers, groups }
+}
+
+/** Only a job in the service's own inbox can report back. */
+export function sagaJobFaults<TTransaction>(
+  { sagas = [] }: ResolvedBusOptions<TTransaction>,
+  local: readonly MessageContract<unknown>[],
+): string[] {
+  return sagas.flatMap((saga) =>
+    saga.jobs
+      .filter((job) => !local.some(({ name }) => name === job.name))
+      .map(
+        ({ name }) =>
+          `expected a job of this service in saga ${saga.name}, found ${name}; add its handler. Another service has to answer with a message`,
+      ),
+  )
+}
+
+/**
+ * The inbox for writers. A saga's copy of a message gets the business key as its ordering key, so that a timeout cannot pass
+ * it, and a busy instance occupies one slot. A delayed message is left alone: it would block the instance.
+ */
+export function inboxWithSagaKeys<TTransaction>({
+  options: { sagas = [] },
+  storage: { inbox },
+}: BusPlan<TTransaction>): Pick<
+  MessageStore<TTransaction>,
+  'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures'
+> {
+  if (sagas.length === 0) return inbox
+  const keyed = (rows: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {
+    const keys = rows.map((row) =>
+      row.visibility === undefined ? sagas.find(({ name }) => name === row.group)?.keyOf(row) : undefined,
+    )
+    const apply = (found: readonly unknown[]): NewMessage[] =>
+      rows.map((row, index) =>
+        typeof found[index] === 'string' ? { ...row, orderingKey: found[index] } : row,
+      )
+    return keys.some((key) => key instanceof Promise)
+      ? Promise.all(keys.map(async (key) => key)).then(apply)
+      : apply(keys)
+  }
+  const append = async (
+    given: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+    options: Parameters<typeof inbox.append>[1] = {},
+  ) => {
+    const rows = given instanceof Promise ? given.then(keyed) : keyed(given)
+    if (!(rows instanceof Promise)) return inbox.append(rows, options)
+    // A store that refuses the transaction never awaits the rows.
+    rows.catch(() => undefined)
+    return inbox.appendWhenReady?.(rows, options) ?? inbox.append(await rows, options)
+  }
+  return {
+    axis: inbox.axis,
+    leaseFeatures: inbox.leaseFeatures ?? {},
+    ownsTransaction: (transaction) => inbox.ownsTransaction?.(transaction) === true,
+    append,
+    appendWhenReady: append,
+  }
+}
+
+/** The part that deletes ended instances. */
+export function sagaRetentionPart<TTransaction>(
+  { options, storage: { inbox } }: BusPlan<TTransaction>,
+  logger: Logger,
+): HostedPart | undefined {
+  const { sagas = [], clock, sendOnly, telemetry = noTelemetry } = options
+  const { sagas: store } = inbox
+  if (sagas.length === 0 || sendOnly || store === undefined) return undefined
+  const stopping = new AbortController()
+  return {
+    name: 'saga-retention',
+    start() {
+      for (const { name, retentionMs } of sagas)
+        void runRetentionLoop({
+          retention: true,
+          store: inbox,
+          clock,
+          telemetry: isolateTelemetry(telemetry),
+          signal: stopping.signal,
+          random: Math.random,
+          warn: () => undefined,
+          run: ({ limit }) => store.prune(name, { retentionMs, limit }),
+          onError(error) {
+            if (!stopping.signal.aborted)
+              logger.warn('retention has failed: trying again', { saga: name, ...errorFields(error) })
+          },
+        })
+    },
+    stop() {
+      stopping.abort()
+    },
+  }
+}

@@ -1,0 +1,88 @@
+import { isUtf8 } from 'node:buffer'
+import type { PageRequest, SagaFilter, SagaSelection, SagaSummary } from '@litebus/operations'
+import { commandLine } from '../command-line.ts'
+import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { perform, type ActionOptions } from './perform.ts'
+
+type OnInstance<Options = object> = Invocation<Options & Pick<SagaFilter, 'saga' | 'tenant'>>
+
+const columns: readonly Column<SagaSummary>[] = [
+  { title: 'saga', value: ({ saga }) => saga },
+  { title: 'key', value: ({ key }) => key },
+  { title: 'tenant', value: ({ tenant = '-' }) => tenant },
+  { title: 'status', value: ({ status }) => status },
+  { title: 'version', value: ({ version }) => version },
+  { title: 'pending jobs', value: ({ pendingJobs }) => pendingJobs },
+  { title: 'last step', value: ({ steps }) => `${timeOf(steps.at(-1)?.at)} ${steps.at(-1)?.name ?? ''}` },
+]
+
+/** Prints instances. */
+export async function sagas(invocation: Invocation<SagaFilter & PageRequest>): Promise<void> {
+  const { operations, options, argument: key, scope } = invocation
+  printPage(invocation, await operations.sagas({ ...options, key }), {
+    columns,
+    ifEmpty:
+      (key ?? options.status) === undefined
+        ? 'No running instance matches. To list others, add --status.'
+        : 'No instance matches.',
+    hint: `To see one: ${commandLine('show-saga', key ?? 'KEY', scope)}`,
+  })
+}
+
+/** Prints one instance with its steps and timeouts. */
+export async function showSaga(invocation: OnInstance<{ readonly state?: boolean }>): Promise<void> {
+  const { operations, options, terminal, json, scope } = invocation
+  const selection = await instanceOf(invocation)
+  const details = await operations.saga(selection)
+  if (details === undefined) throw notFound(selection.key)
+  const bytes = options.state === true ? await operations.sagaState(selection) : undefined
+  const encoding = bytes && (isUtf8(bytes) ? 'utf8' : 'base64')
+  const state = bytes && Buffer.from(bytes).toString(encoding)
+  if (json) {
+    terminal.out(toJson({ ...details, state, encoding }))
+    return
+  }
+  const steps = table(
+    details.steps,
+    [
+      { title: 'time', value: ({ at }) => timeOf(at) },
+      { title: 'step', value: ({ name }) => name },
+      { title: 'message', value: ({ messageId }) => messageId },
+    ],
+    terminal,
+  )
+  terminal.out(`${table([details], columns, terminal)}\n\n${steps}`)
+  for (const { name, timer } of details.timeouts)
+    terminal.out(
+      plain(
+        `Timeout ${name}: ${timer === undefined ? 'fired or deleted' : `due at ${timeOf(timer.dueAt)}, timer ${timer.key}`}`,
+      ),
+    )
+  if (state !== undefined) terminal.out(`State: ${escaped(state)}`)
+  terminal.err(`For its waiting messages and dead letters: ${commandLine('find', selection.key, scope)}`)
+}
+
+/** Ends a running instance. */
+export async function endSaga(invocation: OnInstance<ActionOptions>): Promise<void> {
+  await perform(invocation, { action: 'endSaga', ...(await instanceOf(invocation)) })
+}
+
+/** Saga and tenant are needed only if several instances share the key. */
+async function instanceOf({
+  operations,
+  argument: key = '',
+  options: { saga, tenant },
+}: OnInstance): Promise<SagaSelection> {
+  const [found, other] = (await operations.sagas({ key, saga, tenant, limit: 2 })).items
+  if (found === undefined) throw notFound(key)
+  if (other === undefined) return { saga: found.saga, key, tenant: found.tenant }
+  throw new UsageError(
+    `expected one instance with the key ${key}, found several: pass --saga and --tenant, as litebus sagas lists them`,
+  )
+}
+
+function notFound(key: string): Error {
+  return new UsageError(`expected an instance with the key ${key}, found none: litebus sagas lists them`)
+}

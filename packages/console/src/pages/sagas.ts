@@ -1,0 +1,115 @@
+import { sagaStatuses } from '@litebus/core/internal'
+import type { SagaSummary } from '@litebus/operations'
+import { offer } from '../actions/links.ts'
+import { HttpError } from '../http/errors.ts'
+import {
+  badge,
+  card,
+  choices,
+  detail,
+  empty,
+  facts,
+  link,
+  notice,
+  pager,
+  relativeTime,
+  searchForm,
+  table,
+  urlOf,
+} from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { messageLink, searchLink } from '../ui/messages.ts'
+import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { bodyCard } from './payload.ts'
+import { timerTable } from './schedules.ts'
+
+const statuses = {
+  running: ['info', 'Running'],
+  waiting: ['warning', 'Waiting for its start'],
+  completed: ['good', 'Completed'],
+  aborted: ['bad', 'Aborted'],
+} as const
+
+const statusBadge = ({ status }: SagaSummary): Content => badge(statuses[status][0], statuses[status][1])
+
+export async function sagasPage(visit: Visit): Promise<View> {
+  const { query, read } = visit
+  const key = query.get('q') || undefined
+  const status =
+    sagaStatuses.find((one) => one === query.get('status')) ?? (key === undefined ? 'running' : undefined)
+  const page = await read(workOf(visit).sagas({ ...requestedPage(visit), key, status }))
+  return {
+    heading: 'Sagas',
+    refreshMs,
+    tools: choices(visit, 'status', status, sagaStatuses, (one) => statuses[one][1]),
+    content: card(
+      'Instances',
+      searchForm('sagas', 'Business key', key),
+      table(page.items, 'No instance matches.', {
+        Key: (one) =>
+          link(urlOf('saga', { saga: one.saga, key: one.key, tenant: one.tenant }), tag('code', one.key)),
+        Saga: ({ saga }) => saga,
+        Tenant: ({ tenant }) => tenant,
+        Status: statusBadge,
+        'Pending jobs': ({ pendingJobs }) => pendingJobs,
+        'Last step': ({ steps }) => [steps.at(-1)?.name, detail(relativeTime(steps.at(-1)?.at, visit))],
+      }),
+      pager(visit, page.next),
+    ),
+  }
+}
+
+export async function sagaPage(visit: Visit): Promise<View> {
+  const { saga = '', key = '', tenant } = Object.fromEntries(visit.query)
+  const selection = { saga, key, tenant }
+  const instance = await visit.read(workOf(visit).saga(selection))
+  if (instance === undefined)
+    throw new HttpError(404, 'This instance does not exist. Retention may have deleted it.')
+  const maySeeState = visit.access.permissions.includes('payloads')
+  const state = maySeeState ? await visit.read(workOf(visit).sagaState(selection)) : undefined
+  return {
+    heading: `Saga ${saga}`,
+    section: 'sagas',
+    refreshMs,
+    tools: instance.status === 'running' && offer(visit, 'endSaga', selection),
+    content: [
+      card(
+        'Instance',
+        facts({
+          Key: searchLink(key),
+          Tenant: instance.tenant,
+          Status: statusBadge(instance),
+          Version: String(instance.version),
+          'Correlation id': searchLink(instance.correlationId),
+          'Pending jobs': String(instance.pendingJobs),
+        }),
+      ),
+      state === undefined
+        ? card(
+            'State',
+            empty(maySeeState ? 'It has no state.' : 'Its state needs the permission for payloads.'),
+          )
+        : bodyCard('State', state),
+      card(
+        'Timeouts',
+        timerTable(
+          visit,
+          instance.timeouts.flatMap(({ timer }) => timer ?? []),
+          'No pending timers.',
+        ),
+        instance.timeouts.map(
+          ({ name, timer }) =>
+            timer === undefined &&
+            notice('warning', `The timer of ${name} has fired or was deleted, but its step has not run.`),
+        ),
+      ),
+      card(
+        'Latest steps',
+        table(instance.steps, 'No steps.', {
+          Step: ({ name, messageId }) => messageLink({ axis: 'inbox', id: messageId, contractName: name }),
+          Time: ({ at }) => relativeTime(at, visit),
+        }),
+      ),
+    ],
+  }
+}

@@ -1,0 +1,74 @@
+import type { Listed, ListRange } from './list-range.ts'
+
+/** Identifies an instance of a saga. */
+export interface SagaKey {
+  /** Name of the saga, and of its handler group. */
+  readonly saga: string
+  /** The business key. */
+  readonly key: string
+  /** Absent or empty: no tenant. */
+  readonly tenantId?: string | undefined
+}
+
+/** `waiting`: messages have arrived, but none that starts the instance. `aborted`: an operator has ended it. */
+export type SagaStatus = 'waiting' | 'running' | 'completed' | 'aborted'
+
+/** What the library records about an instance. It is JSON, and holds nothing from payloads. */
+export interface SagaProgress {
+  /** The token of each pending timeout, by name. */
+  readonly timeouts: Readonly<Record<string, string>>
+  /** Jobs whose report has not been handled. */
+  readonly pendingJobs: number
+  /** The latest steps, oldest first; `at` is in milliseconds since the epoch. */
+  readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
+  /** While kept messages are back in the inbox: the token of the message that follows the last of them. */
+  readonly catchUp?: string | undefined
+}
+
+/** A stored instance. */
+export interface SagaRecord extends SagaKey {
+  /** A UUIDv7. It differs if the key is used again after retention. */
+  readonly id: string
+  /** Where it stands. */
+  readonly status: SagaStatus
+  /** That of the message that started it. */
+  readonly correlationId: string
+  /** Version of the state. */
+  readonly version: number
+  /** The state or, while it is `waiting`, the kept messages. Stores never parse it. Undefined if it was deleted. */
+  readonly body: Uint8Array | undefined
+  /** Timeouts, jobs and steps. */
+  readonly progress: SagaProgress
+}
+
+/** Selects instances. All given fields must match. */
+export interface SagaFilter {
+  /** Name of their saga. */
+  readonly saga?: string | undefined
+  /** Their business key. */
+  readonly key?: string | undefined
+  /** Their tenant; the empty string selects those without one. */
+  readonly tenant?: string | undefined
+  /** Their status. */
+  readonly status?: SagaStatus | undefined
+}
+
+/** The instances of a service's sagas. */
+export interface SagaStore<TTransaction = unknown> {
+  /** Locks a key until the transaction ends, even if it has no instance, and returns its instance. */
+  lock(key: SagaKey, transaction: TTransaction): Promise<SagaRecord | undefined>
+  /**
+   * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
+   * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
+   * the instance's key as ordering key.
+   */
+  save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
+  /** Deletes a locked instance that is `waiting`. */
+  remove(key: SagaKey, transaction: TTransaction): Promise<void>
+  /** Reads a committed instance. */
+  read(key: SagaKey): Promise<SagaRecord | undefined>
+  /** Committed instances, in the order of their ids. */
+  list(filter: SagaFilter, range: ListRange): Promise<readonly Listed<Omit<SagaRecord, 'body'>>[]>
+  /** Deletes up to `limit` instances that ended at least `retentionMs` ago, and returns their number. */
+  prune(saga: string, request: { readonly retentionMs: number; readonly limit: number }): Promise<number>
+}

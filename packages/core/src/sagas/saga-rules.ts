@@ -1,0 +1,25 @@
+import type { FinalFailure } from '../jobs/failure-of.ts'
+import type { SagaKey, SagaStatus } from '../ports/saga-store.ts'
+import type { TimerKey } from '../ports/timer-store.ts'
+
+/** The key under which the context of an inbox handler has its stored message. */
+export const storedMessageKey: unique symbol = Symbol.for('litebus.message')
+
+/** Begins the contract names `<prefix><saga>` of timeouts, and `<prefix><saga>:<job>` of reports. */
+export const sagaPrefix = 'litebus.saga:'
+
+/** The first line of a job's report, which has the format of `failureBody`. With neither result nor failure, it was cancelled. */
+export interface JobReport {
+  readonly instanceId: string
+  readonly messageId: string
+  readonly result?: string | undefined
+  readonly failure?: FinalFailure | undefined
+}
+
+/** The timer behind a timeout. */
+export function timerOfSaga({ saga, key, tenantId }: SagaKey, timeout: string): TimerKey {
+  return { contractName: sagaPrefix + saga, key: `${timeout}:${key}`, tenantId }
+}
+
+/** All statuses of an instance. */
+export const sagaStatuses: readonly SagaStatus[] = ['running', 'waiting', 'completed', 'aborted']

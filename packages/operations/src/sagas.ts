@@ -1,0 +1,107 @@
+import type { PendingTimer, SagaFilter, SagaKey, SagaRecord, SagaStatus } from '@litebus/core/adapter'
+import { timerOfSaga } from '@litebus/core/internal'
+import type { ServiceContext } from './options.ts'
+import { readPage } from './pages.ts'
+import { readRequest } from './service-arguments.ts'
+import type { Page, PageRequest } from './types.ts'
+
+/** Selects one instance of a saga. */
+export interface SagaSelection {
+  /** Name of the saga. */
+  readonly saga: string
+  /** The business key. */
+  readonly key: string
+  /** Its tenant. @defaultValue none */
+  readonly tenant?: string | undefined
+}
+
+/** An instance, without its state. */
+export interface SagaSummary extends SagaSelection {
+  /** Where it stands. */
+  readonly status: SagaStatus
+  /** Version of its state. */
+  readonly version: number
+  /** That of the message that started it. */
+  readonly correlationId: string
+  /** Jobs whose report it has not handled. */
+  readonly pendingJobs: number
+  /** Its last 20 steps with their inbox messages, oldest first. */
+  readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: Date }[]
+}
+
+/** An instance with its pending timeouts. */
+export interface SagaDetails extends SagaSummary {
+  /** A timeout has no timer while its message is in the inbox, or if an operator has deleted it. */
+  readonly timeouts: readonly { readonly name: string; readonly timer: PendingTimer | undefined }[]
+}
+
+/** Reads the instances of sagas. */
+export interface SagaOperations {
+  /** Lists instances, oldest first. Without `key` or `status`, the running ones. */
+  sagas(request?: SagaFilter & PageRequest): Promise<Page<SagaSummary>>
+  /** Reads one instance. */
+  saga(selection: SagaSelection): Promise<SagaDetails | undefined>
+  /** Its serialized state, if it has one. A user interface must require the permission for payloads. */
+  sagaState(selection: SagaSelection): Promise<Uint8Array | undefined>
+}
+
+/** Creates the queries of sagas. A storage that does not support them has none. */
+export function createSagaOperations({ storage: { inbox }, store }: ServiceContext): SagaOperations {
+  const read = async (selection: SagaSelection): Promise<SagaRecord | undefined> => {
+    const { saga, key, tenant: tenantId } = readRequest('saga', selection)
+    return inbox.sagas?.read({ saga, key, tenantId })
+  }
+  const timerOf = async (instance: SagaKey, name: string): Promise<PendingTimer | undefined> => {
+    const { key, contractName, tenantId = '' } = timerOfSaga(instance, name)
+    // Many tenants can have the same key.
+    for (
+      let page = await store.timers(key, { limit: 1000 });
+      page.length > 0;
+      page = await store.timers(key, { limit: 1000, after: page.at(-1)?.position })
+    ) {
+      const found = page.find(
+        ({ item }) => item.contractName === contractName && (item.tenantId ?? '') === tenantId,
+      )
+      if (found !== undefined) return found.item
+    }
+    return undefined
+  }
+  return {
+    async sagas(request = {}) {
+      const { limit, after, ...filter } = readRequest('sagas', request)
+      const status = filter.status ?? (filter.key === undefined ? 'running' : undefined)
+      const page = await readPage(
+        [async (range) => inbox.sagas?.list({ ...filter, status }, range) ?? []],
+        { limit, after },
+        () => 0,
+      )
+      return { ...page, items: page.items.map(summaryOf) }
+    },
+    async saga(selection) {
+      const record = await read(selection)
+      if (record === undefined) return undefined
+      const names = record.status === 'aborted' ? [] : Object.keys(record.progress.timeouts)
+      const timeouts = await Promise.all(
+        names.map(async (name) => ({ name, timer: await timerOf(record, name) })),
+      )
+      return { ...summaryOf(record), timeouts }
+    },
+    async sagaState(selection) {
+      const record = await read(selection)
+      return record?.status === 'waiting' ? undefined : record?.body
+    },
+  }
+}
+
+function summaryOf({
+  saga,
+  key,
+  tenantId: tenant,
+  status,
+  version,
+  correlationId,
+  progress,
+}: Omit<SagaRecord, 'body'>): SagaSummary {
+  const steps = progress.steps.map((step) => ({ ...step, at: new Date(step.at) }))
+  return { saga, key, tenant, status, version, correlationId, pendingJobs: progress.pendingJobs, steps }
+}

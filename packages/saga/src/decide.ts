@@ -1,0 +1,99 @@
+/* What a message, a signal and a report mean for an instance in each status. */
+import type { HandlerResult } from '@litebus/core'
+import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
+import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
+import type { Continuation, Definition, Route } from './options.ts'
+import { Refusal } from './refusal.ts'
+import type { Turn } from './turn.ts'
+
+/** Handles a message of a `start` or an `on`. */
+export async function onMessage(
+  turn: Turn,
+  { contract, start, on }: Route,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
+  if (record.status !== 'waiting') return on && inOrder(turn, () => proceed(turn, contract.name, on, message))
+  const kept = decodeKept(record.body)
+  if (start !== undefined) {
+    turn.timers.set(startTimeout, undefined)
+    await turn.requeue(kept)
+    return turn.run(contract.name, (saga) => start.handle(message, saga))
+  }
+  if (wasKept(turn.message))
+    throw new Refusal(
+      'SAGA_NOT_STARTED',
+      `expected an instance of saga ${runtime.name} within startWaitMs, found none; redrive this message after its start`,
+    )
+  if (!turn.timeouts.has(startTimeout)) turn.timers.set(startTimeout, { afterMs: runtime.startWaitMs })
+  return turn.save(`${contract.name} (kept)`, {
+    body: encodeKept([...kept, copyOf(turn.message, record.key)]),
+  })
+}
+
+/** Handles a timeout, or the end of the kept messages. */
+export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<HandlerResult> {
+  const { record, runtime } = turn
+  if (token !== (timeout === undefined ? turn.catchUp : turn.timeouts.get(timeout))) return undefined
+  if (timeout === undefined) {
+    turn.catchUp = undefined
+    return turn.save()
+  }
+  if (timeout === startTimeout) {
+    // They find no instance, and so become dead letters.
+    await turn.requeue(decodeKept(record.body))
+    return turn.remove()
+  }
+  const step = runtime.timeouts[timeout]
+  if (step === undefined)
+    throw new Refusal(
+      'SAGA_TIMEOUT_UNKNOWN',
+      `expected a timeout of saga ${runtime.name}, found ${timeout}; deploy a release that has it`,
+      { needsOtherRelease: true },
+    )
+  return inOrder(turn, () => {
+    turn.timeouts.delete(timeout)
+    return proceed(turn, `timeout ${timeout}`, { handle: (_, state, saga) => step(state, saga) }, undefined)
+  })
+}
+
+/** Handles the end of a job. */
+export async function onReport(
+  turn: Turn,
+  job: Definition['jobs'][number],
+  report: Report,
+): Promise<HandlerResult> {
+  if (report.instanceId !== turn.record.id)
+    throw new Refusal(
+      'SAGA_ENDED',
+      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted; purge this message`,
+    )
+  return inOrder(turn, async () => {
+    const end = await endOf(job.contract, report)
+    turn.pendingJobs -= 1
+    return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
+  })
+}
+
+/** Kept messages return to the end of the ordering key, so a message that has arrived since moves behind them. */
+async function inOrder(turn: Turn, handle: () => Promise<HandlerResult>): Promise<HandlerResult> {
+  if (turn.catchUp === undefined || wasKept(turn.message)) return handle()
+  await turn.requeue([copyOf(turn.message, turn.record.key)])
+  return turn.save()
+}
+
+async function proceed(
+  turn: Turn,
+  name: string,
+  { handle, late }: Continuation,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
+  const state = await runtime.codec.decode(record)
+  if (record.status === 'running') return turn.run(name, (saga) => handle(message, state, saga))
+  if (late !== undefined) return turn.run(`${name} (late)`, (saga) => late(message, state, saga))
+  throw new Refusal(
+    'SAGA_ENDED',
+    `expected a running instance of saga ${runtime.name} for ${name}, found it ${record.status}; add late to the step, or purge this message`,
+  )
+}

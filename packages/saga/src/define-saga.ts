@@ -1,0 +1,89 @@
+import {
+  postpone,
+  reject,
+  type AnyMessageHandler,
+  type HandlerResult,
+  type HandlingContext,
+  type MessageContract,
+} from '@litebus/core'
+import { deploymentDelayMs } from '@litebus/core/adapter'
+import { createHandleInTransaction, createLogThrottle, storedMessageKey } from '@litebus/core/internal'
+import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
+import { onMessage, onReport, onSignal } from './decide.ts'
+import { createKeyReader, keyOf } from './keys.ts'
+import { readDefinition } from './options.ts'
+import { Refusal } from './refusal.ts'
+import { createStateCodec } from './state.ts'
+import { Turn, type Context, type Runtime } from './turn.ts'
+import type { Saga, SagaOptions } from './types.ts'
+
+/** How long a message waits for a release that can handle it. */
+const releaseWaitMs = 24 * 3_600_000
+
+/**
+ * Declares a business process with one instance per tenant and business key. Each step commits the state together with
+ * its messages, timeouts and business rows.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function defineSaga<TState, TTimeout extends string = never, TTransaction = unknown>(
+  options: SagaOptions<TState, TTimeout, TTransaction>,
+): Saga<TState, TTransaction> {
+  const definition = readDefinition(options as unknown as SagaOptions<unknown, string>)
+  const { name, retentionMs, routes, jobs } = definition
+  const parts = { ...definition, codec: createStateCodec(definition), signals: signalsOf(name) }
+  return {
+    name,
+    retentionMs,
+    state: options.state,
+    jobs: jobs.map(({ contract }) => contract),
+    keyOf: createKeyReader(routes),
+    handlers: (host) => handlersOf({ ...parts, ...host }),
+  }
+}
+
+function handlersOf(runtime: Runtime): AnyMessageHandler[] {
+  const { name: saga, transaction, clock, logger } = runtime
+  const inOwnTransaction = transaction && createHandleInTransaction(`saga ${saga}`, transaction, logger)
+  const throttle = createLogThrottle(clock, 60_000)
+  const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
+    if (!(error instanceof Refusal)) throw error
+    const { code, message: reason, needsOtherRelease } = error
+    if (!needsOtherRelease || clock.now() - createdAt.getTime() >= releaseWaitMs)
+      return reject({ code, reason })
+    const count = throttle(code)
+    if (count > 0)
+      logger.warn(`a message waits for another release: ${reason}`, { saga, messageId: id, count })
+    return postpone({ afterMs: deploymentDelayMs(createdAt, clock.now()) })
+  }
+  const handler = (
+    contract: MessageContract<unknown>,
+    decide: (message: never, context: Context) => Promise<HandlerResult>,
+  ): AnyMessageHandler => ({
+    contract,
+    group: saga,
+    name: `${saga}.${contract.name}`,
+    transactional: transaction === undefined,
+    handle(message, given) {
+      const context = given as Context & HandlingContext
+      const handle = (): Promise<HandlerResult> =>
+        decide(message, context).catch((error: unknown) => refuse(error, context))
+      return inOwnTransaction?.(context, handle, false) ?? handle()
+    },
+  })
+  return [
+    ...runtime.routes.map((route) =>
+      handler(route.contract, async (message: unknown, context) =>
+        onMessage(await Turn.begin(runtime, context, keyOf(route, message)), route, message),
+      ),
+    ),
+    ...runtime.jobs.map((job) =>
+      handler(reportsOf(saga, job.contract), async (report: Report, context) =>
+        onReport(await Turn.begin(runtime, context, context.orderingKey ?? ''), job, report),
+      ),
+    ),
+    handler(runtime.signals, async (signal: Signal, context) =>
+      onSignal(await Turn.begin(runtime, context, signal.key), signal),
+    ),
+  ]
+}

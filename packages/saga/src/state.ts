@@ -1,0 +1,70 @@
+/* The state of an instance as bytes. */
+import { isLiteBusError, jsonSerializer, PayloadError, type MessageContract } from '@litebus/core'
+import { createContractRegistry, type SagaRecord } from '@litebus/core/adapter'
+import { jsonLosses, jsonLossesButDates, jsonRefusals } from '@litebus/core/internal'
+import type { Definition } from './options.ts'
+import { Refusal } from './refusal.ts'
+
+/** Both methods throw a {@link Refusal} that names the cause. */
+export interface StateCodec {
+  /** Upcasts and validates. */
+  decode(record: Pick<SagaRecord, 'version' | 'body'>): Promise<unknown>
+  /** Refuses a state that the next step could not read as it is. */
+  encode(state: unknown): Promise<Uint8Array>
+}
+
+/** Creates the codec of a saga. */
+export function createStateCodec({ name, state: contract, maxStateBytes }: Definition): StateCodec {
+  const registry = createContractRegistry([contract])
+  const checked = async <T>(which: string, work: () => Promise<T>): Promise<T> =>
+    work().catch((error: unknown) => {
+      if (!isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+      throw new Refusal(
+        'SAGA_STATE_INVALID',
+        `the ${which} state of saga ${name} is invalid: ${error.message}`,
+      )
+    })
+  return {
+    decode: ({ version, body }) =>
+      checked('stored', async () => {
+        if (body === undefined)
+          throw new PayloadError(
+            'expected a state, found it deleted; end the instance, and purge this message',
+          )
+        if (version > contract.version)
+          throw new Refusal(
+            'SAGA_STATE_NEWER',
+            `expected state of saga ${name} in version ${String(contract.version)} or older, found version ${String(version)}; deploy the newer release`,
+            { needsOtherRelease: true },
+          )
+        return (await registry.decode(name, version, body)).message
+      }),
+    encode: (state) =>
+      checked('returned', async () => {
+        const body = serialize(contract, state)
+        if (body.byteLength > maxStateBytes)
+          throw new Refusal(
+            'SAGA_STATE_TOO_LARGE',
+            `expected state of saga ${name} of at most ${String(maxStateBytes)} bytes, found ${String(body.byteLength)}; keep lists in a table, or raise maxStateBytes`,
+          )
+        if ((contract.schema ?? contract.serializer) !== undefined)
+          await registry.decode(name, contract.version, body)
+        return body
+      }),
+  }
+}
+
+function serialize({ schema, serializer }: MessageContract<unknown>, state: unknown): Uint8Array {
+  if (state === undefined)
+    throw new PayloadError('expected the next state, found nothing; return it from the step')
+  if (serializer !== undefined) return serializer.serialize(state)
+  let found: readonly string[]
+  try {
+    const body = jsonSerializer.serialize(state)
+    found = (schema === undefined ? jsonLosses : jsonLossesButDates)(state)
+    if (found.length === 0) return body
+  } catch (cause) {
+    found = jsonRefusals(state, cause)
+  }
+  throw new PayloadError(`expected a value that JSON can carry, found ${found.join(', ')}; convert it`)
+}

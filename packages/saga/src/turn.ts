@@ -1,0 +1,195 @@
+import {
+  ArgumentError,
+  InvalidOperationError,
+  uuidV7,
+  type HandlerResult,
+  type MessageContract,
+  type SendMessage,
+  type StoredMessage,
+  type TransactionalBusContext,
+  type Visibility,
+} from '@litebus/core'
+import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
+import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
+import type { Signal } from './contracts.ts'
+import { correlationOf } from './kept.ts'
+import type { Definition } from './options.ts'
+import type { StateCodec } from './state.ts'
+import type { SagaContext } from './types.ts'
+
+const recordedSteps = 20
+
+/** The context of a saga's handler. */
+export type Context = TransactionalBusContext<unknown> & { readonly [storedMessageKey]: StoredMessage }
+
+/** A saga in one bus. */
+export interface Runtime extends Definition, SagaHost {
+  readonly codec: StateCodec
+  readonly signals: MessageContract<Signal>
+}
+
+/** What one message does to a locked instance. Nothing about the instance is written before `save`. */
+export class Turn {
+  readonly runtime: Runtime
+  readonly message: StoredMessage
+  /** The instance as it was locked. A key without one has a blank that is `waiting`. */
+  readonly record: SagaRecord
+  readonly timeouts: Map<string, string>
+  /** The timers to set or, without a time, to cancel. */
+  readonly timers: Map<string, Visibility | undefined> = new Map<string, Visibility | undefined>()
+  pendingJobs: number
+  catchUp: string | undefined
+  readonly #context: Context
+  readonly #jobIds: string[] = []
+
+  static async begin(runtime: Runtime, context: Context, key: string): Promise<Turn> {
+    const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
+    const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
+    const record = found ?? {
+      ...sagaKey,
+      id: uuidV7(),
+      status: 'waiting',
+      correlationId: correlationOf(context[storedMessageKey]),
+      version: runtime.state.version,
+      body: undefined,
+      progress: { timeouts: {}, pendingJobs: 0, steps: [] },
+    }
+    return new Turn(runtime, context, record)
+  }
+
+  private constructor(runtime: Runtime, context: Context, record: SagaRecord) {
+    this.runtime = runtime
+    this.message = context[storedMessageKey]
+    this.record = record
+    this.timeouts = new Map(record.status === 'aborted' ? [] : Object.entries(record.progress.timeouts))
+    this.pendingJobs = record.progress.pendingJobs
+    this.catchUp = record.progress.catchUp
+    this.#context = context
+  }
+
+  /** Runs code of the application, and saves the state that it returns. */
+  async run(name: string, step: (saga: SagaContext<string>) => unknown): Promise<HandlerResult> {
+    const { runtime, record } = this
+    const { messageId, tenantId, correlationId, headers, attempt, signal, transaction } = this.#context
+    const isStart = record.status === 'waiting'
+    const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
+      status: SagaRecord['status']
+      isOpen: boolean
+    }
+    const writes: Promise<unknown>[] = []
+    const checkOpen = (): void => {
+      if (!next.isOpen)
+        throw new InvalidOperationError(
+          `expected a call during a step of saga ${runtime.name}, found one after it; await all that the step starts`,
+        )
+    }
+    const changeTimeout = (timeout: string, due?: Visibility): void => {
+      checkOpen()
+      if (!Object.hasOwn(runtime.timeouts, timeout))
+        throw new ArgumentError(
+          `expected a timeout of saga ${runtime.name}, found ${timeout}; add it to timeouts`,
+        )
+      this.timers.set(timeout, due)
+    }
+    const writer =
+      (kind: 'send' | 'publish'): SendMessage<unknown> =>
+      (...given) => {
+        checkOpen()
+        const write = this.#write(kind, ...given)
+        writes.push(write.catch(() => undefined))
+        return write.then()
+      }
+    const countJobs = (): number => this.pendingJobs
+    const saga: SagaContext<string> = {
+      ...definedOptions<Pick<Context, 'tenantId' | 'correlationId'>>({ tenantId, correlationId }),
+      ...{ key: record.key, messageId, headers, attempt, signal, transaction },
+      get pendingJobs() {
+        return countJobs()
+      },
+      send: writer('send'),
+      publish: writer('publish'),
+      setTimeout(timeout, due) {
+        // Without a time, `schedule` has to refuse the call.
+        changeTimeout(timeout, { ...due })
+      },
+      clearTimeout(timeout) {
+        changeTimeout(timeout)
+      },
+      complete() {
+        checkOpen()
+        if (next.status === 'running') next.status = 'completed'
+      },
+    }
+    let state: unknown
+    try {
+      state = await step(saga)
+    } finally {
+      next.isOpen = false
+      // A job has to be counted even if its send was not awaited.
+      await Promise.all(writes)
+    }
+    if (isRetryOrReject(state)) return state
+    if (next.status !== 'running')
+      for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])
+        this.timers.set(timeout, undefined)
+    return this.save(name, {
+      status: next.status,
+      version: runtime.state.version,
+      body: await runtime.codec.encode(state),
+      ...(isStart && { correlationId: correlationOf(this.message) }),
+    })
+  }
+
+  /** Puts messages at the end of the instance's ordering key. Those that are ahead of them there have to follow them. */
+  async requeue(messages: readonly NewMessage[]): Promise<void> {
+    if (messages.length === 0) return
+    const { transaction, send } = this.#context
+    const { key } = this.record
+    await this.runtime.inbox().append(messages, { transaction })
+    this.catchUp = uuidV7()
+    await send(this.runtime.signals, { key, token: this.catchUp }, { transaction, orderingKey: key })
+  }
+
+  /** Writes timers and instance. With a name, the message is recorded as a step. */
+  async save(name?: string, change?: Partial<SagaRecord>): Promise<undefined> {
+    const { runtime, record, timeouts, pendingJobs, catchUp } = this
+    const { transaction, schedule, cancel } = this.#context
+    for (const [timeout, due] of this.timers) {
+      const timer = { key: timerOfSaga(record, timeout).key, transaction }
+      if (due !== undefined) {
+        const signal = { key: record.key, timeout, token: uuidV7() }
+        timeouts.set(timeout, signal.token)
+        await schedule(runtime.signals, signal, { ...due, ...timer, orderingKey: record.key })
+      } else if (timeouts.delete(timeout)) await cancel(runtime.signals, timer)
+    }
+    const step = name === undefined ? [] : { name, messageId: this.message.id, at: runtime.clock.now() }
+    const steps = record.progress.steps.concat(step).slice(-recordedSteps)
+    const progress = { timeouts: Object.fromEntries(timeouts), pendingJobs, steps, catchUp }
+    await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
+  }
+
+  /** Deletes a waiting instance. */
+  async remove(): Promise<undefined> {
+    await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
+  }
+
+  async #write(
+    kind: 'send' | 'publish',
+    contract: MessageContract<unknown>,
+    message: unknown,
+    options: Parameters<Context['send']>[2] = {},
+  ): ReturnType<Context['send']> {
+    const { transaction, [kind]: write } = this.#context
+    const isOrdered = !isJob(contract) && options.visibility === undefined
+    const receipt = await write<unknown>(contract, message, {
+      ...(isOrdered && { orderingKey: this.record.key }),
+      ...options,
+      transaction,
+    })
+    if (receipt.outcome === 'sent' && this.runtime.jobs.some((job) => job.contract.name === contract.name)) {
+      this.#jobIds.push(receipt.id)
+      this.pendingJobs += 1
+    }
+    return receipt
+  }
+}

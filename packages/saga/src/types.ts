@@ -1,0 +1,115 @@
+import type {
+  AnySaga,
+  BusContext,
+  FinalFailure,
+  HandlerContext,
+  JobContract,
+  MessageContract,
+  RejectResult,
+  RetryResult,
+  Visibility,
+} from '@litebus/core'
+
+/** What a step can do after its instance has ended. Everything commits with the state. */
+export interface LateContext<TTransaction = unknown>
+  extends
+    Pick<BusContext<TTransaction>, 'send' | 'publish'>,
+    Pick<HandlerContext, 'messageId' | 'tenantId' | 'correlationId' | 'headers' | 'attempt' | 'signal'> {
+  /** The business key. It is the default ordering key of what the step sends, except for jobs and delayed messages. */
+  readonly key: string
+  /** The transaction of the step, for business rows. */
+  readonly transaction: TTransaction
+  /** The sent jobs with an `onJob` step that have not yet reported. In that step, the reporting job no longer counts. */
+  readonly pendingJobs: number
+}
+
+/** What a step of a running instance can do. */
+export interface SagaContext<
+  TTimeout extends string = never,
+  TTransaction = unknown,
+> extends LateContext<TTransaction> {
+  /** Sets or moves a timeout. */
+  readonly setTimeout: (name: TTimeout, due: Visibility) => void
+  /** Makes sure that a timeout does not run, even if it is already due. */
+  readonly clearTimeout: (name: TTimeout) => void
+  /** Ends the instance with the state that the step returns, and clears its timeouts. */
+  readonly complete: () => void
+}
+
+/** The next state. `retry`, `postpone` and `reject` roll the step back, as a throw does. */
+export type NextState<TState> =
+  TState | RetryResult | RejectResult | Promise<TState | RetryResult | RejectResult>
+
+/** How a job has ended, with its payload and the id that `send` returned. */
+export type JobEnd<T, TResult> = { readonly id: string; readonly message: T } & (
+  | { readonly state: 'succeeded'; readonly result: TResult }
+  | { readonly state: 'failed'; readonly failure: FinalFailure }
+  | { readonly state: 'cancelled' }
+)
+
+/** The functions of a step that continues an instance. */
+export interface StepHandlers<T, TState, TTimeout extends string, TTransaction> {
+  /** Runs while the instance is running. */
+  readonly handle: (message: T, state: TState, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+  /** Runs instead after it has ended. @defaultValue the message becomes a dead letter with the code `SAGA_ENDED` */
+  readonly late?: (message: T, state: TState, saga: LateContext<TTransaction>) => NextState<TState>
+}
+
+/** A step, made by one of {@link SagaSteps}. */
+export interface SagaStep {
+  /** The function that made it. */
+  readonly kind: 'start' | 'on' | 'onJob'
+  /** Its message or job. */
+  readonly contract: MessageContract<unknown>
+}
+
+/** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
+export interface SagaSteps<TState, TTimeout extends string, TTransaction> {
+  /** Creates the instance. If that exists, the message goes to an `on` of the same contract, or is skipped. */
+  readonly start: <T>(
+    contract: MessageContract<T>,
+    step: {
+      readonly key: (message: T) => string
+      readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+    },
+  ) => SagaStep
+  /** Continues the instance. A message that precedes the start is kept until then. */
+  readonly on: <T>(
+    contract: MessageContract<T>,
+    step: { readonly key: (message: T) => string } & StepHandlers<T, TState, TTimeout, TTransaction>,
+  ) => SagaStep
+  /** Continues the instance once for each of these jobs that it has sent. */
+  readonly onJob: <T, TResult>(
+    contract: JobContract<T, TResult, unknown, never>,
+    step: StepHandlers<JobEnd<T, TResult>, TState, TTimeout, TTransaction>,
+  ) => SagaStep
+}
+
+/** Options of {@link defineSaga}. */
+export interface SagaOptions<TState, TTimeout extends string = never, TTransaction = unknown> {
+  /** Type, version, schema and upcasters of the state. Its name is that of the saga and of its handler group. */
+  readonly state: MessageContract<TState>
+  /** Returns the steps, of which at least one is a `start`. */
+  readonly steps: (steps: SagaSteps<NoInfer<TState>, NoInfer<TTimeout>, TTransaction>) => readonly SagaStep[]
+  /** The step of each timeout, by name. @defaultValue none */
+  readonly timeouts?: {
+    readonly [Name in TTimeout]: (
+      state: NoInfer<TState>,
+      saga: SagaContext<NoInfer<TTimeout>, TTransaction>,
+    ) => NextState<NoInfer<TState>>
+  }
+  /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */
+  readonly transaction?: (work: (transaction: TTransaction) => Promise<void>) => PromiseLike<unknown>
+  /** Milliseconds from the first early message of a key until those without a start become dead letters. @defaultValue 24 hours */
+  readonly startWaitMs?: number
+  /** Milliseconds for which an ended instance is kept. Afterwards its key can start again. @defaultValue 30 days */
+  readonly retentionMs?: number
+  /** Largest serialized state, in bytes. @defaultValue 256 KiB */
+  readonly maxStateBytes?: number
+}
+
+/** A saga, for the option `sagas` of a bus. */
+export interface Saga<TState, TTransaction = unknown> extends AnySaga<TTransaction> {
+  /** The contract of its state. */
+  readonly state: MessageContract<TState>
+}

@@ -1,0 +1,131 @@
+import { uuidV7, type Clock } from '@litebus/core'
+import {
+  definedOptions,
+  type NewMessage,
+  type SagaKey,
+  type SagaRecord,
+  type SagaStore,
+} from '@litebus/core/adapter'
+import { cancelledByOperator, failureBody, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { append } from './append.ts'
+import type { AxisState } from './axis-state.ts'
+import { inRange } from './list-range.ts'
+import type { Row } from './row.ts'
+import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
+import { TransactionalMap } from './transactional-map.ts'
+
+/** The saga instances of a storage. */
+export interface MemorySagas {
+  readonly store: SagaStore<MemoryTransaction>
+  /** Appends the report of a row that has ended, if an instance waits for it. */
+  readonly report: (row: Row, now: number) => void
+  /** Ends a running instance for an operator, and returns it. */
+  end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
+}
+
+const nameOf = ({ saga, key, tenantId = '' }: SagaKey): string =>
+  JSON.stringify(['saga', saga, key, tenantId])
+
+/** Builds the saga instances of an inbox. */
+export function createMemorySagas(state: AxisState, transactions: Transactions, clock: Clock): MemorySagas {
+  const instances = new TransactionalMap<{
+    readonly record: SagaRecord
+    readonly endedAt: number | undefined
+  }>()
+  const jobs = new TransactionalMap<SagaKey & Pick<JobReport, 'instanceId' | 'messageId'>>()
+  const locked = async <T>(
+    key: SagaKey,
+    handle: MemoryTransaction,
+    work: (name: string, transaction: OpenTransaction) => T,
+  ): Promise<T> => {
+    const transaction = transactions.use(handle)
+    return transaction.write(async () => {
+      await transactions.takeTurn(nameOf(key), transaction)
+      return work(nameOf(key), transactions.use(handle))
+    })
+  }
+  const store: SagaStore<MemoryTransaction> = {
+    lock: (key, handle) => locked(key, handle, (name) => instances.latest(name)?.record),
+    save: (record, jobIds, handle) =>
+      locked(record, handle, (name, transaction) => {
+        const { saga, key, tenantId, id: instanceId, status } = record
+        const hasEnded = status === 'completed' || status === 'aborted'
+        const endedAt = instances.latest(name)?.endedAt ?? (hasEnded ? clock.now() : undefined)
+        instances.write(name, { record, endedAt }, transaction)
+        for (const messageId of jobIds)
+          jobs.write(messageId, { saga, key, tenantId, instanceId, messageId }, transaction)
+      }),
+    remove: (key, handle) =>
+      locked(key, handle, (name, transaction) => {
+        instances.write(name, undefined, transaction)
+      }),
+    read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
+    list(filter, range) {
+      const found = [...instances.committed.values()].filter(({ record }) => {
+        const fields = { ...record, tenant: record.tenantId ?? '' }
+        return (['saga', 'key', 'tenant', 'status'] as const).every(
+          (name) => (filter[name] ?? fields[name]) === fields[name],
+        )
+      })
+      return inRange(
+        found.map(({ record }) => ({ item: { ...record, body: undefined }, position: ['0', record.id] })),
+        range,
+      )
+    },
+    prune(saga, { retentionMs, limit }) {
+      const pruned = new Set<string>()
+      for (const [name, { record, endedAt = Infinity }] of instances.committed) {
+        if (pruned.size === limit) break
+        if (record.saga !== saga || endedAt > clock.now() - retentionMs || transactions.isLocked(name))
+          continue
+        instances.committed.delete(name)
+        pruned.add(record.id)
+      }
+      for (const [id, { instanceId }] of jobs.committed) if (pruned.has(instanceId)) jobs.committed.delete(id)
+      return Promise.resolve(pruned.size)
+    },
+  }
+  return {
+    store,
+    async end(key, isPreview) {
+      const transaction = transactions.begin()
+      try {
+        const record = await (isPreview ? store.read(key) : store.lock(key, transaction))
+        if (record?.status !== 'running') return undefined
+        if (!isPreview) await store.save({ ...record, status: 'aborted' }, [], transaction)
+        transaction.commit()
+        return record
+      } finally {
+        transaction.rollback()
+      }
+    },
+    report({ message, place, result, movedTo, isCancelled, failures }, now) {
+      const job = jobs.committed.get(message.id)
+      const last = place === 'dead' ? failures.at(-1) : undefined
+      if (job === undefined || (last ?? result ?? movedTo ?? isCancelled) === undefined) return
+      jobs.committed.delete(message.id)
+      if (movedTo !== undefined) {
+        jobs.committed.set(movedTo, job)
+        return
+      }
+      const { saga, key, tenantId, ...ids } = job
+      const { contractName, contractVersion, correlationId, trace, headers, body } = message
+      const failure =
+        last === undefined || last.code === cancelledByOperator.code
+          ? undefined
+          : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
+      const report = definedOptions<NewMessage>({
+        ...{ contractVersion, tenantId, correlationId, trace, headers },
+        id: uuidV7(),
+        contractName: `${sagaPrefix}${saga}:${contractName}`,
+        body: failureBody({ ...ids, result, failure } satisfies JobReport, body),
+        group: saga,
+        orderingKey: key,
+        causationId: ids.messageId,
+      })
+      const transaction = transactions.begin()
+      append({ state, transactions, transaction, now, maxPendingRows: Infinity }, [report])
+      transaction.commit()
+    },
+  }
+}

@@ -1,0 +1,133 @@
+import { TransactionEndedError } from '@litebus/core'
+import {
+  isUuid,
+  type SagaKey,
+  type SagaProgress,
+  type SagaRecord,
+  type SagaStatus,
+  type SagaStore,
+} from '@litebus/core/adapter'
+import { sagaPrefix } from '@litebus/core/internal'
+import { plainArray } from '../database/array-literal.ts'
+import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import type { Database } from '../database/database.ts'
+import { olderThan } from '../database/older-than.ts'
+import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { sagaJson } from '../schema/current/sagas.ts'
+import type { Names } from '../schema/names.ts'
+
+const keyArguments = '$1::text, $2::text, $3::text'
+const isInstance = `(s.key, s.saga, s.tenant) = (${keyArguments})`
+const keyValues = ({ key, saga, tenantId = '' }: SagaKey): string[] => [key, saga, tenantId]
+
+/** Builds the saga instances of an installation. `migrated` rejects while the schema is not. */
+export function createSagaStore(
+  database: Database,
+  names: Names,
+  migrated: () => Promise<void>,
+): SagaStore<PostgresTransaction> {
+  const select = async (text: string, values: readonly unknown[]): Promise<SagaRecord[]> => {
+    await migrated()
+    return (await database.read('read sagas', text, values)).map(([json]) => recordOf(String(json)))
+  }
+  return {
+    async lock(key, transaction) {
+      const json = await call(transaction, `${names.fn('saga_lock')}(${keyArguments})`, keyValues(key))
+      return json === '' ? undefined : recordOf(json)
+    },
+    async save(record, jobIds, transaction) {
+      const { id, status, correlationId, version, progress, body } = record
+      await call(
+        transaction,
+        `${names.fn('saga_save')}(${keyArguments}, $4::text::uuid, $5::text, $6::text, $7::text::integer, $8::text::json,
+          decode($9::text, 'base64'), $10::text::uuid[])`,
+        [
+          ...keyValues(record),
+          id,
+          status,
+          correlationId.replaceAll('\0', ''),
+          String(version),
+          JSON.stringify(progress),
+          body === undefined ? null : Buffer.from(body).toString('base64'),
+          plainArray(jobIds),
+        ],
+      )
+    },
+    async remove(key, transaction) {
+      await call(transaction, `${names.fn('saga_save')}(${keyArguments})`, keyValues(key))
+    },
+    read: async (key) =>
+      (
+        await select(
+          `select ${sagaJson({ withBody: true })} from ${names.saga} s where ${isInstance}`,
+          keyValues(key),
+        )
+      )[0],
+    async list({ key, saga, tenant, status }, { limit, after }) {
+      const records = await select(
+        `select ${sagaJson({ withBody: false })} from ${names.saga} s
+        where ($1::text is null or s.key = $1) and ($2::text is null or s.saga = $2) and ($3::text is null or s.tenant = $3)
+          and ($4::text is null or s.status = $4) and ($5::uuid is null or s.id > $5)
+        order by s.id limit $6::integer`,
+        [key, saga, tenant, status, after?.find(isUuid), limit].map((value) => value ?? null),
+      )
+      return records.map((item) => ({ item, position: ['0', item.id] }))
+    },
+    async prune(saga, { retentionMs, limit }) {
+      await migrated()
+      const [[count] = []] = await database.run(
+        'prune sagas',
+        `with s as (
+          delete from ${names.saga} where ctid = any (array(select ctid from ${names.saga}
+            where saga = $1::text and ${olderThan('ended_at', '$2')} order by ended_at limit $3::integer for update skip locked))
+          returning id
+        ), j as (delete from ${names.sagaJob} where instance_id = any (array(select id from s)))
+        select count(*)::text from s`,
+        [saga, retentionMs, limit],
+      )
+      return Number(count)
+    },
+  }
+}
+
+/** The row of a running instance, and the statement with which an operator ends it and deletes its timers. */
+export function endSagaSql(
+  { saga, timer }: Names,
+  key: SagaKey,
+): { readonly rows: string; readonly statement: string; readonly values: readonly unknown[] } {
+  const where = `where ${isInstance} and s.status = 'running'`
+  return {
+    rows: `from ${saga} s ${where}`,
+    statement: `with ended as (
+        update ${saga} s set status = 'aborted', ended_at = clock_timestamp() ${where} returning s.progress
+      ), timers as (
+        delete from ${timer} where contract_name = '${sagaPrefix}' || $2 and tenant = $3
+          and key = any (array(select json_object_keys(progress -> 'timeouts') || ':' || $1 from ended)))
+      select null from ended`,
+    values: keyValues(key),
+  }
+}
+
+/** All values are text, which every library passes on unchanged. */
+async function call(
+  transaction: PostgresTransaction,
+  expression: string,
+  values: readonly (string | null)[],
+): Promise<string> {
+  const held = holdTransaction(transaction, { doing: 'run the step of a saga', atOnce: true })
+  try {
+    return await held.write(evaluate(expression), values)
+  } catch (error) {
+    throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+  } finally {
+    held.release()
+  }
+}
+
+type Columns = [string, string, string, string, SagaStatus, string, number, SagaProgress, (string | null)?]
+
+function recordOf(json: string): SagaRecord {
+  const [saga, key, tenant, id, status, correlationId, version, progress, text] = JSON.parse(json) as Columns
+  const body = text == null ? undefined : Buffer.from(text, 'base64')
+  return { saga, key, tenantId: tenant || undefined, id, status, correlationId, version, progress, body }
+}

@@ -1,0 +1,141 @@
+import { cancelledByOperator, sagaPrefix } from '@litebus/core/internal'
+import { laneIdSql } from '../../database/lane-id.ts'
+import { grantFunctionLike, grantLike } from '../grants.ts'
+import { literal, type Names } from '../names.ts'
+import { leasingSettings } from './function-parts.ts'
+import { headersPattern } from './message-columns.ts'
+
+/** Plans are cached, and may have been made while the tables were empty. */
+const settings = 'language plpgsql volatile set enable_seqscan = off'
+
+/** An instance `s` as JSON text. */
+export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
+  return `json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress${withBody ? ", encode(s.body, 'base64')" : ''})::text`
+}
+
+/** The instances of sagas, and the jobs that will report to them. */
+export function sagaSchema(names: Names): readonly string[] {
+  const { saga, sagaJob, inbox } = names
+  const report = `execute function ${names.fn('saga_report')}()`
+  return [
+    // A step changes no indexed column, and the free space lets it update its row in place.
+    `create table ${saga} (
+  id uuid not null,
+  ended_at timestamptz,
+  version integer not null,
+  key text not null,
+  saga text not null,
+  tenant text not null,
+  status text not null,
+  correlation_id text not null,
+  progress json not null,
+  body bytea,
+  primary key (key, saga, tenant)
+) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02)`,
+    `create index ${names.index('saga_status')} on ${saga} (status, id)`,
+    `create index ${names.index('saga_ended')} on ${saga} (saga, ended_at) where ended_at is not null`,
+    `create table ${sagaJob} (
+  id uuid primary key,
+  sent_id uuid not null,
+  instance_id uuid not null,
+  ordering_key text not null,
+  saga text not null,
+  tenant text not null
+) with (autovacuum_vacuum_scale_factor = 0.02)`,
+    `create index ${names.index('saga_job_instance')} on ${sagaJob} (instance_id)`,
+    ...[saga, sagaJob].map((table) => grantLike(names.timer, table)),
+    lockFunction(names),
+    saveFunction(names),
+    reportFunction(names),
+    grantFunctionLike(
+      `${inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
+      `${names.fn('saga_lock')}, ${names.fn('saga_save')}`,
+    ),
+    `create trigger saga_report after insert or update of moved_to on ${inbox.done} for each row
+  when (new.result is not null or new.moved_to is not null or new.is_cancelled) ${report}`,
+    `create trigger saga_report after insert on ${inbox.dead} for each row ${report}`,
+  ]
+}
+
+/** The advisory lock stands in for a row that does not exist yet. */
+function lockFunction(names: Names): string {
+  const read = `select ${sagaJson({ withBody: true })} into v_found from ${names.saga} s
+  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;`
+  return `create function ${names.fn('saga_lock')}(p_key text, p_saga text, p_tenant text) returns text
+${settings}
+as $litebus$
+declare
+  v_found text;
+begin
+  ${read}
+  if found then return v_found; end if;
+  perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, ${literal(names.inbox.lockSeed)}::bigint));
+  ${read}
+  return coalesce(v_found, '');
+end $litebus$`
+}
+
+/** Without an id, it deletes the instance. */
+function saveFunction(names: Names): string {
+  return `create function ${names.fn('saga_save')}(
+  p_key text, p_saga text, p_tenant text, p_id uuid default null, p_status text default null, p_correlation_id text default null,
+  p_version integer default null, p_progress json default null, p_body bytea default null, p_jobs uuid[] default null
+) returns text
+${settings}
+as $litebus$
+begin
+  if p_id is null then
+    delete from ${names.saga} s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
+    return '';
+  end if;
+  insert into ${names.saga} as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
+  values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
+    p_status, p_correlation_id, p_progress, p_body)
+  on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
+    status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
+  if p_jobs <> '{}' then
+    insert into ${names.sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
+    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id);
+  end if;
+  return '';
+end $litebus$`
+}
+
+/** A trigger, so that the report commits with the end of the job, whoever ends it. It must not fail, so it parses nothing. */
+function reportFunction(names: Names): string {
+  const { sagaJob, inbox } = names
+  return `create function ${names.fn('saga_report')}() returns trigger
+${leasingSettings} security definer set search_path = pg_catalog, pg_temp
+as $litebus$
+declare
+  v_id uuid := (select j.id from ${inbox.message} j where j.seq = new.seq);
+  v_outcome jsonb := '{}';
+  m record;
+begin
+  delete from ${sagaJob} w where w.id = v_id returning w.* into m;
+  if not found then return null; end if;
+  if tg_relid = ${literal(inbox.dead)}::regclass then
+    if new.code <> ${literal(cancelledByOperator.code)} then
+      v_outcome := jsonb_build_object('failure',
+        jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));
+    end if;
+  elsif new.moved_to is not null then
+    insert into ${sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
+    values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
+    return null;
+  else
+    v_outcome := jsonb_build_object('result', new.result);
+  end if;
+  perform ${inbox.fn('append_one_full')}(gen_random_uuid(), j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,
+    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id) || v_outcome)::text
+      || chr(10), 'UTF8') || coalesce(j.body, ''),
+    m.tenant,
+    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
+      substring(regexp_replace(j.metadata, ${headersPattern}, '') from ${literal(String.raw`"correlationId":"(?:[^"\\]|\\.)*"`)}),
+      '"causationId":' || to_json(m.sent_id)::text, substring(j.metadata from ${headersPattern})) || '}',
+    j.trace, m.saga, j.correlation_id, m.ordering_key, ${laneIdSql('m.saga')},
+    null, null, null, false, false, m.sent_id::text, null, null)
+  from ${inbox.message} j where j.seq = new.seq;
+  return null;
+end $litebus$`
+}
