@@ -93,6 +93,9 @@ importers:
       '@litebus/outbox':
         specifier: workspace:^
         version: link:../packages/outbox
+      '@litebus/saga':
+        specifier: workspace:^
+        version: link:../packages/saga
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../packages/storage-postgres
@@ -159,6 +162,9 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@litebus/saga':
+        specifier: workspace:^
+        version: link:../../packages/saga
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../../packages/storage-postgres
@@ -275,6 +281,9 @@ importers:
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../packages/redrive
+      '@litebus/saga':
+        specifier: workspace:^
+        version: link:../packages/saga
       '@litebus/storage-memory':
         specifier: workspace:^
         version: link:../packages/storage-memory
@@ -754,6 +763,12 @@ importers:
       '@litebus/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
+
+  packages/saga:
+    dependencies:
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../core
 
   packages/storage-memory:
     dependencies:

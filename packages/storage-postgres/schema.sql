@@ -299,6 +299,36 @@ CREATE TABLE litebus.replay (
   PRIMARY KEY (id)
 );
 
+CREATE TABLE litebus.saga (
+  id uuid NOT NULL,
+  ended_at timestamp with time zone,
+  version integer NOT NULL,
+  key text NOT NULL,
+  saga text NOT NULL,
+  tenant text NOT NULL,
+  status text NOT NULL,
+  correlation_id text NOT NULL,
+  progress json NOT NULL,
+  body bytea,
+  PRIMARY KEY (key, saga, tenant)
+) WITH (fillfactor=70, autovacuum_vacuum_scale_factor=0.02);
+
+CREATE INDEX saga_ended ON litebus.saga USING btree (saga, ended_at) WHERE (ended_at IS NOT NULL);
+
+CREATE TABLE litebus.saga_job (
+  id uuid NOT NULL,
+  sent_id uuid NOT NULL,
+  instance_id uuid NOT NULL,
+  ordering_key text NOT NULL,
+  saga text NOT NULL,
+  tenant text NOT NULL,
+  PRIMARY KEY (id)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
+
+CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
+
 CREATE TABLE litebus.schedule (
   name text COLLATE "C" NOT NULL,
   expression text COLLATE "C" NOT NULL,
@@ -2974,6 +3004,89 @@ begin
   where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (old.lane, 0) and q.lane <= old.lane order by q.lane, q.seq limit 1 for update)
     and (q.is_asleep or not q.is_anchor);
   return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.saga_lock(p_key text, p_saga text, p_tenant text)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+AS $function$
+declare
+  v_found text;
+begin
+  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
+  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
+  if found then return v_found; end if;
+  perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, '1833036238137245910'::bigint));
+  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
+  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
+  return coalesce(v_found, '');
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.saga_report()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid := (select j.id from "litebus"."inbox_message" j where j.seq = new.seq);
+  v_outcome jsonb := '{}';
+  m record;
+begin
+  delete from "litebus"."saga_job" w where w.id = v_id returning w.* into m;
+  if not found then return null; end if;
+  if tg_relid = '"litebus"."inbox_dead"'::regclass then
+    if new.code <> 'CANCELLED_BY_OPERATOR' then
+      v_outcome := jsonb_build_object('failure',
+        jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));
+    end if;
+  elsif new.moved_to is not null then
+    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
+    values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
+    return null;
+  else
+    v_outcome := jsonb_build_object('result', new.result);
+  end if;
+  perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
+    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id) || v_outcome)::text
+      || chr(10), 'UTF8') || coalesce(j.body, ''),
+    m.tenant,
+    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
+      substring(regexp_replace(j.metadata,  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}', '') from  E'"correlationId":"(?:[^"\\\\]|\\\\.)*"'),
+      '"causationId":' || to_json(m.sent_id)::text, substring(j.metadata from  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}')) || '}',
+    j.trace, m.saga, j.correlation_id, m.ordering_key, coalesce('@' || nullif(m.saga, '') || '|', '')
+    || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
+    null, null, null, false, false, m.sent_id::text, null, null)
+  from "litebus"."inbox_message" j where j.seq = new.seq;
+  return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.saga_save(p_key text, p_saga text, p_tenant text, p_id uuid DEFAULT NULL::uuid, p_status text DEFAULT NULL::text, p_correlation_id text DEFAULT NULL::text, p_version integer DEFAULT NULL::integer, p_progress json DEFAULT NULL::json, p_body bytea DEFAULT NULL::bytea, p_jobs uuid[] DEFAULT NULL::uuid[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+AS $function$
+begin
+  if p_id is null then
+    delete from "litebus"."saga" s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
+    return '';
+  end if;
+  insert into "litebus"."saga" as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
+  values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
+    p_status, p_correlation_id, p_progress, p_body)
+  on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
+    status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
+  if p_jobs <> '{}' then
+    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
+    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id);
+  end if;
+  return '';
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.timer_await()

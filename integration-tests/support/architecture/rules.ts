@@ -44,6 +44,7 @@ export const architectureRules: ArchitectureRules = {
       // For the temporary file of a redrive.
       builtins: [...pureBuiltins, 'node:fs', 'node:os', 'node:path', 'node:v8'],
     },
+    saga: domain('contracts'),
     'operations-api': domain('contracts', 'operations'),
     console: {
       mayDependOn: ['contracts', 'operations', 'operations-api'],

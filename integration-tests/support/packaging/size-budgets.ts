@@ -19,6 +19,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/outbox': 50,
   '@litebus/processing': 150,
   '@litebus/redrive': 135,
+  '@litebus/saga': 70,
   '@litebus/storage-memory': 145,
   '@litebus/storage-postgres': 620,
   '@litebus/transport-amqp': 190,

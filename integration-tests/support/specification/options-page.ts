@@ -65,6 +65,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     MemoryTransportOptions: '`memoryTransport`',
     MemoryQueueOptions: '`queues` of `memoryBroker`',
   },
+  saga: { SagaOptions: '`defineSaga`' },
   host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
   opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
   operations: {

@@ -1,6 +1,7 @@
 import {
   OptionsError,
   type AnyMessageHandler,
+  type AnySaga,
   type Clock,
   type ErrorListener,
   type HandlerMiddleware,
@@ -124,6 +125,8 @@ export interface BusOptions<TTransaction> {
   readonly source?: string | readonly string[]
   /** Events that this service publishes. With a transport, each contract needs a `stream`. @defaultValue none */
   readonly publishes?: readonly MessageContract<unknown>[]
+  /** Sagas from `defineSaga` of `@litebus/saga`. Each has a handler group of its name. @defaultValue none */
+  readonly sagas?: readonly AnySaga<NoInfer<TTransaction>>[]
   /** Recurring messages. @defaultValue none */
   readonly schedules?: readonly Schedule[]
   /** Options by handler group. Handlers without a group are in `default`. @defaultValue those of `worker` */
@@ -215,6 +218,12 @@ const shape: OptionShape<BusOptions<never>> = {
     'to be text or a list of texts',
   ),
   publishes: optional.kind('list?', []),
+  sagas: optional.that(
+    optional.kind('list?', undefined),
+    (list: readonly (Partial<AnySaga> | undefined)[]) =>
+      list.every((saga) => typeof saga?.handlers === 'function'),
+    'to be a list of sagas from defineSaga',
+  ),
   schedules: optional.kind('list?', []),
   groups: optional.kind('object?', {}),
   middleware: functionsRule,

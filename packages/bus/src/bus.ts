@@ -24,6 +24,7 @@ import { createMonitor } from './monitor.ts'
 import { untilSourcesIdle } from './idle-sources.ts'
 import { createJobs } from './jobs/jobs.ts'
 import { planBus, type BusPlan } from './plan.ts'
+import { sagaRetentionPart } from './sagas.ts'
 import { createScheduler } from './scheduling/scheduler.ts'
 import { createTimers } from './scheduling/timers.ts'
 import { createWrite, sendersOf, type Write } from './sending.ts'
@@ -198,6 +199,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
     schema?.part,
     service && monitor.attachTo(service.part),
     groupRetentionPart(plan, logger),
+    sagaRetentionPart(plan, logger),
     transport && {
       name: 'transport',
       start: () => transport.loadClient?.(),

@@ -22,6 +22,7 @@ import { handledIn, replacementOf } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { asJobHandler, jobTuning } from './jobs/job-handler.ts'
 import type { BusPlan } from './plan.ts'
+import { inboxWithSagaKeys } from './sagas.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -101,7 +102,7 @@ export function createIngresses<TTransaction>(
   const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
   const inbox = createInbox({
     ...pick(options, 'logger', 'telemetry'),
-    store: storage.inbox,
+    store: inboxWithSagaKeys(plan),
     contracts,
     allowUnknownContracts: true,
     groupsOf,

@@ -5,6 +5,7 @@ import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptio
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
 import { createForeignSends, type ForeignSends } from './jobs/foreign-sends.ts'
 import { isReaction, jobFaults } from './jobs/job-plan.ts'
+import { sagaJobFaults, withSagas } from './sagas.ts'
 import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
@@ -42,7 +43,11 @@ export interface BusPlan<TTransaction> {
  * @throws OptionsError naming every fault.
  */
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
-  const options = readBusOptions(given)
+  const plan: BusPlan<TTransaction> = planOf(withSagas(readBusOptions(given), () => plan.storage.inbox))
+  return plan
+}
+
+function planOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): BusPlan<TTransaction> {
   const { service, transport, sends, publishes, handlers } = options
   const groups = readGroups(options)
   createContractRegistry(sends)
@@ -67,7 +72,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
     sends.length > remote.length ||
     handled.some(isReaction)
   const faults = [...shapeFaults(options, sources), ...serviceFaults(options, handled)]
-  faults.push(...jobFaults(options, groups, jobs))
+  faults.push(...jobFaults(options, groups, jobs), ...sagaJobFaults(options, jobs))
   if (sharesSubscriptions && options.storage.subscriptions === undefined)
     faults.push(
       'expected a storage with subscriptions for service, groups or publishes, found one without; update the storage package',

@@ -23,6 +23,7 @@ import { createLogThrottle, defaultMaxMessageBytes, streamTopic } from '@litebus
 import { batchSlot, type Slotted } from './batches/write-rounds.ts'
 import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
 import { distinct, type BusPlan } from './plan.ts'
+import { inboxWithSagaKeys } from './sagas.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 /** The outbox group of events and commands. Relays that know no streams do not lease it. */
@@ -105,7 +106,7 @@ function createRoutedWrite<TTransaction>(
   )
   const inbox = createMessageWriter('inbox', {
     ...settings,
-    store: storage.inbox,
+    store: inboxWithSagaKeys(plan),
     contracts: distinct([...jobs, ...publishes]),
     groupsOf,
     lineageOf,

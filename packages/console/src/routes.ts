@@ -11,6 +11,7 @@ import { messagesPage } from './pages/messages.ts'
 import { overviewPage } from './pages/overview.ts'
 import { changePause, pausePage } from './pages/pause.ts'
 import { payloadPage } from './pages/payload.ts'
+import { sagaPage, sagasPage } from './pages/sagas.ts'
 import { schedulesPage } from './pages/schedules.ts'
 import { searchPage } from './pages/search.ts'
 import { servicesPage } from './pages/services.ts'
@@ -51,6 +52,8 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
   ['workers', { needs: ['view'], render: workersPage }],
   ['schedules', { needs: ['view'], render: schedulesPage }],
+  ['sagas', { needs: ['view'], render: sagasPage }],
+  ['saga', { needs: ['view'], render: sagaPage }],
   ['audit', { needs: ['view'], render: auditPage }],
   ['progress', { needs: ['view'], render: progressPage }],
   ['redrive', { needs: ['act'], render: planPage }],

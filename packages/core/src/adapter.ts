@@ -368,4 +368,13 @@ export type { Stall } from './stalls/find-stalls.ts'
 export type { ScheduleState } from './stalls/schedule-state.ts'
 export type { WaitReason } from './stalls/wait-reason.ts'
 export type { MessageSummary } from './ports/message-summary.ts'
+export type {
+  SagaFilter,
+  SagaKey,
+  SagaProgress,
+  SagaRecord,
+  SagaStatus,
+  SagaStore,
+} from './ports/saga-store.ts'
+export type { SagaHost } from './sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'

@@ -137,6 +137,7 @@ export { wireHeaders } from './wire/header-names.ts'
 // eslint-disable-next-line no-restricted-syntax -- that file names each export
 export * from './deprecated.ts'
 export type { RateLimit } from './ports/lease.ts'
+export type { AnySaga } from './sagas/any-saga.ts'
 export { defineJob, type ContractReturning, type JobContract, type Returning } from './jobs/define-job.ts'
 export { failureOf, type FailedMessage, type FinalFailure } from './jobs/failure-of.ts'
 export type { Priority } from './messages/priority.ts'

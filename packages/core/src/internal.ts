@@ -95,6 +95,14 @@ export {
 export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
 export { alignedClock, coalesce } from './time/shared-polling.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
+export {
+  sagaPrefix,
+  sagaStatuses,
+  storedMessageKey,
+  timerOfSaga,
+  type JobReport,
+} from './sagas/saga-rules.ts'
+export { createHandleInTransaction, type HandleInTransaction } from './handlers/own-transaction.ts'
 export { streamTopic } from './messages/stream-topic.ts'
 export { RecreatedSources } from './deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'

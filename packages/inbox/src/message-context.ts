@@ -1,6 +1,6 @@
-import type { HandlingContext, TraceContext } from '@litebus/core'
+import type { HandlingContext, StoredMessage, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { leaseKey } from '@litebus/core/internal'
+import { leaseKey, storedMessageKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
@@ -33,6 +33,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
+  readonly #message: StoredMessage
   /** Created when the handler first reads `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
@@ -52,6 +53,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
+    this.#message = message
     if (message.sourceId !== undefined) this.sourceId = message.sourceId
     if (message.tenantId !== undefined) this.tenantId = message.tenantId
     if (message.orderingKey !== undefined) this.orderingKey = message.orderingKey
@@ -62,6 +64,11 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   }
 
   static {
+    Object.defineProperty(this.prototype, storedMessageKey, {
+      get(this: MessageContext<unknown>) {
+        return this.#message
+      },
+    })
     Object.defineProperty(this.prototype, leaseKey, {
       get(this: MessageContext<unknown>) {
         return this.#lease

@@ -1,11 +1,11 @@
 import type { BusOptions } from '@litebus/bus'
 import { defineBatchHandler, defineHandler, systemClock, type AnyMessageHandler } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
-import { isJob } from '@litebus/core/internal'
+import { createHandleInTransaction, isJob, type HandleInTransaction } from '@litebus/core/internal'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
 import type { HandlerMethod } from './discovery.ts'
 import { nestLogger } from './logger.ts'
-import { createHandleInHost, joinHost, type HandleInHost } from './transaction-host.ts'
+import { joinHost } from './transaction-host.ts'
 import type { LiteBusModuleOptions } from './types.ts'
 
 /** Adds the decorated methods to the options of the module. */
@@ -14,7 +14,14 @@ export function busOptionsOf(
   methods: readonly HandlerMethod[],
 ): BusOptions<unknown> {
   const { transactionHost: host = false, logger = nestLogger(), ...options } = module
-  const handleInHost = host === false ? undefined : createHandleInHost(host, isolateLogger(logger))
+  const handleInHost =
+    host === false
+      ? undefined
+      : createHandleInTransaction(
+          'transactionHost',
+          (work) => host.withTransaction(() => work(host.tx)),
+          isolateLogger(logger),
+        )
   const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger), host !== false)
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
@@ -25,6 +32,19 @@ export function busOptionsOf(
     logger,
     groups: Object.fromEntries(groups),
     handlers: methods.map((method) => handlerOf(method, scope, handleInHost)).concat(options.handlers ?? []),
+    sagas: (options.sagas ?? []).map((saga) => ({
+      ...saga,
+      handlers: (given) =>
+        saga
+          .handlers(given)
+          .map(({ handle, ...rest }) =>
+            handlerOf(
+              { options: rest, isBatch: false, call: handle as HandlerMethod['call'] },
+              scope,
+              handleInHost,
+            ),
+          ),
+    })),
     schedules: methods.flatMap(({ schedule }) => schedule ?? []).concat(options.schedules ?? []),
     sendMiddleware: [...(host === false ? [] : [joinHost(host)]), scope.middleware].concat(
       options.sendMiddleware ?? [],
@@ -33,9 +53,9 @@ export function busOptionsOf(
 }
 
 function handlerOf(
-  { options, isBatch, call }: HandlerMethod,
+  { options, isBatch, call }: Pick<HandlerMethod, 'options' | 'isBatch' | 'call'>,
   scope: AttemptScope,
-  handleInHost: HandleInHost | undefined,
+  handleInHost: HandleInTransaction | undefined,
 ): AnyMessageHandler {
   if (isBatch)
     return defineBatchHandler({

@@ -11,5 +11,6 @@ export {
 } from './decorators.ts'
 export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'
 export { LiteBusModule } from './module.ts'
+export { provideSaga } from './sagas.ts'
 export { LiteBusService } from './service.ts'
 export type { InjectedFactory, LiteBusModuleOptions, MessageContext, TransactionHostLike } from './types.ts'

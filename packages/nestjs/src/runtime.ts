@@ -5,6 +5,7 @@ import type { ModulesContainer } from '@nestjs/core'
 import { busOptionsOf } from './bus-options.ts'
 import { blameMethods, checkMethods } from './check-methods.ts'
 import { discoverMethods, hasTransactionHost } from './discovery.ts'
+import { discoverSagas } from './sagas.ts'
 import { checkHost } from './transaction-host.ts'
 import type { LiteBusModuleOptions } from './types.ts'
 
@@ -44,8 +45,9 @@ export class BusRuntime {
     const methods = discoverMethods(this.#modules)
     checkMethods(this.#options, methods)
     const options = this.#factory.adapt?.(this.#options) ?? this.#options
+    const sagas = discoverSagas(this.#modules).concat(options.sagas ?? [])
     try {
-      this.#bus = await this.#factory.create(busOptionsOf(options, methods))
+      this.#bus = await this.#factory.create(busOptionsOf({ ...options, sagas }, methods))
     } catch (error) {
       blameMethods(error, options, methods)
       throw error

@@ -17,6 +17,7 @@ export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit'
   purge: 'purge',
   cancelTimer: 'purge',
   unsubscribe: 'purge',
+  endSaga: 'purge',
 })
 
 /** Messages per transaction. Each may need the mutex of its key. */
@@ -31,6 +32,8 @@ const consequences: Partial<Record<Action['action'], string>> = {
     'Purged messages cannot be restored, and a duplicate of one would be handled. Leased messages are left.',
   correct:
     'A dead letter stays one until it is redriven. The copies of other handler groups are not changed.',
+  endSaga:
+    'Nothing is compensated, and this cannot be undone. Its timeouts are deleted, its jobs continue, and further messages count as late.',
   unsubscribe:
     'The unfinished messages of the subscription are cancelled, and its dead letters skipped. A release with the handler subscribes again.',
 }
@@ -123,6 +126,10 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { contract: contractName, key, tenant: tenantId, ...change } = request
       return { service: { ...change, timer: { contractName, key, tenantId } }, messages: [] }
     }
+    case 'endSaga': {
+      const { action, saga, key, tenant: tenantId } = request
+      return { service: { action, instance: { saga, key, tenantId } }, messages: [] }
+    }
     case 'runSchedule': {
       const { instances, schedules } = await readSituation(context)
       const followed = new Set(instances.flatMap((instance) => instance.schedules ?? []))
@@ -176,6 +183,6 @@ function subjectOf(request: Action): string {
 
 function notFound(subject: string): InvalidOperationError {
   return new InvalidOperationError(
-    `expected a pending timer, schedule or subscription with ${subject}, found none: list them again. A timer that has fired is a message`,
+    `expected a pending timer, schedule, subscription or running saga with ${subject}, found none: list them again. A timer that has fired is a message`,
   )
 }

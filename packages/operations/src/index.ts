@@ -7,6 +7,8 @@ export type {
   PendingTimer,
   Replay,
   ReplayFilter,
+  SagaFilter,
+  SagaStatus,
   SearchField,
   ActionRecord,
   GroupLoad,
@@ -42,6 +44,7 @@ export type {
   Workers,
 } from './types.ts'
 export { actionPermissions } from './actions.ts'
+export type { SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
 export { createServiceOperations } from './service-operations.ts'
 export type {
   Action,

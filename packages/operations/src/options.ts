@@ -15,7 +15,7 @@ import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOpt
 /** The parts of a storage that operators use. */
 export interface OperationsStorage {
   /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs'>
+  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs' | 'sagas'>
   /** The outbox. */
   readonly outbox: OperationsStorage['inbox']
   /** Its queries; a storage without them is rejected. */

@@ -1,6 +1,6 @@
 import { ArgumentError } from '@litebus/core'
 import { isUuid, optional, required, resolveGroup, type OptionShape } from '@litebus/core/adapter'
-import { historyRetentionMs, messageStates } from '@litebus/core/internal'
+import { historyRetentionMs, messageStates, sagaStatuses } from '@litebus/core/internal'
 import { axes, isStorable, page, textRule } from './arguments.ts'
 
 const axis = optional.oneOf('inbox', axes)
@@ -31,6 +31,7 @@ const selection = {
   orderingKey: anyText,
 }
 const onMessages = { action: text, ...selection }
+const instance = { saga: text, key: text, tenant: anyText }
 const onTimer = { action: text, contract: text, key: text, tenant: anyText }
 
 /** The arguments of each call and action. */
@@ -39,6 +40,9 @@ const shapes: Readonly<
     | 'messages'
     | 'counts'
     | 'history'
+    | 'sagas'
+    | 'saga'
+    | 'endSaga'
     | 'approval'
     | 'runNow'
     | 'cancel'
@@ -62,6 +66,15 @@ const shapes: Readonly<
     group: someText,
     windowMs: optional.integer(3_600_000, { min: 60_000, max: historyRetentionMs }),
   },
+  sagas: {
+    saga: someText,
+    key: someText,
+    tenant: anyText,
+    status: optional.oneOf(undefined, sagaStatuses),
+    ...page,
+  },
+  saga: instance,
+  endSaga: { action: text, ...instance },
   approval: {
     actor: text,
     reason: text,

@@ -11,6 +11,7 @@ import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts
 import { readPage } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { ReplayEntry } from './replay/types.ts'
+import { createSagaOperations } from './sagas.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry } from './types.ts'
@@ -41,6 +42,7 @@ export function createServiceOperations({
     ...operations,
     ...createActions(context, operations),
     ...createReplayOperations(context),
+    ...createSagaOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
       const { axis, limit, after, ...filter } = readRequest('messages', request)

@@ -16,6 +16,7 @@ import type {
 } from '@litebus/core/adapter'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
+import type { SagaOperations, SagaSelection } from './sagas.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 
 /** Options of {@link createServiceOperations}. */
@@ -80,6 +81,7 @@ export type Action =
   | ({ readonly contract: string; readonly key: string; readonly tenant?: string | undefined } & (
       { readonly action: 'cancelTimer' } | { readonly action: 'moveTimer'; readonly to: Date }
     ))
+  | ({ readonly action: 'endSaga' } & SagaSelection)
   | { readonly action: 'runSchedule'; readonly name: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 
@@ -97,7 +99,7 @@ export interface ActionApproval {
 
 /** What an action would do, or has done. */
 export interface ActionResult {
-  /** The number of messages. A timer or a run of a schedule counts as one. */
+  /** The number of messages. A timer, a saga or a run of a schedule counts as one. */
   readonly count: number
   /** Consequences that the operator should know. */
   readonly notes: readonly string[]
@@ -114,7 +116,7 @@ export interface HistoryRequest {
 }
 
 /** {@link Operations}, with browsing, actions and history. */
-export interface ServiceOperations extends Operations, ReplayOperations {
+export interface ServiceOperations extends Operations, ReplayOperations, SagaOperations {
   /** The work that is not expected to finish without help. `doctor` includes it. */
   stalls(): Promise<readonly Stall[]>
   /** Lists messages with their reasons, oldest first; succeeded ones newest first. */

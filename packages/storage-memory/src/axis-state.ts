@@ -16,6 +16,7 @@ export class AxisState {
   readonly history: History = new History()
   queued = 0
   onDeadLetter: ((row: Row, now: number) => void) | undefined
+  onSuccess: ((row: Row, now: number) => void) | undefined
   #sequence = 0
   #generation = 0
   #ticket = 0

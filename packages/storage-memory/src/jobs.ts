@@ -34,8 +34,8 @@ export function createMemoryJobs({
       while (row?.completing !== undefined) await row.completing
       if (row?.place !== 'queue') return false
       state.queueOf(row.message).due.remove([row])
-      succeed(state, row, clock.now(), {})
       row.isCancelled = true
+      succeed(state, row, clock.now(), {})
       signal.raise()
       return true
     },

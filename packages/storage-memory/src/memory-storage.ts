@@ -22,6 +22,7 @@ import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { createMemoryReplays } from './replays.ts'
+import { createMemorySagas } from './sagas.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
@@ -81,7 +82,10 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const instances = createMemoryInstances(resolved.clock)
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
   const jobs = createMemoryJobs({ ...axes.inbox, options: resolved })
+  const sagas = createMemorySagas(axes.inbox.state, transactions, resolved.clock)
+  axes.inbox.state.onSuccess = sagas.report
   axes.inbox.state.onDeadLetter = (row, now) => {
+    sagas.report(row, now)
     announceFailure({ ...axes.inbox, transactions, subscribersOf }, row, now)
   }
   const services = new Map<string, MemoryStorage>()
@@ -100,9 +104,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
-    workStore ??= createMemoryWork({ axes, timers, subscriptions, clock: resolved.clock })
+    workStore ??= createMemoryWork({ axes, timers, subscriptions, sagas, clock: resolved.clock })
     return {
-      inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs },
+      inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs, sagas: sagas.store },
       outbox: storeInTurn(store('outbox')),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,

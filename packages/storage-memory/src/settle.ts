@@ -47,6 +47,7 @@ export function succeed(
   row.movedTo = movedTo
   row.endedAt = now
   state.history.countsAt(now, row.message.group).succeeded += 1
+  state.onSuccess?.(row, now)
 }
 
 /** Extends a lease. A lost lease is restored if the row has not been leased since. */

@@ -50,7 +50,7 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   fired(key: string): readonly string[]
   /** Makes an operator's change. Returns the ids of its messages, or undefined if its object does not exist. */
   operate(
-    change: Exclude<ServiceChange, { action: 'unsubscribe' }>,
+    change: Exclude<ServiceChange, { action: 'unsubscribe' | 'endSaga' }>,
     isPreview: boolean,
   ): Promise<readonly string[] | undefined>
 }

@@ -7,11 +7,12 @@ import type {
   SubscriptionStore,
   WorkStore,
 } from '@litebus/core/adapter'
-import { controlRetentionMs, isNewestFirst } from '@litebus/core/internal'
+import { controlRetentionMs, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { inRange } from './list-range.ts'
+import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 
@@ -19,11 +20,12 @@ interface Parts {
   readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
   readonly timers: MemoryTimers
   readonly subscriptions: SubscriptionStore
+  readonly sagas: MemorySagas
   readonly clock: Clock
 }
 
 /** Creates the lists, changes and history for operators. */
-export function createMemoryWork({ axes, timers, subscriptions, clock }: Parts): WorkStore {
+export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: Parts): WorkStore {
   let actions: Listed<ActionRecord>[] = []
   let position = 0
   const audit = (record: Omit<ActionRecord, 'at'>): void => {
@@ -35,6 +37,15 @@ export function createMemoryWork({ axes, timers, subscriptions, clock }: Parts):
     change: ServiceChange,
     isPreview: boolean,
   ): Promise<readonly string[] | undefined> => {
+    if (change.action === 'endSaga') {
+      const ended = await sagas.end(change.instance, isPreview)
+      for (const timeout of Object.keys(ended?.progress.timeouts ?? {}))
+        await timers.operate(
+          { action: 'cancelTimer', timer: timerOfSaga(change.instance, timeout) },
+          isPreview,
+        )
+      return ended && []
+    }
     if (change.action !== 'unsubscribe') return timers.operate(change, isPreview)
     const all = await subscriptions.list()
     if (!all.some(({ contract, group }) => contract === change.contract && group === change.group))

@@ -30,6 +30,7 @@ import { clientConfig, connectionOf, type PostgresConnection } from './connectio
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
+import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
@@ -300,7 +301,9 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => (closing ??= end())
   const stores = {
-    inbox: Object.assign(storeOf('inbox'), createTimerInbox(housekeeping.database, names)),
+    inbox: Object.assign(storeOf('inbox'), createTimerInbox(housekeeping.database, names), {
+      sagas: createSagaStore(database, names, () => migrated()),
+    }),
     outbox: storeOf('outbox'),
     dedup: createDedupStore({
       database,

@@ -214,6 +214,7 @@ export const postgresBusBinding: BusStorageBinding = {
     subscriptions: true,
     lineages: true,
     jobs: true,
+    sagas: true,
     streamNotes: true,
     timers: true,
     startTimers: true,

@@ -1,4 +1,5 @@
 import { silentLogger } from '@litebus/core'
+import { sagaStatuses } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { Option, type Command } from 'commander'
 import type { Flags } from '../command-line.ts'
@@ -16,6 +17,7 @@ import { schedules, timers } from './lists.ts'
 import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
 import { confirmed } from './perform.ts'
+import { endSaga, sagas, showSaga } from './sagas.ts'
 import { inStore, selecting } from './selection.ts'
 import { trace } from './trace.ts'
 import { pause, resume, workers } from './workers.ts'
@@ -106,6 +108,13 @@ function addInspection(add: Add): void {
   add('workers', 'list the running instances with their health, and the handler groups', workers)
   paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
   paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
+  paged(
+    ofSaga(add('sagas [key]', 'list the running instances of sagas, or all with one business key', sagas)),
+  ).addOption(new Option('--status <status>', 'only those with this status').choices(sagaStatuses))
+  ofSaga(add('show-saga <key>', 'show the steps and timeouts of an instance', showSaga)).option(
+    '--state',
+    'include its state, which may contain personal data',
+  )
   inStore(add('history', 'show successes, dead letters and backlog over time', history))
     .option('--last <duration>', 'from 1m to 30d, 1h by default')
     .option('--group <name>', 'only this handler group')
@@ -148,6 +157,7 @@ function addActions(add: Add): void {
     'a time, a delay such as 2h, or "now"',
   )
   onTimer('cancel-timer <key>', 'delete a pending timer', cancelTimer)
+  ofSaga(action('end-saga <key>', 'end a running instance without compensation', endSaga))
   action('run-schedule <name>', 'send one extra message of a schedule', runSchedule)
   action('unsubscribe <contract>', 'remove a subscription whose handler is gone', unsubscribe).option(
     '--group <name>',
@@ -161,6 +171,12 @@ function paged(command: Command, rows = '100'): Command {
   return command
     .addOption(atLeast(1, '--limit <n>', `maximum rows, up to 1000; ${rows} by default`))
     .option('--after <cursor>', 'continue a list that was cut off')
+}
+
+function ofSaga(command: Command): Command {
+  return command
+    .option('--saga <name>', 'only this saga')
+    .option('--tenant <id>', "only this tenant; '' for none")
 }
 
 function audited(command: Command): void {

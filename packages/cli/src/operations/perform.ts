@@ -35,6 +35,7 @@ const effects: Readonly<Record<Action['action'], readonly [noun: string, partici
   correct: ['payload', 'replaced'],
   moveTimer: ['timer', 'moved'],
   cancelTimer: ['timer', 'deleted'],
+  endSaga: ['instance', 'ended'],
   runSchedule: ['run', 'requested'],
   unsubscribe: ['message', 'set aside, and the subscription removed'],
 }

@@ -4,6 +4,7 @@ import { busCompletionCases } from './cases/completion.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
 import { redriveAuditCases } from './cases/redrive-audit.ts'
+import { sagaCases } from './cases/sagas.ts'
 import { scheduleCases } from './cases/schedules.ts'
 import { busServiceCases } from './cases/services.ts'
 import { subscriptionCases } from './cases/subscriptions.ts'
@@ -20,6 +21,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...transactionCases,
     ...busCompletionCases,
     ...jobCases,
+    ...sagaCases,
     ...busServiceCases,
     ...subscriptionCases,
     ...groupRetentionCases,

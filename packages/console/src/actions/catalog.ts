@@ -42,6 +42,7 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
   correct: { label: 'Correct payload', noun: 'message', effect: 'corrected' },
   moveTimer: { label: 'Move timer', noun: 'timer', effect: 'moved' },
   cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted' },
+  endSaga: { label: 'End saga', noun: 'instance', effect: 'ended' },
   runSchedule: { label: 'Run schedule', noun: 'extra run', effect: 'requested' },
   unsubscribe: { label: 'Unsubscribe', noun: 'message', effect: 'set aside, and the subscription removed' },
 }

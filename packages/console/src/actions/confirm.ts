@@ -114,9 +114,10 @@ function needsCount(name: Name, count: number): boolean {
 }
 
 function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {
-  const { contract = '', key = '', group = '', name = '', tenant } = Object.fromEntries(query)
+  const { contract = '', key = '', group = '', name = '', saga = '', tenant } = Object.fromEntries(query)
   if (action === 'moveTimer') return { action, contract, key, tenant, to: time() }
   if (action === 'cancelTimer') return { action, contract, key, tenant }
+  if (action === 'endSaga') return { action, saga, key, tenant }
   if (action === 'runSchedule') return { action, name }
   if (action === 'unsubscribe') return { action, contract, group }
   return { action, ...readSelection(query) }
@@ -124,6 +125,8 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
 
 function subjectOf(request: Request): Content {
   if ('name' in request) return facts({ Schedule: request.name })
+  if ('saga' in request)
+    return facts({ Saga: request.saga, Key: searchLink(request.key), Tenant: request.tenant })
   if ('key' in request)
     return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
   if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })

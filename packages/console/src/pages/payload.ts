@@ -40,7 +40,7 @@ export async function payloadPage(visit: Visit): Promise<View> {
   }
 }
 
-function bodyCard(heading: string, body: Uint8Array): Content {
+export function bodyCard(heading: string, body: Uint8Array): Content {
   return card(
     `${heading}, ${counted(body.byteLength, 'byte')}`,
     body.byteLength > maxPayloadBytes &&

@@ -20,12 +20,13 @@ const sections = {
   groups: 'Groups',
   workers: 'Workers',
   schedules: 'Schedules',
+  sagas: 'Sagas',
   history: 'History',
   audit: 'Audit',
 }
 
 /** The sections that need a storage with `operations.work`. */
-const workSections = new Set(['stalls', 'messages', 'groups', 'history'])
+const workSections = new Set(['stalls', 'messages', 'groups', 'sagas', 'history'])
 
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {

@@ -29,7 +29,7 @@ export interface FailedMessage<T> {
 export const failurePrefix = 'litebus.failed:'
 
 /** One line of JSON, followed by the failed message's bytes, so that a store can write it without parsing them. */
-export function failureBody(facts: Omit<FailedMessage<unknown>, 'message'>, body: Uint8Array): Uint8Array {
+export function failureBody(facts: object, body: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify(facts)}\n`), body])
 }
 

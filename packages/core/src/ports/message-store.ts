@@ -28,6 +28,7 @@ import type {
   StatusCounts,
 } from './message-query.ts'
 import type { JobStore } from './job-store.ts'
+import type { SagaStore } from './saga-store.ts'
 
 /** A store's record of a write; kept after the payload is deleted. */
 export interface StoredReceipt {
@@ -214,6 +215,8 @@ export interface MessageStore<TTransaction = unknown>
   readonly axis: Axis
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
+  /** Inbox only. @defaultValue a bus refuses `sagas` */
+  readonly sagas?: SagaStore<TTransaction>
   /** The optional members of a lease request that it supports. @defaultValue none */
   readonly leaseFeatures?: Readonly<
     Partial<Record<LeaseFeature | 'handles' | 'priority' | 'tenantLimits', boolean>>

@@ -2,6 +2,7 @@ import type { Axis, MessageState } from '../messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
+import type { SagaKey } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 
 /** Selects messages. All given fields must match. */
@@ -94,10 +95,11 @@ export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; 
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )
 
-/** A change to a pending timer, a schedule or a subscription. */
+/** A change to a pending timer, a running saga, a schedule or a subscription. */
 export type ServiceChange =
   | { readonly action: 'moveTimer'; readonly timer: TimerKey; readonly to: Date }
   | { readonly action: 'cancelTimer'; readonly timer: TimerKey }
+  | { readonly action: 'endSaga'; readonly instance: SagaKey }
   | { readonly action: 'runSchedule'; readonly name: string; readonly expression: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 

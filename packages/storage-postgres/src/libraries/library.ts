@@ -120,11 +120,25 @@ export function storageFor<TTransaction extends object>(
   const storeOf = (store: MessageStore<PostgresTransaction>): MessageStore<TTransaction> => {
     const own: Omit<
       MessageStore,
-      'append' | 'appendWhenReady' | 'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction'
+      | 'append'
+      | 'appendWhenReady'
+      | 'completeIn'
+      | 'completeInTransaction'
+      | 'completeBatchInTransaction'
+      | 'sagas'
     > = store
     const completeBatch = store.completeBatchInTransaction?.bind(store)
+    const { sagas } = store
     return {
       ...own,
+      ...(sagas && {
+        sagas: {
+          ...sagas,
+          lock: async (key, transaction) => sagas.lock(key, clientOf(transaction)),
+          save: async (record, jobIds, transaction) => sagas.save(record, jobIds, clientOf(transaction)),
+          remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
+        },
+      }),
       ...(completeBatch && {
         completeBatchInTransaction: (leases, work, options) => completeBatch(leases, lent(work), options),
       }),

@@ -8,6 +8,7 @@ import {
 import { controlRetentionMs } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
+import { endSagaSql } from '../sagas/saga-store.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
 import { isPending } from '../schema/current/timer-tables.ts'
@@ -91,9 +92,11 @@ export function createActions(
 
 /** The row of a change, and a statement that makes the change and returns the id of its message, if any. */
 function serviceSql(
-  { timer, schedule, subscription }: Names,
+  names: Names,
   change: ServiceChange,
 ): { readonly rows: string; readonly statement: string; readonly values: readonly unknown[] } {
+  const { timer, schedule, subscription } = names
+  if (change.action === 'endSaga') return endSagaSql(names, change.instance)
   if (change.action === 'unsubscribe') {
     const rows = `from ${subscription} where contract_name = $1::text and group_name = $2::text`
     return { rows, statement: `delete ${rows} returning null`, values: [change.contract, change.group] }

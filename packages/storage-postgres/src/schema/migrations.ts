@@ -6,6 +6,7 @@ import { lineSchema } from './current/line.ts'
 import { lineageTable } from './current/lineage-table.ts'
 import { messageColumns } from './current/message-columns.ts'
 import { replayTable } from './current/replay-table.ts'
+import { sagaSchema } from './current/sagas.ts'
 import { streamNoteTable } from './current/stream-note-table.ts'
 import { tenantTable } from './current/tenant-counters.ts'
 import { timerFunctions } from './current/timer-functions.ts'
@@ -122,8 +123,8 @@ export const migrations: readonly Migration[] = [
     name: 'the line of ready work, timers and message identity',
     isAdditive: true,
     relations:
-      'timer_(firing|call)|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_(failure|tenant)',
-    functions: `inbox_announce_failure|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+      'timer_(firing|call)|saga|saga_job|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_(failure|tenant)',
+    functions: `inbox_announce_failure|saga_(lock|save|report)|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
@@ -142,6 +143,7 @@ export const migrations: readonly Migration[] = [
       ...timerFunctions(names),
       ...lineageTable(names),
       ...jobSchema(names),
+      ...sagaSchema(names),
       ...streamNoteTable(names),
       ...replayTable(names),
       ...citusMarker(names),

@@ -58,6 +58,10 @@ export interface Names {
   fn(name: string): string
   /** The next tick of each recurring message. */
   readonly schedule: string
+  /** Instances of sagas. */
+  readonly saga: string
+  /** Jobs that will report to one. */
+  readonly sagaJob: string
   /** The owning service. */
   readonly service: string
   /** Contracts by handler group. */
@@ -157,6 +161,8 @@ export function namesOf(schemaName: string, prefix: string): Names {
     timerCall: qualify('timer_call'),
     fn: qualify,
     schedule: qualify('schedule'),
+    saga: qualify('saga'),
+    sagaJob: qualify('saga_job'),
     service: qualify('service'),
     subscription: qualify('subscription'),
     lineage: qualify('lineage'),

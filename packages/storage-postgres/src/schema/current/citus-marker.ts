@@ -32,7 +32,7 @@ export function citusMarker(names: Names): readonly string[] {
   const sharedWrites = {
     insert: [inbox.message, outbox.message, inbox.done, outbox.done, names.timerCall],
     update: [names.dedup],
-    'insert or update or delete': [names.timer],
+    'insert or update or delete': [names.timer, names.saga],
   }
   return [
     `create table ${marker} (id integer primary key)`,
