@@ -24,7 +24,7 @@ import { withReadableErrors } from './encryption/readable-errors.ts'
 /** The parts of a storage that operators use. */
 export interface OperationsStorage {
   /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs'>
+  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs' | 'sagas'>
   /** The outbox. */
   readonly outbox: OperationsStorage['inbox']
   /** Its queries; a storage without them is rejected. */
