@@ -22,6 +22,7 @@ import { handledIn, replacementOf } from './forwarding.ts'
 import { groupsWithOwnRetention } from './group-retention.ts'
 import { asJobHandler, jobTuning } from './jobs/job-handler.ts'
 import type { BusPlan } from './plan.ts'
+import { inboxWithSagaKeys } from './sagas.ts'
 import { serviceGroup, serviceRouteOf } from './sending.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
@@ -50,7 +51,7 @@ export function createRelays<TTransaction>(
   if (transport === undefined) return []
   const common = {
     retention: partDefaults.retention,
-    ...pick(options, 'clock', 'logger', 'telemetry'),
+    ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
     ...more,
     store: storage.outbox,
     transport,
@@ -100,8 +101,8 @@ export function createIngresses<TTransaction>(
   const events = topology?.eventSources ?? []
   const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
   const inbox = createInbox({
-    ...pick(options, 'logger', 'telemetry'),
-    store: storage.inbox,
+    ...pick(options, 'logger', 'telemetry', 'encryption'),
+    store: inboxWithSagaKeys(plan),
     contracts,
     allowUnknownContracts: true,
     groupsOf,
@@ -130,7 +131,7 @@ export function createIngresses<TTransaction>(
       probe: () => storage.inbox.probe(),
       trustTenant: derived.includes(source),
       ...(more?.holdLimitMs === undefined && { handOverMs: 10_000 }),
-      ...pick(options, 'clock', 'logger', 'telemetry', 'maxMessageBytes'),
+      ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'maxMessageBytes'),
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
@@ -215,7 +216,7 @@ export function createWorkers<TTransaction>(
     const engine = createInboxProcessor({
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
-      ...pick(options, 'clock', 'logger', 'telemetry', 'onError'),
+      ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
       ...(storage.control && { control: storage.control }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...jobTuning({ handlers, options: more }),

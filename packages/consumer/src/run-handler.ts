@@ -20,7 +20,7 @@ import {
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
-import { isPostponed, withTimeoutOr } from '@litebus/core/internal'
+import { isPostponed, withHandlerKey, withTimeoutOr, type DataKey } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
@@ -54,6 +54,8 @@ export type InTransaction = (
 export interface HandlerRun {
   /** The message as delivered. */
   readonly message: InboundMessage
+  /** The key that has decrypted its body. */
+  readonly key?: DataKey | undefined
   /** Metadata read from its headers. */
   readonly metadata: WireMetadata
   /** Its id. */
@@ -155,7 +157,7 @@ interface HandlerCall {
 }
 
 async function callHandler(
-  { message, metadata, messageId, attempt, stopping, inTransaction }: HandlerRun,
+  { message, key, metadata, messageId, attempt, stopping, inTransaction }: HandlerRun,
   { decoded, handlers, signal, clock }: HandlerCall,
 ): Promise<HandlerOutcome> {
   const { contractName, contractVersion } = metadata
@@ -179,6 +181,7 @@ async function callHandler(
     ...(trace === undefined ? {} : { trace }),
     ...(message.timestamp === undefined ? {} : { createdAt: message.timestamp }),
   }
+  withHandlerKey(context, key)
   if (handler.transactional !== true || inTransaction === undefined) {
     return outcomeOf(await handler.handle(decoded.message, context))
   }

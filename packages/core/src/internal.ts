@@ -18,7 +18,7 @@ export {
 export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
-export { countErrors, errorContains, statusCodePattern } from './stores/error-texts.ts'
+export { countErrors, errorContains, normalizeError, statusCodePattern } from './stores/error-texts.ts'
 export { bodyBytes } from './stores/body-bytes.ts'
 export {
   createPublishCall,
@@ -96,9 +96,32 @@ export { NestedTransactions, type Savepoint } from './stores/nested-transactions
 export { alignedClock, coalesce } from './time/shared-polling.ts'
 export { onNextTick, onNextTurn } from './time/event-loop.ts'
 export { readableVersions } from './contracts/readable-versions.ts'
+export {
+  sagaPrefix,
+  sagaStatuses,
+  storedMessageKey,
+  timerOfSaga,
+  type JobReport,
+} from './sagas/saga-rules.ts'
+export { createHandleInTransaction, type HandleInTransaction } from './handlers/own-transaction.ts'
 export { streamTopic } from './messages/stream-topic.ts'
 export { RecreatedSources } from './deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './jobs/failure-of.ts'
 export { isJob, isRetryOrReject, leaseKey } from './jobs/job-rules.ts'
 export { idOfGroupCopy } from './ids/deterministic-ids.ts'
+export { keyedDigestBytes } from './encryption/body-digest.ts'
+export { andThen, cipherOf, type Cipher } from './encryption/cipher.ts'
+export { isStoreOutage, missingKeyOf, type DataKey } from './encryption/data-key.ts'
+export { encryptionRule } from './encryption/encryption-options.ts'
+export {
+  encryptedContentType,
+  envelopePrefix,
+  headerPattern,
+  isEncrypted,
+  keyIdOf,
+  maxHeaderBytes,
+  payloadOf,
+} from './encryption/envelope.ts'
+export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
+export { unreadableContract } from './messages/unreadable-contract.ts'

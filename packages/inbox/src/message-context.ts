@@ -1,6 +1,6 @@
-import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
+import type { ClockContext, HandlingContext, StoredMessage, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { leaseKey } from '@litebus/core/internal'
+import { leaseKey, storedMessageKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
@@ -36,6 +36,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
+  readonly #message: StoredMessage
   /** Created when the handler first calls `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
@@ -55,6 +56,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
+    this.#message = message
     this.now = now
     Object.defineProperty(this, 'signal', MessageContext.#signal)
     if (message.sourceId !== undefined) this.sourceId = message.sourceId
@@ -67,6 +69,11 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   }
 
   static {
+    Object.defineProperty(this.prototype, storedMessageKey, {
+      get(this: MessageContext<unknown>) {
+        return this.#message
+      },
+    })
     Object.defineProperty(this.prototype, leaseKey, {
       get(this: MessageContext<unknown>) {
         return this.#lease

@@ -11,9 +11,11 @@ import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts
 import { readPage } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { ReplayEntry } from './replay/types.ts'
+import { createSagaOperations } from './sagas.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry } from './types.ts'
+import { keysInUse } from './encryption/keys-in-use.ts'
 
 const minuteMs = 60_000
 
@@ -41,6 +43,7 @@ export function createServiceOperations({
     ...operations,
     ...createActions(context, operations),
     ...createReplayOperations(context),
+    ...createSagaOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
       const { axis, limit, after, ...filter } = readRequest('messages', request)
@@ -52,6 +55,7 @@ export function createServiceOperations({
       const { axis, ...filter } = readRequest('counts', { ...selection, by })
       return work.count(axis, filter, by)
     },
+    encryptionKeys: () => keysInUse(work),
     heldKeys: (page = {}) => listHeldKeys(context, page),
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),

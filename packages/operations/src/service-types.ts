@@ -16,7 +16,9 @@ import type {
 } from '@litebus/core/adapter'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
+import type { SagaOperations, SagaSelection } from './sagas.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
+import type { KeyInUse } from './encryption/keys-in-use.ts'
 
 /** Options of {@link createServiceOperations}. */
 export interface ServiceOperationsOptions extends OperationsOptions {
@@ -80,6 +82,7 @@ export type Action =
   | ({ readonly contract: string; readonly key: string; readonly tenant?: string | undefined } & (
       { readonly action: 'cancelTimer' } | { readonly action: 'moveTimer'; readonly to: Date }
     ))
+  | ({ readonly action: 'endSaga' } & SagaSelection)
   | { readonly action: 'runSchedule'; readonly name: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 
@@ -97,7 +100,7 @@ export interface ActionApproval {
 
 /** What an action would do, or has done. */
 export interface ActionResult {
-  /** The number of messages. A timer or a run of a schedule counts as one. */
+  /** The number of messages. A timer, a saga or a run of a schedule counts as one. */
   readonly count: number
   /** Consequences that the operator should know. */
   readonly notes: readonly string[]
@@ -114,7 +117,7 @@ export interface HistoryRequest {
 }
 
 /** {@link Operations}, with browsing, actions and history. */
-export interface ServiceOperations extends Operations, ReplayOperations {
+export interface ServiceOperations extends Operations, ReplayOperations, SagaOperations {
   /** The work that is not expected to finish without help. `doctor` includes it. */
   stalls(): Promise<readonly Stall[]>
   /** Lists messages with their reasons, oldest first; succeeded ones newest first. */
@@ -128,6 +131,8 @@ export interface ServiceOperations extends Operations, ReplayOperations {
   heldKeys(page?: PageRequest): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */
   groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
+  encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */
   scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
   /** Validates an action and counts its messages, without changing anything. */

@@ -49,11 +49,12 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   /** The pending timers as jobs. */
   readonly jobs: Pick<JobStore, 'read' | 'cancel'>
   pending(): readonly PendingTimer[]
+  bodies(): readonly Uint8Array[]
   /** The message ids of the fired timers of a business key, latest first. */
   fired(key: string): readonly string[]
   /** Makes an operator's change. Returns the ids of its messages, or undefined if its object does not exist. */
   operate(
-    change: Exclude<ServiceChange, { action: 'unsubscribe' }>,
+    change: Exclude<ServiceChange, { action: 'unsubscribe' | 'endSaga' }>,
     isPreview: boolean,
   ): Promise<readonly string[] | undefined>
 }
@@ -254,6 +255,7 @@ export function createMemoryTimers(
           ...(series && { recurrence: series.recurrence }),
         }
       }),
+    bodies: () => [...timers.committed.values()].flatMap(({ message }) => (message ? [message.body] : [])),
     fired: (key) =>
       [...timers.committed.values()]
         .filter((timer) => timer.key === key)

@@ -1,6 +1,6 @@
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
-import { coalesce, isJob } from '@litebus/core/internal'
+import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../plan.ts'
 import type { Subscriptions } from '../subscriptions.ts'
 import { jobKey, type Job, type JobOutcome, type JobSource } from './job.ts'
@@ -27,6 +27,7 @@ export function createJobs<TTransaction>(
 ): Jobs {
   const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, jobs, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
+  const cipher = cipherOf(options.encryption)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
   const open: JobSource[typeof jobKey] = (contract, given) => {
@@ -52,7 +53,7 @@ export function createJobs<TTransaction>(
       return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
     }
     return {
-      status: async () => statusOf(contract, await read()),
+      status: async () => statusOf(contract, await read(), cipher),
       cancel: () => cancel(),
       async wait(limits) {
         checkLimits(limits)
@@ -64,7 +65,7 @@ export function createJobs<TTransaction>(
         await running
         if (answer === undefined && foreignSends.has(id))
           throw beforeCommit('that the transaction which sent it is open or has rolled back')
-        return (await statusOf(contract, answer)) as JobOutcome<unknown>
+        return (await statusOf(contract, answer, cipher)) as JobOutcome<unknown>
       },
     }
   }

@@ -1,4 +1,5 @@
 import { silentLogger } from '@litebus/core'
+import { sagaStatuses } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { Option, type Command } from 'commander'
 import type { Flags } from '../command-line.ts'
@@ -16,9 +17,12 @@ import { schedules, timers } from './lists.ts'
 import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
 import { confirmed } from './perform.ts'
+import { endSaga, sagas, showSaga } from './sagas.ts'
 import { inStore, selecting } from './selection.ts'
 import { trace } from './trace.ts'
 import { pause, resume, workers } from './workers.ts'
+import { loadEncryption } from '../load-encryption.ts'
+import { encryptionKeys } from './encryption-keys.ts'
 
 /** Runs `work` with the settings that the options of a command select. False from `work` means exit code 3. */
 type WithSettings = (
@@ -48,6 +52,7 @@ export function addOperationsCommands(
           storage,
           logger: silentLogger,
           ...credentialsOf(settings),
+          ...(await loadEncryption(settings)),
         })
         const { args } = command
         const service = { storage, operations, scope: scopeOf(program) }
@@ -70,8 +75,15 @@ export function addOperationsCommands(
 
 /** Repeats the connection options that were typed, except for the URL, which may contain a password. */
 function scopeOf(program: Command): Flags {
-  const { database, config, service, schema, tablePrefix } = program.opts<Flags>()
-  return { database: database !== undefined && 'URL', config, service, schema, 'table-prefix': tablePrefix }
+  const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
+  return {
+    database: database !== undefined && 'URL',
+    config,
+    service,
+    schema,
+    'table-prefix': tablePrefix,
+    encryption,
+  }
 }
 
 function addInspection(add: Add): void {
@@ -104,8 +116,16 @@ function addInspection(add: Add): void {
   paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys))
   inStore(add('groups', 'show backlog, throughput, limits and largest tenants of each group', groups))
   add('workers', 'list the running instances with their health, and the handler groups', workers)
+  add('encryption-keys', 'list the encryption keys that stored content needs', encryptionKeys)
   paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
   paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
+  paged(
+    ofSaga(add('sagas [key]', 'list the running instances of sagas, or all with one business key', sagas)),
+  ).addOption(new Option('--status <status>', 'only those with this status').choices(sagaStatuses))
+  ofSaga(add('show-saga <key>', 'show the steps and timeouts of an instance', showSaga)).option(
+    '--state',
+    'include its state, which may contain personal data',
+  )
   inStore(add('history', 'show successes, dead letters and backlog over time', history))
     .option('--last <duration>', 'from 1m to 30d, 1h by default')
     .option('--group <name>', 'only this handler group')
@@ -148,6 +168,7 @@ function addActions(add: Add): void {
     'a time, a delay such as 2h, or "now"',
   )
   onTimer('cancel-timer <key>', 'delete a pending timer', cancelTimer)
+  ofSaga(action('end-saga <key>', 'end a running instance without compensation', endSaga))
   action('run-schedule <name>', 'send one extra message of a schedule', runSchedule)
   action('unsubscribe <contract>', 'remove a subscription whose handler is gone', unsubscribe).option(
     '--group <name>',
@@ -161,6 +182,12 @@ function paged(command: Command, rows = '100'): Command {
   return command
     .addOption(atLeast(1, '--limit <n>', `maximum rows, up to 1000; ${rows} by default`))
     .option('--after <cursor>', 'continue a list that was cut off')
+}
+
+function ofSaga(command: Command): Command {
+  return command
+    .option('--saga <name>', 'only this saga')
+    .option('--tenant <id>', "only this tenant; '' for none")
 }
 
 function audited(command: Command): void {

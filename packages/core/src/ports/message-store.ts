@@ -28,6 +28,7 @@ import type {
   StatusCounts,
 } from './message-query.ts'
 import type { JobStore } from './job-store.ts'
+import type { SagaStore } from './saga-store.ts'
 
 /** A store's record of a write; kept after the payload is deleted. */
 export interface StoredReceipt {
@@ -214,12 +215,16 @@ export interface MessageStore<TTransaction = unknown>
   readonly axis: Axis
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
+  /** Inbox only. @defaultValue a bus refuses `sagas` */
+  readonly sagas?: SagaStore<TTransaction>
   /** The optional members of a lease request that it supports. @defaultValue none */
   readonly leaseFeatures?: Readonly<
     Partial<Record<LeaseFeature | 'handles' | 'priority' | 'tenantLimits', boolean>>
   >
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
+  /** Whether it recognizes a repeated id with `bodyDigest` and `isSameBody`. @defaultValue false */
+  readonly supportsEncryption?: boolean
   /**
    * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's work
    * for processors.

@@ -2,6 +2,7 @@ import type { Axis, MessageState } from '../messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
+import type { SagaKey } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 
 /** Selects messages. All given fields must match. */
@@ -34,6 +35,8 @@ export interface WorkItem {
   readonly readyMs?: number | undefined
   /** Whether it is a dead letter that an operator has skipped or cancelled. */
   readonly isSetAside?: boolean | undefined
+  /** The encryption key of its payload. */
+  readonly keyId?: string | undefined
 }
 
 /** The number of messages that have one state, group, contract or tenant. */
@@ -94,10 +97,11 @@ export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; 
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )
 
-/** A change to a pending timer, a schedule or a subscription. */
+/** A change to a pending timer, a running saga, a schedule or a subscription. */
 export type ServiceChange =
   | { readonly action: 'moveTimer'; readonly timer: TimerKey; readonly to: Date }
   | { readonly action: 'cancelTimer'; readonly timer: TimerKey }
+  | { readonly action: 'endSaga'; readonly instance: SagaKey }
   | { readonly action: 'runSchedule'; readonly name: string; readonly expression: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 
@@ -121,6 +125,16 @@ export interface ActionRecord extends ActionNote {
   readonly axis: Axis
   /** The messages that it changed. */
   readonly messageIds: readonly string[]
+}
+
+/** Stored content that needs one encryption key. */
+export interface KeyUse {
+  /** Absent for clear text. */
+  readonly keyId?: string | undefined
+  /** `retained`: the payloads of succeeded messages, results, progress and error texts. */
+  readonly place: 'unfinished' | 'deadLetters' | 'timers' | 'retained'
+  /** The number of payloads and texts. */
+  readonly count: number
 }
 
 /** Lets operators browse and change unfinished work, and keeps its history. */
@@ -159,6 +173,8 @@ export interface WorkStore {
   changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
   /** The audited changes, newest first; with an id, those of that message. */
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** Reads all stored content. A key and place can occur several times. */
+  keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The body of a message before its first correction. It is deleted with the payload. */
   originalBody(axis: Axis, id: string): Promise<Uint8Array | undefined>
   /** Stores counts and a sample of the backlog, and deletes expired history. Returns whether more is left to do. */
