@@ -2,6 +2,7 @@ import {
   ArgumentError,
   InvalidOperationError,
   uuidV7,
+  type ClockContext,
   type HandlerResult,
   type MessageContract,
   type SendMessage,
@@ -20,7 +21,8 @@ import type { SagaContext } from './types.ts'
 const recordedSteps = 20
 
 /** The context of a saga's handler. */
-export type Context = TransactionalBusContext<unknown> & { readonly [storedMessageKey]: StoredMessage }
+export type Context = TransactionalBusContext<unknown> &
+  ClockContext & { readonly [storedMessageKey]: StoredMessage }
 
 /** A saga in one bus. */
 export interface Runtime extends Definition, SagaHost {
@@ -70,7 +72,7 @@ export class Turn {
   /** Runs code of the application, and saves the state that it returns. */
   async run(name: string, step: (saga: SagaContext<string>) => unknown): Promise<HandlerResult> {
     const { runtime, record } = this
-    const { messageId, tenantId, correlationId, headers, attempt, signal, transaction } = this.#context
+    const { messageId, tenantId, correlationId, headers, attempt, signal, now, transaction } = this.#context
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
       status: SagaRecord['status']
@@ -102,7 +104,7 @@ export class Turn {
     const countJobs = (): number => this.pendingJobs
     const saga: SagaContext<string> = {
       ...definedOptions<Pick<Context, 'tenantId' | 'correlationId'>>({ tenantId, correlationId }),
-      ...{ key: record.key, messageId, headers, attempt, signal, transaction },
+      ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
       get pendingJobs() {
         return countJobs()
       },
@@ -180,7 +182,7 @@ export class Turn {
     options: Parameters<Context['send']>[2] = {},
   ): ReturnType<Context['send']> {
     const { transaction, [kind]: write } = this.#context
-    const isOrdered = !isJob(contract) && options.visibility === undefined
+    const isOrdered = !isJob(contract) && (options.visibility ?? options.afterMs ?? options.at) === undefined
     const receipt = await write<unknown>(contract, message, {
       ...(isOrdered && { orderingKey: this.record.key }),
       ...options,

@@ -1,6 +1,7 @@
 import type {
   AnySaga,
   BusContext,
+  ClockContext,
   FinalFailure,
   HandlerContext,
   JobContract,
@@ -13,6 +14,7 @@ import type {
 /** What a step can do after its instance has ended. Everything commits with the state. */
 export interface LateContext<TTransaction = unknown>
   extends
+    ClockContext,
     Pick<BusContext<TTransaction>, 'send' | 'publish'>,
     Pick<HandlerContext, 'messageId' | 'tenantId' | 'correlationId' | 'headers' | 'attempt' | 'signal'> {
   /** The business key. It is the default ordering key of what the step sends, except for jobs and delayed messages. */
