@@ -30,6 +30,7 @@ import { hasJobs, job, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
+import { sagaPartsOf } from './sagas.ts'
 import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
 
@@ -107,7 +108,9 @@ export class Instance {
       cron: `*/${String((cronSeconds ?? 0) / (world.isVirtual ? 1 : 5))} * * * * *`,
       message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
     }
+    const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
     this.bus = createBus({
+      sagas,
       service,
       storage: this.process.connect(recordLeases(world.open(service), environment.journal)),
       ...(transport && { transport }),
@@ -116,6 +119,7 @@ export class Instance {
       handlers: [
         ...release.handlers.map(({ subscriber, group }) => this.#handler(subscriber, group)),
         ...reactionsOf(release, environment),
+        ...sagaJobs,
       ],
       groups: groupsOf(release),
       schedules: cronSeconds ? [schedule] : [],

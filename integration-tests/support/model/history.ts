@@ -87,12 +87,17 @@ export type Command = { readonly on: number } & (
   | { readonly togglePause: string }
   | { readonly redrive: true }
   | { readonly job: 'wait' | 'cancel' }
+  | { readonly saga: readonly SagaAction[] }
   /** `on` also selects the message or timer. */
   | { readonly act: OperatorAction }
   /** Starts one instance of a new release beside the old ones. */
   | { readonly deploy: Change }
   | { readonly rollout: 'finish' | 'rollBack' }
 )
+
+const sagaActions = ['open', 'open', 'set', 'clear', 'job', 'throw', 'reject', 'end'] as const
+/** What a message makes the step of a saga do. */
+export type SagaAction = (typeof sagaActions)[number]
 
 export interface ServiceSpec {
   readonly instances: number
@@ -104,6 +109,7 @@ export interface ServiceSpec {
   readonly ignoreAll?: true
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
+  readonly saga?: true
 }
 
 export interface History {
@@ -220,6 +226,10 @@ const command = (mix: Mix) =>
     [mix.faults, record({ on: index, broker: fc.constant('forgetBindings') })],
     [2, record({ on: index, togglePause: group })],
     [1, record({ on: index, redrive: yes })],
+    [
+      8,
+      record({ on: index, saga: fc.array(fc.constantFrom(...sagaActions), { minLength: 1, maxLength: 6 }) }),
+    ],
     [5, record({ on: index, job: fc.constantFrom('wait', 'cancel') })],
     [6, record({ on: index, act: fc.constantFrom(...actions) })],
     [4 * mix.releases, record({ on: index, deploy: change })],
@@ -234,6 +244,7 @@ const service = record<ServiceSpec>({
   middleware: maybe(yes, 3),
   ignoreAll: maybe(yes, 4),
   jobs: maybe(yes),
+  saga: maybe(yes),
 })
 
 /** A failure prints the history as a literal that `runHistory` accepts. */

@@ -87,12 +87,28 @@ export interface SentJob extends Pick<Call, 'label' | 'service' | 'scope'> {
   cancelledAt?: number
 }
 
+export interface SagaMessage {
+  readonly key: string
+  readonly label: string
+  readonly action: string
+}
+
+/** A step of a saga. It writes `step` as an application row. */
+export interface SagaRun extends SagaMessage {
+  readonly step: number
+  readonly isLate?: boolean
+}
+
 export class Journal {
   readonly calls: Call[] = []
   /** The earliest start of each delayed message, by label. */
   readonly dueMs = new Map<string, number>()
   readonly runs: Run[] = []
   readonly jobs: SentJob[] = []
+  /** Those whose send was confirmed. */
+  readonly sagaMessages: SagaMessage[] = []
+  readonly sagaRuns: SagaRun[] = []
+  readonly sagaStates = new Map<string, readonly number[]>()
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
   readonly reactions: { step: number; label: string }[] = []
   /** What the workers leased. */

@@ -1,6 +1,7 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
 import { cancellations, reactions, results } from './job-rules.ts'
 import type { Call, Inspection, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+import { sagas } from './saga-rules.ts'
 import { maxWait, series, unique } from './timer-rules.ts'
 
 /** Returns one line per broken rule. */
@@ -25,6 +26,7 @@ export function judge(journal: Journal): string[] {
     results,
     cancellations,
     reactions,
+    sagas,
     reasons,
     progress,
   ].flatMap((rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`))

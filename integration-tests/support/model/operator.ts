@@ -7,6 +7,7 @@ import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 import { failedJob } from './jobs.ts'
+import { sagaGroups } from './sagas.ts'
 
 const by = { actor: 'on-call', reason: 'history' }
 const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
@@ -24,7 +25,10 @@ export function createOperator(
     principal: 'on-call',
     credentials: { application: ['app'] },
   })
-  const unfinished = async () => (await storage.inbox.query({ states, limit: 1000 })).records
+  const unfinished = async () =>
+    (await storage.inbox.query({ states, limit: 1000 })).records.filter(
+      ({ message }) => !sagaGroups.includes(message.group),
+    )
   /** Returns the count, or undefined if the object has gone meanwhile or a frozen transaction holds it. */
   const attempt = (action: Action): Promise<number | undefined> =>
     operations.act(action, by).then(

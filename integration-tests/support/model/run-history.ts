@@ -10,6 +10,7 @@ import { Journal } from './journal.ts'
 import { judge } from './model.ts'
 import { createOperator } from './operator.ts'
 import { createReleases, removeAgain, type Release } from './releases.ts'
+import { readSagaStates, useSaga } from './sagas.ts'
 import type { World } from './worlds.ts'
 
 interface Service {
@@ -165,6 +166,7 @@ export async function runHistory(history: History, world: World): Promise<string
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
     else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
+    else if ('saga' in command) await request(useSaga(instance, command.saga, command.on, journal))
     else if ('redrive' in command) await service.operator.redrive()
     else if ('act' in command)
       await complete(
@@ -238,6 +240,7 @@ export async function runHistory(history: History, world: World): Promise<string
     for (const { name, storage } of services)
       if ((await storage.timers?.countPending?.())?.has('tick')) journal.remainingSeries.add(name)
     await readFinalStates([...instances], journal)
+    await readSagaStates(instances, journal)
   } finally {
     for (const instance of instances) await stop(instance)
     await complete('stop', Promise.all(stops))

@@ -1,0 +1,97 @@
+/* What a service with `saga` does. Each step writes an application row, and adds the row's number to the state. */
+import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
+import { defineSaga, readSaga, type LateContext, type SagaContext } from '@litebus/saga'
+import type { Environment, Instance } from './application.ts'
+import type { SagaAction } from './history.ts'
+import type { Journal, SagaMessage, SagaRun } from './journal.ts'
+import type { Release } from './releases.ts'
+
+const opened = defineContract<SagaMessage>({ name: 'opened', version: 1 })
+const noted = defineContract<SagaMessage>({ name: 'noted', version: 1 })
+const task = defineJob<SagaMessage>({ name: 'task', version: 1 })
+
+export const sagaGroups: readonly (string | undefined)[] = ['flow', 'tasks']
+
+/** A release that adds a handler also raises the version. */
+function stateOf({ handlers, removed }: Release) {
+  const version = handlers.length + removed.length
+  const upcast = Object.fromEntries(
+    Array.from({ length: version - 1 }, (_, n) => [n + 1, (old: unknown) => old]),
+  )
+  return defineContract<number[]>({ name: 'flow', version, upcast })
+}
+
+export function sagaPartsOf(release: Release, { journal, world }: Environment) {
+  if (!release.saga) return { sagas: [], handlers: [] }
+  const record = async (
+    run: Omit<SagaRun, 'step' | 'key'>,
+    state: number[],
+    { key, transaction }: LateContext,
+  ) => {
+    const step = journal.step()
+    journal.sagaRuns.push({ ...run, key, step })
+    await world.writeRow(release.service, transaction, step)
+    return [...state, step]
+  }
+  const handle = async (message: SagaMessage, state: number[], saga: SagaContext<'due'>) => {
+    const { action, label } = message
+    const isFirst = !journal.sagaRuns.some((run) => run.label === label)
+    const next = await record(message, state, saga)
+    if (action === 'set' || action === 'open') saga.setTimeout('due', { afterMs: 2000 })
+    if (action === 'clear') saga.clearTimeout('due')
+    if (action === 'end') saga.complete()
+    if (action === 'job') await saga.send(task, message)
+    if (action === 'throw' && isFirst) throw new Error('scripted')
+    return action === 'reject' && isFirst ? reject({ code: 'SCRIPTED' }) : next
+  }
+  const report =
+    (isLate: boolean) =>
+    ({ message }: { message: SagaMessage }, state: number[], saga: LateContext) =>
+      record({ action: 'report', label: `${message.label} report`, isLate }, state, saga)
+  const key = (message: SagaMessage) => message.key
+  const saga = defineSaga({
+    state: stateOf(release),
+    startWaitMs: 365 * 86_400_000,
+    timeouts: { due: (state, context) => record({ action: 'due', label: '' }, state, context) },
+    steps: ({ start, on, onJob }) => [
+      start(opened, { key, handle: (message, context) => handle(message, [], context) }),
+      on(noted, {
+        key,
+        handle,
+        late: (message, state, context) => record({ ...message, isLate: true }, state, context),
+      }),
+      onJob(task, { handle: report(false), late: report(true) }),
+    ],
+  })
+  const worker = defineHandler({
+    contract: task,
+    group: 'tasks',
+    handle: () => (journal.step() % 3 === 0 ? reject({ code: 'SCRIPTED' }) : undefined),
+  })
+  return { sagas: [saga], handlers: [worker] }
+}
+
+/** Sends messages to one of the two instances of a service. */
+export async function useSaga(
+  { bus, release }: Instance,
+  actions: readonly SagaAction[],
+  index: number,
+  journal: Journal,
+): Promise<void> {
+  for (const action of release.saga ? actions : []) {
+    const message: SagaMessage = {
+      key: release.service + String(index % 2),
+      action,
+      label: `${action} ${String(journal.step())}`,
+    }
+    await bus.send(action === 'open' ? opened : noted, message)
+    journal.sagaMessages.push(message)
+  }
+}
+
+/** Records the state of each instance after all work has finished. */
+export async function readSagaStates(instances: Iterable<Instance>, journal: Journal): Promise<void> {
+  for (const { bus, release } of instances)
+    for (const key of release.saga ? [`${release.service}0`, `${release.service}1`] : [])
+      journal.sagaStates.set(key, (await readSaga(bus, { state: stateOf(release) }, key))?.state ?? [])
+}
