@@ -1,0 +1,173 @@
+import { inspect } from 'node:util'
+import { afterAll, describe, expect, it } from '@jest/globals'
+import { jobOf, scheduleRecurring } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineContract, defineHandler, failureOf, reject, uuidV7 } from '@litebus/core'
+import { createServiceOperations, type Erasure } from '@litebus/operations'
+import { readSaga } from '@litebus/saga'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { by } from '../../../support/operations/in-memory.ts'
+import { encryption, secret } from '../../../support/payloads/keys.ts'
+import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { postgres } from '../../../support/services/index.ts'
+
+const database = await (await postgres()).createDatabase()
+afterAll(async () => database[Symbol.asyncDispose]())
+const mail = defineContract<string>({ name: 'mail', version: 1 })
+const saga = journalSaga()
+const hour = 3_600_000
+let schemas = 0
+
+describe.each(['memory', 'PostgreSQL'])('an erasure in %s', (kind) => {
+  async function open(options = {}) {
+    const seen: string[] = []
+    const bus = await createTestBus({
+      ...options,
+      sagas: [saga],
+      handlers: [
+        defineHandler({
+          contract: mail,
+          group: 'mail',
+          handle: (text) =>
+            text === secret ? reject({ code: 'BAD', reason: `no ${text}` }) : void seen.push(text),
+        }),
+        defineHandler({ contract: failureOf(mail), handle: () => undefined }),
+        defineHandler({
+          contract: work,
+          backoff: { initialDelayMs: hour, maxDelayMs: hour },
+          handle: (text) => (text === 'slow' ? Promise.reject(new Error('later')) : text.length),
+        }),
+      ],
+      ...(kind !== 'memory' && {
+        storage: postgresStorage({ connection: database.url, schema: `s${String((schemas += 1))}` }),
+      }),
+    })
+    const operations = createServiceOperations({
+      storage: bus.storage,
+      principal: 'on-call',
+      credentials: { application: ['app'] },
+    })
+    async function erase(erasure: Erasure) {
+      await bus.runUntilIdle()
+      const preview = await operations.previewErasure(erasure)
+      const result = await operations.erase(erasure, by)
+      expect(result.erased).toEqual(preview.erased)
+      await bus.runUntilIdle()
+      return result
+    }
+    return Object.assign(bus, { seen, operations, erase })
+  }
+
+  it.each([{ tenant: 'a' }, { orderingKey: 'k"ü' }, { correlationId: 'c"ü' }])(
+    'by %j frees the key, and cancels only if asked',
+    async (selection) => {
+      await using bus = await open()
+      const address = { tenantId: 'a', orderingKey: 'k"ü', correlationId: 'c"ü', headers: { to: secret } }
+      const requests = [{ messageId: uuidV7() }, { idempotency: { key: 'once' } }]
+      const send = () => Promise.all(requests.map((once) => bus.send(mail, 'first', { ...address, ...once })))
+      await send()
+      const job = jobOf(bus, work, (await bus.send(work, secret, address)).id)
+      await bus.send(mail, 'other', { tenantId: 'b', orderingKey: 'k', headers: { note: 'c"ü' } })
+      await bus.runUntilIdle()
+      for (const text of [secret, 'behind']) await bus.send(mail, text, address)
+      const slow = jobOf(bus, work, (await bus.send(work, 'slow', address)).id)
+      await bus.schedule(mail, secret, { ...address, key: 'timer', afterMs: hour })
+      await scheduleRecurring(bus, mail, secret, { ...address, key: 'series', everyMs: 24 * hour })
+      await bus.schedule(mail, 'other', { key: 'other', afterMs: hour })
+
+      expect(await bus.erase(selection)).toEqual({
+        erased: { finishedMessages: 4, deadLetters: 1 },
+        remaining: { unfinishedMessages: 2, timers: 2 },
+        isComplete: false,
+      })
+      expect(await bus.erase({ ...selection, cancelUnfinished: true })).toEqual({
+        erased: { finishedMessages: 1, unfinishedMessages: 1, timers: 2 },
+        remaining: {},
+        isComplete: true,
+      })
+      await send()
+      const { records } = await bus.storage.inbox.query({})
+      expect(
+        await bus.storage.inbox.requeue({ ids: records.map(({ message }) => message.id) }),
+      ).toMatchObject({ requeued: 0 })
+      await bus.runUntilIdle()
+      expect(bus.seen.sort()).toEqual(['behind', 'first', 'first', 'other'])
+      expect(records.map(({ message }) => Buffer.from(message.body)).join('')).toBe('"other"')
+      expect(inspect([records, await bus.operations.pastFailures('inbox')], { depth: null })).not.toContain(
+        secret,
+      )
+      expect([await job.status(), await slow.status()]).toEqual([
+        { state: 'noResult' },
+        { state: 'cancelled' },
+      ])
+      expect((await bus.operations.timers()).items).toMatchObject([{ key: 'other' }])
+      expect((await bus.operations.auditLog()).items).toMatchObject(
+        [2, 0, 5, 0].map((length) => ({
+          ...by,
+          action: 'erase',
+          messageIds: expect.objectContaining({ length }),
+        })),
+      )
+    },
+  )
+
+  it('finds a chain by the id of its first message, and the digests that retention has left', async () => {
+    await using bus = await open()
+    const [messageId, first] = [uuidV7(), uuidV7()]
+    await bus.send(mail, 'old', { messageId })
+    await bus.runUntilIdle()
+    await bus.storage.inbox.runRetention({ retentionMs: 0, dedupRetentionMs: hour })
+    await expect(bus.send(mail, 'guess', { messageId })).rejects.toMatchObject({
+      code: 'IDEMPOTENCY_CONFLICT',
+    })
+    await bus.send(mail, secret, { messageId: first })
+    expect((await bus.erase({ tenant: 'other' })).erased).toEqual({})
+    expect((await bus.erase({ correlationId: first })).erased).toEqual({
+      deadLetters: 1,
+      finishedMessages: 1,
+      remnants: 1,
+    })
+    expect(await bus.send(mail, 'guess', { messageId })).toEqual(await bus.send(mail, 'old', { messageId }))
+    expect((await bus.erase({ correlationId: first })).erased).toEqual({})
+  })
+
+  it('ends sagas and drops kept messages, without the encryption key', async () => {
+    await using bus = await open({ encryption })
+    const chain = { correlationId: 'c' }
+    await bus.send(opened, { id: 'done', text: secret, does: 'complete' }, chain)
+    await bus.send(opened, { id: 'runs', text: 'slow', does: 'sendJob', timeoutMs: hour }, chain)
+    await bus.send(opened, { id: 'other', text: 'stays' })
+    for (const options of [{}, chain]) await bus.send(noted, { id: 'early', text: secret }, options)
+    expect(await bus.erase(chain)).toMatchObject({
+      erased: { finishedSagas: 1 },
+      remaining: { unfinishedSagas: 2, unfinishedMessages: 1 },
+    })
+    expect(await bus.erase({ ...chain, cancelUnfinished: true })).toMatchObject({ isComplete: true })
+    const ids = ['done', 'runs', 'early', 'other']
+    for (const id of ids) await bus.deliver(opened, { id, text: 'again' })
+    expect(await Promise.all(ids.map(async (id) => (await readSaga(bus, saga, id))?.state))).toEqual([
+      undefined,
+      undefined,
+      ['again'],
+      ['stays'],
+    ])
+    expect([(await bus.operations.timers()).items, await bus.deadLetters()]).toEqual([[], []])
+  })
+
+  it('reports a cancelled job to a saga that continues', async () => {
+    await using bus = await open()
+    await bus.send(opened, { id: '7', text: 'start' })
+    await bus.send(noted, { id: '7', text: 'slow', does: 'sendJob' }, { correlationId: 'c' })
+    expect((await bus.erase({ correlationId: 'c', cancelUnfinished: true })).remaining).toEqual({
+      unfinishedMessages: 1,
+    })
+    expect((await readSaga(bus, saga, '7'))?.state).toContain('slow cancelled')
+    for (const unclear of [
+      {},
+      { tenant: '' },
+      { tenant: 'a', orderingKey: undefined },
+      { tenant: 'a', key: '7' },
+    ])
+      await expect(bus.operations.erase(unclear, by)).rejects.toThrow('expected')
+  })
+})

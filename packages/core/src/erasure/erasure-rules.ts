@@ -1,0 +1,66 @@
+import type { NewMessage } from '../messages/new-message.ts'
+import type { Erasure, ErasureCounts, ErasureSelection } from '../ports/erasure.ts'
+import type { SagaRecord } from '../ports/saga-store.ts'
+import { sagaPrefix } from '../sagas/saga-rules.ts'
+
+/** A kind of row with content. */
+export type ErasureKind = keyof ErasureCounts
+
+type Address = {
+  readonly [Name in 'id' | 'sourceId' | 'tenantId' | 'orderingKey' | 'correlationId']?: string | undefined
+}
+
+/** Whether an erasure changes the selected rows of a kind. */
+export function erases({ cancelUnfinished = false }: Erasure, kind: ErasureKind): boolean {
+  return cancelUnfinished || !['unfinishedMessages', 'timers', 'unfinishedSagas'].includes(kind)
+}
+
+/** Adds one row for each of `kinds`. */
+export function countKinds(kinds: readonly ErasureKind[], before: ErasureCounts = {}): ErasureCounts {
+  const counts = { ...before }
+  for (const kind of kinds) counts[kind] = (counts[kind] ?? 0) + 1
+  return counts
+}
+
+/** Whether a message matches. The first of a chain has no correlation id: its id is that of its follow-ups. */
+export function isSelected(
+  selection: ErasureSelection,
+  { id, sourceId = id, correlationId = sourceId, tenantId = '', orderingKey }: Address,
+): boolean {
+  return (
+    (selection.tenant ?? tenantId) === tenantId &&
+    (selection.orderingKey ?? orderingKey) === orderingKey &&
+    (selection.correlationId ?? correlationId) === correlationId
+  )
+}
+
+/** The same for the message of a timer. The timeouts of a saga have no content, and end with their instance. */
+export function isSelectedTimer(selection: ErasureSelection, message: Omit<NewMessage, 'body'>): boolean {
+  return !message.contractName.startsWith(sagaPrefix) && isSelected(selection, message)
+}
+
+/** An instance after its erasure; undefined if it is not selected. */
+export function erasedSaga(
+  selection: ErasureSelection,
+  record: Omit<SagaRecord, 'body'>,
+): { readonly kind: ErasureKind; readonly record: SagaRecord } | undefined {
+  const { key: orderingKey, tenantId, status, progress } = record
+  const matches = (correlationId: string): boolean =>
+    isSelected(selection, { tenantId, orderingKey, correlationId })
+  if (![record.correlationId, ...(progress.keptCorrelationIds ?? [])].some(matches)) return undefined
+  // It can still start, and otherwise its timeout deletes it.
+  if (status === 'waiting')
+    return {
+      kind: 'unfinishedSagas',
+      record: { ...record, body: undefined, progress: { ...progress, keptCorrelationIds: [] } },
+    }
+  return {
+    kind: status === 'running' || progress.pendingJobs > 0 ? 'unfinishedSagas' : 'finishedSagas',
+    record: {
+      ...record,
+      status: status === 'running' ? 'aborted' : status,
+      body: undefined,
+      progress: { steps: progress.steps, timeouts: {}, pendingJobs: 0 },
+    },
+  }
+}

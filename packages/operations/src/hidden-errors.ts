@@ -1,0 +1,32 @@
+import { InvalidOperationError } from '@litebus/core'
+import type { DeadLetterReader, DeadLetterSearch } from '@litebus/core/adapter'
+import { replacingErrors } from './encryption/readable-errors.ts'
+import type { OperationsStorage } from './options.ts'
+
+const text = '[needs the permission for payloads]'
+
+/** A view of a storage without error texts. No mask would do: a handler can quote a payload in any form. */
+export function withHiddenErrors(storage: OperationsStorage): OperationsStorage {
+  return replacingErrors(storage, { appliesTo: () => true, replace: () => Promise.resolve(text), readerOf })
+}
+
+function readerOf(reader: DeadLetterReader): DeadLetterReader {
+  return {
+    count: async (search) => reader.count(checked(search), { maxErrors: 0 }),
+    async *read(search, options) {
+      for await (const record of reader.read(checked(search), options))
+        yield {
+          ...record,
+          failures: record.failures.map((one) => (one.text === undefined ? one : { ...one, text })),
+        }
+    },
+  }
+}
+
+/** The number of matches would reveal a text letter by letter. */
+function checked(search: DeadLetterSearch): DeadLetterSearch {
+  if (search.errors === undefined) return search
+  throw new InvalidOperationError(
+    'expected the permission for payloads to search error texts, found hideErrorTexts: select by cause instead',
+  )
+}

@@ -1,0 +1,7 @@
+/** What a request selects, in words for the audit. */
+export function subjectOf(request: object): string {
+  return Object.entries(request)
+    .filter(([name, value]) => value !== undefined && !['action', 'axis', 'body', 'id', 'ids'].includes(name))
+    .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
+    .join(', ')
+}

@@ -1,0 +1,55 @@
+import type { ActionRecord, Erasure, ErasureCounts, WorkStore } from '@litebus/core/adapter'
+import { countKinds } from '@litebus/core/internal'
+import type { Row, Run } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+import { failureSource, messageSource } from './messages.ts'
+import { sagaSource } from './sagas.ts'
+import { candidatesOf, type Found, type Source } from './source.ts'
+import { timerSource } from './timers.ts'
+
+interface Parts {
+  readonly names: Names
+  readonly read: Run
+  readonly write: <T>(work: (run: Run) => Promise<T>) => Promise<T>
+  readonly audit: (run: Run, record: Omit<ActionRecord, 'at'>) => Promise<unknown>
+}
+
+/** Creates the erasure. It reads the tables in the order in which content moves through them. */
+export function createErasure({
+  names,
+  read,
+  write,
+  audit,
+}: Parts): Pick<WorkStore, 'countErasable' | 'erase'> {
+  const scan = async (
+    erasure: Erasure,
+    visit: (source: Source, keys: readonly Row[]) => Promise<readonly Found[]>,
+  ): Promise<ErasureCounts> => {
+    const ofAxes = [names.inbox, names.outbox].flatMap((axis) => [
+      failureSource(axis),
+      messageSource(axis, erasure),
+    ])
+    let counts: ErasureCounts = {}
+    for (const source of [sagaSource(names, erasure), timerSource(names, erasure), ...ofAxes])
+      for await (const keys of candidatesOf(read, source)) {
+        const kinds = (await visit(source, keys)).map(({ kind }) => kind)
+        counts = countKinds(kinds, counts)
+      }
+    return counts
+  }
+  return {
+    countErasable: (selection) => scan(selection, (source, keys) => source.find(read, keys)),
+    async erase(erasure, note) {
+      const entry = { ...note, action: 'erase' } as const
+      await write((run) => audit(run, { ...entry, axis: 'inbox', messageIds: [] }))
+      return scan(erasure, (source, keys) =>
+        write(async (run) => {
+          const rows = await source.erase(run, keys)
+          const messageIds = rows.flatMap(({ kind, id = [] }) => (kind === 'remnants' ? [] : id))
+          if (messageIds.length > 0) await audit(run, { ...entry, axis: source.axis, messageIds })
+          return rows
+        }),
+      )
+    },
+  }
+}

@@ -1,0 +1,107 @@
+import type { Erasure } from '@litebus/core/adapter'
+import { erases, failurePrefix, sagaPrefix, type ErasureKind } from '@litebus/core/internal'
+import type { Row, Run } from '../database/database.ts'
+import { lockRows } from '../operations/change-messages.ts'
+import { forgetErrorTexts } from '../schema/current/history-tables.ts'
+import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
+import { bindTo, equals, hasKey, type Bind, type Found, type Source } from './source.ts'
+
+/** The messages of an axis. An erased one is a done row without payload, which neither redrive nor replay takes. */
+export function messageSource(names: AxisNames, erasure: Erasure): Source {
+  const { axis, message, queue, dead, done } = names
+  const isCandidate = (bind: Bind): string => isSelected(names, erasure, bind)
+  const find = async (run: Run, keys: readonly Row[]): Promise<(Found & { readonly place: Row })[]> => {
+    const values = [keys.map(([seq]) => seq)]
+    const rows = await run(
+      `select case when q.seq is not null then 'unfinishedMessages' when x.seq is not null then 'deadLetters'
+          when m.body is null then 'remnants' else 'finishedMessages' end, m.id::text, m.seq::text, coalesce(q.lane, x.lane)
+      from ${message} m left join ${queue} q on q.seq = m.seq and q.seq = any ($1::bigint[])
+        left join ${dead} x on x.seq = m.seq and x.seq = any ($1::bigint[])
+      where m.seq = any ($1::bigint[]) and ${isCandidate(bindTo(values))} order by m.seq`,
+      values,
+    )
+    return rows.map(([kind, id, ...place]) => ({ kind: kind as ErasureKind, id: String(id), place }))
+  }
+  return {
+    table: message,
+    axis,
+    key: { seq: 'bigint' },
+    batchSize: 500,
+    isCandidate,
+    find,
+    async erase(run, keys) {
+      const erasable = async (among: readonly Row[]): ReturnType<typeof find> =>
+        (await find(run, among)).filter(({ kind }) => erases(erasure, kind))
+      const chosen = (await erasable(keys)).map(({ place }) => place)
+      if (chosen.length === 0) return []
+      const { locked } = await lockRows(run, names, chosen)
+      const rows = await erasable(locked.map((seq) => [seq]))
+      const seqs = rows.map(({ place: [seq] }) => seq)
+      // First, since its triggers copy error texts, and report a job to a saga that continues.
+      await run(
+        `with q as (delete from ${queue} where seq = any ($1::bigint[]) returning seq),
+          x as (delete from ${dead} where seq = any ($1::bigint[]) returning seq)
+        insert into ${done} (seq, ended_at, is_cancelled)
+        select seq, clock_timestamp(), true from (select seq from q union all select seq from x) g`,
+        [seqs],
+      )
+      await run(
+        `with d as (update ${done} set payload_deleted = true, result = null where seq = any ($1::bigint[])), m as (
+          update ${message} m set body = null, original_body = null, body_digest = '', trace = null, ordering_key = null,
+            correlation_id = null, causation_id = null, source_id = null, metadata = '{"group":"' || nullif(${groupOf('m')}, '') || '"}'
+          where m.seq = any ($1::bigint[]) returning m.id)
+        ${forgetErrorTexts(names, 'array(select m.id from m)')}`,
+        [seqs],
+      )
+      return rows
+    },
+  }
+}
+
+/** The error texts of former dead letters that the retention or a purge of schema version 3 has left behind. */
+export function failureSource(names: AxisNames): Source {
+  const key = { removed_at: 'timestamptz', seq: 'bigint' }
+  const find: Source['find'] = (_, keys) => Promise.resolve(keys.map(() => ({ kind: 'remnants' })))
+  return {
+    table: names.failure,
+    axis: names.axis,
+    key,
+    batchSize: 500,
+    isCandidate: () =>
+      `jsonb_path_exists(m.failures, '$[*].m') and (select s.body is null from ${names.message} s where s.seq = m.seq) is not false`,
+    find,
+    async erase(run, keys) {
+      const ids = `array(select m.id from ${names.failure} m where ${hasKey(key)})`
+      await run(forgetErrorTexts(names, ids), [JSON.stringify(keys)])
+      return find(run, keys)
+    },
+  }
+}
+
+/** A digest of 32 bytes is not keyed. The retention of schema version 3 also leaves original bodies and results. */
+function isSelected(
+  { done }: AxisNames,
+  { tenant, orderingKey, correlationId }: Erasure,
+  bind: Bind,
+): string {
+  return `${equals('m.tenant', tenant, bind)} and case when m.body is null
+    then m.body_digest <> '' and (octet_length(m.body_digest) = 32 or strpos(m.trace, '"baggage"') > 0 or m.original_body is not null
+      or (select d.result is not null from ${done} d where d.seq = m.seq))
+    else ${orderingKey === undefined ? 'true' : hasOrderingKey(bind(orderingKey))}
+      and ${correlationId === undefined ? 'true' : hasCorrelation(correlationId, bind)} end`
+}
+
+/** The report of a failure or a job has the key of the copied message in its first line. */
+function hasOrderingKey(key: string): string {
+  const isReport = [failurePrefix, sagaPrefix].map(
+    (prefix) => `starts_with(m.contract_name, ${literal(prefix)})`,
+  )
+  return `(m.ordering_key = ${key} or (${isReport.join(' or ')})
+    and position(convert_to('"orderingKey": ' || to_json(${key})::text, 'UTF8') in m.body) between 1 and position(decode('0a', 'hex') in m.body))`
+}
+
+function hasCorrelation(id: string, bind: Bind): string {
+  return `case when ${hasAnyId('m', 'correlationId')} then ${hasId('m', 'correlationId', id, bind)}
+    when ${hasAnyId('m', 'sourceId')} then ${hasId('m', 'sourceId', id, bind)} else m.id::text = ${bind(id)} end`
+}

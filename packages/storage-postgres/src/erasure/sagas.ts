@@ -1,0 +1,51 @@
+import type { Erasure } from '@litebus/core/adapter'
+import { erasedSaga, erases } from '@litebus/core/internal'
+import type { Row, Run } from '../database/database.ts'
+import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
+import { sagaJson } from '../schema/current/sagas.ts'
+import type { Names } from '../schema/names.ts'
+import { equals, type Source } from './source.ts'
+
+const isInstance = 's.key = $1::text and s.saga = $2::text and s.tenant = $3::text'
+
+/** The instances of sagas, one at a time, since a step can hold their lock. */
+export function sagaSource(names: Names, erasure: Erasure): Source {
+  const { saga, sagaJob } = names
+  const { tenant, orderingKey, correlationId } = erasure
+  const find = async (
+    run: Run,
+    keys: readonly Row[],
+    lock = '',
+  ): Promise<NonNullable<ReturnType<typeof erasedSaga>>[]> => {
+    const rows = await run(
+      `select ${sagaJson({ withBody: false })} from ${saga} s where ${isInstance} and s.body is not null ${lock}`,
+      keys.flat(),
+    )
+    return rows.flatMap(([json]) => erasedSaga(erasure, recordOf(String(json))) ?? [])
+  }
+  return {
+    table: saga,
+    axis: 'inbox',
+    key: { key: 'text', saga: 'text', tenant: 'text' },
+    batchSize: 1,
+    isCandidate: (bind) =>
+      `m.body is not null and ${equals('m.tenant', tenant, bind)} and ${equals('m.key', orderingKey, bind)}
+      and (${equals('m.correlation_id', correlationId, bind)}
+        or m.status = 'waiting' and strpos(m.progress::text, ${bind(JSON.stringify(correlationId ?? ''))}) > 0)`,
+    find,
+    async erase(run, keys) {
+      if (!(await find(run, keys)).some(({ kind }) => erases(erasure, kind))) return []
+      const [found] = await find(run, keys, 'for update')
+      if (found === undefined || !erases(erasure, found.kind)) return []
+      const { id, progress } = found.record
+      const { statement, values } = endSagaSql(names, found.record)
+      await run(statement, values)
+      await run(
+        `with jobs as (delete from ${sagaJob} where instance_id = $4::uuid)
+        update ${saga} s set body = null, progress = $5::text::json where ${isInstance}`,
+        [...keys.flat(), id, JSON.stringify(progress)],
+      )
+      return [found]
+    },
+  }
+}

@@ -1,0 +1,42 @@
+import type { Erasure, NewMessage } from '@litebus/core/adapter'
+import { erases, isSelectedTimer } from '@litebus/core/internal'
+import type { Row, Run } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+import { equals, hasKey, type Found, type Source } from './source.ts'
+
+const key = { key: 'text', contract_name: 'text', tenant: 'text' }
+
+/** The timers that have a message. It is parsed here, since the JSON types of PostgreSQL reject some header values. */
+export function timerSource({ timer }: Names, erasure: Erasure): Source {
+  const { tenant, orderingKey = '', correlationId: wanted = orderingKey } = erasure
+  const find = async (
+    run: Run,
+    keys: readonly Row[],
+    lock = '',
+  ): Promise<(Found & { readonly place: Row })[]> => {
+    const rows = await run(
+      `select m.message, m.key, m.contract_name, m.tenant from ${timer} m where ${hasKey(key)} and m.message is not null ${lock}`,
+      [JSON.stringify(keys)],
+    )
+    return rows
+      .filter(([text]) => isSelectedTimer(erasure, JSON.parse(String(text)) as NewMessage))
+      .map(([, ...place]) => ({ kind: 'timers', place }))
+  }
+  return {
+    table: timer,
+    axis: 'inbox',
+    key,
+    batchSize: 500,
+    isCandidate: (bind) =>
+      `${equals('m.tenant', tenant, bind)} and strpos(m.message, ${bind(JSON.stringify(wanted).slice(1))}) > 0`,
+    find,
+    async erase(run, keys) {
+      if (!erases(erasure, 'timers')) return []
+      const rows = await find(run, keys, 'order by 2, 3, 4 for update')
+      await run(`delete from ${timer} m where ${hasKey(key)}`, [
+        JSON.stringify(rows.map(({ place }) => place)),
+      ])
+      return rows
+    },
+  }
+}
