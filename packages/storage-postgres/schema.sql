@@ -507,7 +507,7 @@ declare
   v_id text;
 begin
   for r in
-    select s.*, m.id, m.contract_version, m.tenant, m.trace, m.body, coalesce(m.group_name,
+    select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
     case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
       substring(m.metadata from  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}') as headers, regexp_replace(m.metadata,  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}', '') as fields
     from "litebus"."inbox_message" m, lateral (
@@ -519,14 +519,14 @@ begin
     v_id := coalesce(btrim(substring(r.fields from  E'"originalId":("(?:[^"\\\\]|\\\\.)*")'), '"'), r.id::text);
     perform "litebus"."inbox_append_one"(gen_random_uuid(), r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
-        'messageId', v_id, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
+        'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
         'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
       ))::text || chr(10), 'UTF8') || coalesce(r.body, ''),
       r.tenant,
       '{' || concat_ws(',',
         '"group":' || to_json(nullif(r.group_name, 'default'))::text,
         '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
-        '"correlationId":' || coalesce(substring(r.fields from  E'"correlationId":("(?:[^"\\\\]|\\\\.)*")'), to_json(v_id)::text),
+        '"correlationId":' || coalesce(substring(r.fields from  E'"correlationId":("(?:[^"\\\\]|\\\\.)*")'), substring(r.fields from  E'"sourceId":("(?:[^"\\\\]|\\\\.)*")'), to_json(v_id)::text),
         '"causationId":' || to_json(v_id)::text, r.headers) || '}',
       r.trace);
   end loop;
@@ -3072,7 +3072,7 @@ begin
     v_outcome := jsonb_build_object('result', new.result);
   end if;
   perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
-    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id) || v_outcome)::text
+    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,
     '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,

@@ -57,6 +57,7 @@ const actions = [
   'cancel',
   'skip',
   'purge',
+  'erase',
   'correct',
   'moveTimer',
   'cancelTimer',

@@ -13,7 +13,7 @@ const underwent = ({ actions }: Journal, label: string, action: string): boolean
 export function* results(journal: Journal, { effective, commits }: Facts) {
   for (const { label, scope, answers } of journal.jobs)
     for (const { state, result, start } of answers) {
-      const isRemoved = underwent(journal, label, 'purge')
+      const isRemoved = underwent(journal, label, 'purge') || underwent(journal, label, 'erase')
       const isEarly = start < Infinity
       const isTrue = {
         succeeded: effective.some((run) => run.label === label && run.start === result),
@@ -21,6 +21,7 @@ export function* results(journal: Journal, { effective, commits }: Facts) {
         cancelled: isRemoved || (isEarly && underwent(journal, label, 'cancel')),
         // The transaction of a handler may still have been open.
         unknown: isRemoved || !commits(scope) || (scope !== undefined && isEarly && label.includes('>')),
+        noResult: underwent(journal, label, 'erase'),
         timedOut: true,
         stopped: true,
       }[state]
@@ -43,6 +44,7 @@ export function* cancellations({ jobs, runs, isCalm }: Journal, { effective }: F
 /** One reaction commits each time a job becomes a dead letter. A purge can hide a dead letter from the journal. */
 export function* reactions(journal: Journal) {
   for (const { label } of journal.jobs) {
+    if (underwent(journal, label, 'erase')) continue
     const failed = journal.deadLetters.filter((one) => one.label === label).length
     const reacted = journal.reactions.filter(
       (one) => one.label === label && journal.committed.has(one.step),

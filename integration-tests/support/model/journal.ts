@@ -59,7 +59,7 @@ export interface Run extends Span {
 
 /** An operator's change to one row. It ends when the row is redriven. */
 interface RowAction extends Span {
-  readonly action: 'cancel' | 'skip' | 'purge' | 'correct'
+  readonly action: 'cancel' | 'skip' | 'purge' | 'correct' | 'erase'
   readonly id: string
   readonly messageId: string
   readonly label: string

@@ -54,7 +54,7 @@ function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
   const underwent = ({ label }: Call, ...kinds: string[]): boolean =>
     actions.some((one) => one.label === label && kinds.includes(one.action))
   return {
-    isDisplaced: (call: Call): boolean => underwent(call, 'cancel', 'skip', 'purge'),
+    isDisplaced: (call: Call): boolean => underwent(call, 'cancel', 'skip', 'purge', 'erase'),
     isBefore,
     commits,
     byLabel,
@@ -63,7 +63,7 @@ function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
     /** The first durable call of each label. */
     firsts: durable.filter((call) => byLabel.get(call.label)?.[0] === call),
     dueTo: (call: Call): Subscriber[] =>
-      underwent(call, 'purge') ? [] : subscribersOf(call).filter(({ since }) => since < call.start),
+      underwent(call, 'purge', 'erase') ? [] : subscribersOf(call).filter(({ since }) => since < call.start),
     effectsOf: (label: string, subscriber: Subscriber): Run[] =>
       (effectsByLabel.get(label) ?? []).filter((run) => run.subscriber === subscriber),
   }
@@ -301,12 +301,13 @@ function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
       if (timeMs > fromMs + 2000 && timeMs < untilMs) yield `${label} started while ${group} was paused`
 }
 
-/** No transaction commits for a cancelled message until it is redriven, and none for the old body of a corrected one. */
+/** No transaction commits for a cancelled message until it is redriven, none for an erased one, and none for the old body of a corrected one. */
 function* changes({ actions }: Journal, { effective }: Facts) {
   for (const { action, messageId, label, end } of actions) {
     if (actions.some((other) => other.label === label && other.action === 'purge')) continue
     for (const run of effective.filter((one) => one.messageId === messageId && one.scope)) {
       if (action === 'cancel' && run.start < end) yield `${label} took effect although it was cancelled`
+      if (action === 'erase') yield `${label} took effect although it was erased`
       if (action === 'correct' && run.body !== 'corrected')
         yield `${label} took effect without its correction`
     }

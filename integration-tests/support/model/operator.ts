@@ -2,6 +2,7 @@
 import type { BusStorage } from '@litebus/bus'
 import { isLiteBusError, silentLogger } from '@litebus/core'
 import { createServiceOperations, type Action } from '@litebus/operations'
+import { erase } from './erasure.ts'
 import type { OperatorAction } from './history.ts'
 import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
@@ -98,6 +99,7 @@ export function createOperator(
       if (action === 'runNow') await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
       else if (action === 'moveTimer' || action === 'cancelTimer')
         await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
+      else if (action === 'erase') await erase(operations, storage, journal, index)
       else if (action === 'replay') await operations.replay({ ...by, idleTimeoutMs: 2000 })
       else if (action === 'runSchedule') {
         // On a whole second, its message would have the label of a tick.

@@ -20,18 +20,29 @@ export interface Service {
   readonly runs: Runs
 }
 
+/** A service, with its operations for users who may not read payloads. */
+interface OpenService extends Service {
+  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work'>
+}
+
 /** @throws OptionsError naming every fault. */
 export function openService(
   name: string | undefined,
   given: ConsoleService,
   shared: { readonly clock: Clock; readonly logger: Logger },
-): Service {
+): OpenService {
   const { contracts = [], ...options } = { ...given, ...shared }
-  // Validates the storage before it is read.
-  const basic = createOperations(options)
-  const work = options.storage.operations?.work && createServiceOperations({ ...options, contracts })
-  const operations = work ?? basic
-  return { name, operations, work, runs: createRuns({ deadLetters: operations.deadLetters, ...shared }) }
+  const open = (hideErrorTexts: boolean): Pick<Service, 'operations' | 'work'> => {
+    // Validates the storage before it is read.
+    const basic = createOperations({ ...options, hideErrorTexts })
+    const work =
+      options.storage.operations?.work && createServiceOperations({ ...options, hideErrorTexts, contracts })
+    return { operations: work ?? basic, work }
+  }
+  const withoutErrorTexts = open(true)
+  // All users can follow a redrive.
+  const runs = createRuns({ deadLetters: withoutErrorTexts.operations.deadLetters, ...shared })
+  return { name, ...open(false), withoutErrorTexts, runs }
 }
 
 /**
@@ -40,11 +51,15 @@ export function openService(
  * @throws HttpError if the user may not view it. An unknown service gets the same answer.
  */
 export function chooseService(
-  all: readonly Service[],
+  all: readonly OpenService[],
   user: Access,
   { method, url }: Request,
 ): Service & { readonly access: ServiceAccess; readonly services: readonly Service[] } {
-  const services = all.filter(({ name }) => accessTo(user, name).permissions.includes('view'))
+  const services = all.flatMap(({ withoutErrorTexts, ...one }) => {
+    const { permissions } = accessTo(user, one.name)
+    if (!permissions.includes('view')) return []
+    return permissions.includes('payloads') ? one : { ...one, ...withoutErrorTexts }
+  })
   const named = all[0]?.name === undefined ? null : new URL(url).searchParams.get('service')
   // The target of a change must not depend on who makes it.
   const wanted = named ?? (method === 'POST' ? all : services)[0]?.name

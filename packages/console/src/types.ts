@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { ServiceOperationsOptions } from '@litebus/operations'
 
 /**
- * What a user may do. `view` opens the pages and is required for everything else, `payloads` shows message bodies and
- * headers, and `act` allows the changes that lose no data.
+ * What a user may do. `view` opens the pages and is required for everything else, `payloads` shows message bodies,
+ * headers and error texts, and `act` allows the changes that lose no data.
  */
 export type Permission = 'view' | 'payloads' | 'act'
 
@@ -24,10 +24,10 @@ export interface Access {
 }
 
 /** One of the `otherServices`. It shares only the logger and the clock of the console. */
-export type ConsoleService = Omit<ServiceOperationsOptions, 'logger' | 'clock'>
+export type ConsoleService = Omit<ServiceOperationsOptions, 'logger' | 'clock' | 'hideErrorTexts'>
 
 /** Options of {@link createConsole}. */
-export interface ConsoleOptions<Context = unknown> extends ServiceOperationsOptions {
+export interface ConsoleOptions<Context = unknown> extends Omit<ServiceOperationsOptions, 'hideErrorTexts'> {
   /** The name of the service of `storage`. Required with `otherServices`. @defaultValue none */
   readonly service?: string | undefined
   /** More services by name. A search follows messages through all that the user may view. @defaultValue none */

@@ -365,6 +365,7 @@ export type {
   WorkItem,
   WorkStore,
 } from './ports/work-store.ts'
+export type { Erasure, ErasureCounts, ErasureSelection } from './ports/erasure.ts'
 export type { Stall } from './stalls/find-stalls.ts'
 export type { ScheduleState } from './stalls/schedule-state.ts'
 export type { WaitReason } from './stalls/wait-reason.ts'

@@ -105,6 +105,14 @@ export {
 } from './sagas/saga-rules.ts'
 export { createHandleInTransaction, type HandleInTransaction } from './handlers/own-transaction.ts'
 export { streamTopic } from './messages/stream-topic.ts'
+export {
+  countKinds,
+  erasedSaga,
+  erases,
+  isSelected,
+  isSelectedTimer,
+  type ErasureKind,
+} from './erasure/erasure-rules.ts'
 export { RecreatedSources } from './deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './jobs/failure-of.ts'

@@ -5,6 +5,7 @@ import { checkCorrection } from './correction.ts'
 import type { ServiceContext } from './options.ts'
 import { readRequest } from './service-arguments.ts'
 import type { Action, ServiceOperations } from './service-types.ts'
+import { subjectOf } from './subject.ts'
 
 /** The permission that a user interface must require for each action. None of them implies another. */
 export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit' | 'purge'>> = Object.freeze({
@@ -172,13 +173,6 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       return { messages: [{ action, axis, filter }], note }
     }
   }
-}
-
-function subjectOf(request: Action): string {
-  return Object.entries(request)
-    .filter(([name, value]) => value !== undefined && !['action', 'axis', 'body', 'id', 'ids'].includes(name))
-    .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
-    .join(', ')
 }
 
 function notFound(subject: string): InvalidOperationError {

@@ -1,6 +1,9 @@
 export type {
   BlockedKey,
   ControlChange,
+  Erasure,
+  ErasureCounts,
+  ErasureSelection,
   Finding,
   LiveInstance,
   MessageSummary,
@@ -19,6 +22,7 @@ export type {
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
+export type { ErasureOperations, ErasureResult } from './erasure.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions, OperationsStorage } from './options.ts'
 export type {

@@ -20,6 +20,7 @@ import {
 import { cipherOf, encryptionRule, type Cipher } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOptions } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
+import { withHiddenErrors } from './hidden-errors.ts'
 
 /** The parts of a storage that operators use. */
 export interface OperationsStorage {
@@ -51,6 +52,8 @@ export interface OperationsOptions {
   readonly principal?: string
   /** The `encryption` of the bus, to read payloads and error texts, and to correct payloads. @defaultValue none */
   readonly encryption?: EncryptionOptions
+  /** Hides the error texts of `storage`, and refuses to search them: for callers who may not read payloads. @defaultValue false */
+  readonly hideErrorTexts?: boolean
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
   /** The clock. @defaultValue the clock of the machine */
@@ -84,6 +87,7 @@ const shape: OptionShape<OperationsOptions> = {
   credentials: { members: ['application'], optional: true },
   principal: 'text?',
   encryption: encryptionRule,
+  hideErrorTexts: optional.kind('boolean?', false),
   logger: optional.logger,
   clock: optional.clock,
 }
@@ -97,7 +101,9 @@ export function readOptions(given: OperationsOptions): Context {
   )
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
   const cipher = cipherOf(options.encryption, options.clock, keyWaitMs)
-  const storage = withReadableErrors(options.storage, cipher)
+  const storage = options.hideErrorTexts
+    ? withHiddenErrors(options.storage)
+    : withReadableErrors(options.storage, cipher)
   const { operations: store, control } = storage as Required<OperationsStorage>
   return {
     ...options,
@@ -106,6 +112,15 @@ export function readOptions(given: OperationsOptions): Context {
     store,
     control,
     timers: storage.timers,
-    audit: options.storage.redriveAudit ?? memoryAudit(),
+    audit: options.storage.redriveAudit ?? auditInMemory(options.storage),
   }
+}
+
+const audits = new WeakMap<OperationsStorage, RedriveAudit>()
+
+/** One for each storage, so that callers with and without error texts see the same redrives. */
+function auditInMemory(storage: OperationsStorage): RedriveAudit {
+  const audit = audits.get(storage) ?? memoryAudit()
+  audits.set(storage, audit)
+  return audit
 }

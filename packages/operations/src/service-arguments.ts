@@ -44,6 +44,8 @@ const shapes: Readonly<
     | 'saga'
     | 'endSaga'
     | 'approval'
+    | 'note'
+    | 'erase'
     | 'runNow'
     | 'cancel'
     | 'skip'
@@ -81,6 +83,8 @@ const shapes: Readonly<
     limit: optional.integer(undefined, { min: 0 }),
     storedBy: { ...time, required: false },
   },
+  note: { actor: text, reason: text },
+  erase: { tenant: anyText, orderingKey: someText, correlationId: someText, cancelUnfinished: 'boolean?' },
   runNow: onMessages,
   cancel: onMessages,
   skip: onMessages,

@@ -5,6 +5,7 @@ import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { readArguments } from './arguments.ts'
 import { auditLists, replayList } from './audit.ts'
+import { createErasure } from './erasure.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions } from './options.ts'
 import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
@@ -42,6 +43,7 @@ export function createServiceOperations({
   return {
     ...operations,
     ...createActions(context, operations),
+    ...createErasure(work, operations),
     ...createReplayOperations(context),
     ...createSagaOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),

@@ -14,6 +14,7 @@ import type {
   WorkCount,
   WorkFilter,
 } from '@litebus/core/adapter'
+import type { ErasureOperations } from './erasure.ts'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations, SagaSelection } from './sagas.ts'
@@ -117,7 +118,7 @@ export interface HistoryRequest {
 }
 
 /** {@link Operations}, with browsing, actions and history. */
-export interface ServiceOperations extends Operations, ReplayOperations, SagaOperations {
+export interface ServiceOperations extends Operations, ReplayOperations, SagaOperations, ErasureOperations {
   /** The work that is not expected to finish without help. `doctor` includes it. */
   stalls(): Promise<readonly Stall[]>
   /** Lists messages with their reasons, oldest first; succeeded ones newest first. */

@@ -166,7 +166,10 @@ export class Turn {
     }
     const step = name === undefined ? [] : { name, messageId: this.message.id, at: runtime.clock.now() }
     const steps = record.progress.steps.concat(step).slice(-recordedSteps)
-    const progress = { timeouts: Object.fromEntries(timeouts), pendingJobs, steps, catchUp }
+    const kept = (change?.status ?? record.status) === 'waiting' && {
+      keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
+    }
+    const progress = { timeouts: Object.fromEntries(timeouts), pendingJobs, steps, catchUp, ...kept }
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
   }
 

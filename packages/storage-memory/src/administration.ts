@@ -124,7 +124,8 @@ export function runRetention(
   return { payloads, identities }
 }
 
-function stripPayload(row: Row): void {
+/** Reduces a row to its identity. */
+export function stripPayload(row: Row): void {
   row.bodyDigest ??= bodyDigest(row.message.body)
   row.originalBody = undefined
   row.result = undefined

@@ -27,7 +27,7 @@ export function announceFailure(
   const { category, code, text } = last
   const failure = { category, code, ...(text !== undefined && { text }) }
   const body = failureBody(
-    { messageId, group: message.group ?? defaultGroup, attempts, failure },
+    { messageId, orderingKey: message.orderingKey, group: message.group ?? defaultGroup, attempts, failure },
     message.body,
   )
   const reactions = [...groups].map(([lineage, group]) =>
@@ -41,7 +41,7 @@ export function announceFailure(
       headers,
       group: group === defaultGroup ? undefined : group,
       lineage: lineage === group ? undefined : lineage,
-      correlationId: message.correlationId ?? messageId,
+      correlationId: message.correlationId ?? message.sourceId ?? messageId,
       causationId: messageId,
     }),
   )

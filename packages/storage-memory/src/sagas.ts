@@ -1,12 +1,21 @@
 import { uuidV7, type Clock } from '@litebus/core'
 import {
   definedOptions,
+  type Erasure,
   type NewMessage,
   type SagaKey,
   type SagaRecord,
   type SagaStore,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, failureBody, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  erasedSaga,
+  erases,
+  failureBody,
+  sagaPrefix,
+  type ErasureKind,
+  type JobReport,
+} from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
@@ -21,6 +30,13 @@ export interface MemorySagas {
   readonly report: (row: Row, now: number) => void
   /** Ends a running instance for an operator, and returns it. */
   end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
+  /** The committed instances that have a body. */
+  withBody(): readonly SagaRecord[]
+  /** Applies an erasure to an instance. Returns its kind and the timeouts to delete, if it has changed. */
+  erase(
+    instance: SagaRecord,
+    erasure: Erasure,
+  ): Promise<{ kind: ErasureKind; timeouts: readonly string[] } | undefined>
 }
 
 const nameOf = ({ saga, key, tenantId = '' }: SagaKey): string =>
@@ -99,6 +115,30 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         transaction.rollback()
       }
     },
+    withBody: () => [...instances.committed.values()].flatMap(({ record }) => (record.body ? record : [])),
+    async erase(instance, erasure) {
+      const changeOf = (record: SagaRecord | undefined): ReturnType<typeof erasedSaga> => {
+        const change = record?.body && erasedSaga(erasure, record)
+        return change && erases(erasure, change.kind) ? change : undefined
+      }
+      if (changeOf(instance) === undefined) return undefined
+      const transaction = transactions.begin()
+      try {
+        const before = await store.lock(instance, transaction)
+        const change = changeOf(before)
+        if (change === undefined) return undefined
+        await store.save(change.record, [], transaction)
+        for (const [id, job] of jobs.committed)
+          if (job.instanceId === change.record.id) jobs.committed.delete(id)
+        transaction.commit()
+        return {
+          kind: change.kind,
+          timeouts: before?.status === 'running' ? Object.keys(before.progress.timeouts) : [],
+        }
+      } finally {
+        transaction.rollback()
+      }
+    },
     report({ message, place, result, movedTo, isCancelled, failures }, now) {
       const job = jobs.committed.get(message.id)
       const last = place === 'dead' ? failures.at(-1) : undefined
@@ -118,7 +158,10 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         ...{ contractVersion, tenantId, correlationId, trace, headers },
         id: uuidV7(),
         contractName: `${sagaPrefix}${saga}:${contractName}`,
-        body: failureBody({ ...ids, result, failure } satisfies JobReport, body),
+        body: failureBody(
+          { ...ids, orderingKey: message.orderingKey, result, failure } satisfies JobReport,
+          body,
+        ),
         group: saga,
         orderingKey: key,
         causationId: ids.messageId,

@@ -50,6 +50,8 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   readonly jobs: Pick<JobStore, 'read' | 'cancel'>
   pending(): readonly PendingTimer[]
   bodies(): readonly Uint8Array[]
+  /** Deletes the pending timers whose message matches, and returns their names. */
+  remove(matches: (message: NewMessage) => boolean, isPreview: boolean): Promise<readonly string[]>
   /** The message ids of the fired timers of a business key, latest first. */
   fired(key: string): readonly string[]
   /** Makes an operator's change. Returns the ids of its messages, or undefined if its object does not exist. */
@@ -256,6 +258,19 @@ export function createMemoryTimers(
         }
       }),
     bodies: () => [...timers.committed.values()].flatMap(({ message }) => (message ? [message.body] : [])),
+    async remove(matches, isPreview) {
+      const isMatch = (name: string): boolean => {
+        const message = timers.committed.get(name)?.message
+        return message !== undefined && matches(message)
+      }
+      const names = [...timers.committed.keys()].filter(isMatch)
+      for (const name of isPreview ? [] : names)
+        await inOwnTransaction(async (transaction) => {
+          await transactions.takeTurn(name, transaction)
+          if (isMatch(name)) timers.write(name, undefined, transaction)
+        })
+      return names
+    },
     fired: (key) =>
       [...timers.committed.values()]
         .filter((timer) => timer.key === key)

@@ -11,6 +11,7 @@ import { controlRetentionMs, isNewestFirst, timerOfSaga } from '@litebus/core/in
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
+import { createMemoryErasure } from './erasure.ts'
 import { inRange } from './list-range.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
@@ -55,6 +56,7 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
     return []
   }
   return {
+    ...createMemoryErasure({ axes, timers, sagas, clock, audit }),
     async browse(axis, filter, range) {
       const { state } = axes[axis]
       const sign = filter.state === 'succeeded' ? -1 : 1

@@ -11,6 +11,7 @@ import { cancelTimer, changeMessages, moveTimer, runSchedule, unsubscribe } from
 import { audit } from './audit.ts'
 import { groups, heldKeys, messages } from './browse.ts'
 import { doctor } from './doctor.ts'
+import { erase } from './erase.ts'
 import { failures, history } from './history.ts'
 import type { Invocation } from './invocation.ts'
 import { schedules, timers } from './lists.ts'
@@ -159,6 +160,11 @@ function addActions(add: Add): void {
     changeMessages('skip'),
   )
   guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
+  guarded(action('erase', 'remove personal data from all tables, and keep the ids of messages', erase))
+    .option('--tenant <id>', 'only this tenant')
+    .option('--key <key>', 'only this ordering key, or business key of a saga')
+    .option('--correlation-id <id>', 'only this correlation id')
+    .option('--cancel-unfinished', 'also cancel and erase unfinished messages, timers and sagas')
   guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct)))
     .requiredOption('--file <path>', 'the new payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')

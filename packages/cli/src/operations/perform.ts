@@ -52,7 +52,7 @@ export async function perform(
     terminal.out(json ? toJson(result) : text)
   }
   const { countedAt, ...plan } = await operations.preview(action)
-  const { reason, confirm, upTo: limit = plan.count } = options
+  const { confirm, upTo: limit = plan.count } = options
   const count = Math.min(limit, plan.count)
   const intent = `${counted(count)} would be ${participle}.`
   if (!json)
@@ -65,9 +65,7 @@ export async function perform(
     return { count, isComplete: true }
   }
   terminal.err(intent)
-  if (reason === undefined)
-    throw new UsageError('expected --reason, found none: it is written to the audit log')
-  const actor = actorOf(invocation)
+  const { actor, reason } = approvalOf(invocation)
   await confirmCount(terminal, {
     count: limit,
     confirm,
@@ -77,4 +75,12 @@ export async function perform(
   print(result, `${counted(result.count)} ${participle}.`)
   if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
   return { count: result.count, isComplete: count === plan.count }
+}
+
+/** Who approves a change, and why. */
+export function approvalOf(invocation: Invocation<ActionOptions>): { actor: string; reason: string } {
+  const { reason } = invocation.options
+  if (reason === undefined)
+    throw new UsageError('expected --reason, found none: it is written to the audit log')
+  return { actor: actorOf(invocation), reason }
 }

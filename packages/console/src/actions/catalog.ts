@@ -53,3 +53,8 @@ export const actionNames = Object.keys(catalog) as readonly ActionName[]
 export function permissionsFor(name: ActionName): Permissions {
   return name === 'correct' ? [actionPermissions[name], 'payloads'] : [actionPermissions[name]]
 }
+
+/** The name of an audited action. The console lists erasures, but does not offer them. */
+export function labelOf(action: keyof typeof catalog | 'erase'): string {
+  return action === 'erase' ? 'Erase' : catalog[action].label
+}

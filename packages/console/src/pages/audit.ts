@@ -1,5 +1,5 @@
 import { actionPermissions, type ActionRecord, type AuditEntry, type ReplayEntry } from '@litebus/operations'
-import { catalog } from '../actions/catalog.ts'
+import { labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
@@ -35,7 +35,10 @@ export async function auditPage(visit: Visit): Promise<View> {
         table(items, 'Nobody has changed anything.', {
           Action: (entry) =>
             'messageIds' in entry
-              ? badge(tones[actionPermissions[entry.action]], catalog[entry.action].label.toLowerCase())
+              ? badge(
+                  tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
+                  labelOf(entry.action).toLowerCase(),
+                )
               : badge(tones[entry.action], entry.action),
           Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
           Actor: ({ actor }) => actor,

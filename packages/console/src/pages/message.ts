@@ -1,5 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
-import { catalog } from '../actions/catalog.ts'
+import { labelOf } from '../actions/catalog.ts'
 import { messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
@@ -129,7 +129,7 @@ function timeline(
   }
   for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
   for (const { at, action, actor, reason } of actions)
-    events.push({ at, tone: 'info', title: `${catalog[action].label} by ${actor}`, text: reason })
+    events.push({ at, tone: 'info', title: `${labelOf(action)} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.

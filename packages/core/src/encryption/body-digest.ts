@@ -21,6 +21,8 @@ export function bodyDigest(body: Uint8Array): string {
  * `currentKey`, it counts as a repeat: their ids are equal, and a conflict would fail a legitimate retry.
  */
 export function isSameBody(storedDigest: string, body: Uint8Array): boolean {
+  // The body was erased.
+  if (storedDigest === '') return true
   const stored = Buffer.from(storedDigest, 'hex')
   const given = isEncrypted(stored) ? body : (clearBodies.get(body) ?? body)
   return methodOf(stored) !== methodOf(given) || storedDigest === bodyDigest(given)

@@ -19,6 +19,8 @@ export interface FailedMessage<T> {
   readonly messageId: string
   /** The handler group in which it failed. */
   readonly group: string
+  /** Its ordering key, if it has one. */
+  readonly orderingKey?: string
   /** Attempts since it was sent or last redriven. */
   readonly attempts: number
   /** Its last failure. */

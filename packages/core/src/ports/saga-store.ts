@@ -21,6 +21,8 @@ export interface SagaProgress {
   readonly pendingJobs: number
   /** The latest steps, oldest first; `at` is in milliseconds since the epoch. */
   readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
+  /** While it is `waiting`: those of the kept messages, by which an erasure finds them without a key. */
+  readonly keptCorrelationIds?: readonly string[]
   /** While kept messages are back in the inbox: the token of the message that follows the last of them. */
   readonly catchUp?: string | undefined
 }

@@ -1,4 +1,5 @@
 import type { Axis, MessageState } from '../messages/message-state.ts'
+import type { Erasure, ErasureCounts, ErasureSelection } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
@@ -118,7 +119,7 @@ export interface ActionNote {
 /** An audited change. */
 export interface ActionRecord extends ActionNote {
   /** What was done. */
-  readonly action: (MessageChange | ServiceChange)['action']
+  readonly action: (MessageChange | ServiceChange)['action'] | 'erase'
   /** When it was done. */
   readonly at: Date
   /** The store of the messages. */
@@ -171,6 +172,10 @@ export interface WorkStore {
   ): Promise<{ readonly ids: readonly string[]; readonly next?: ListPosition | undefined }>
   /** Atomically makes and audits a change. Returns false if its object does not exist. */
   changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
+  /** Counts the selected rows that have content. */
+  countErasable(selection: ErasureSelection): Promise<ErasureCounts>
+  /** Audits an erasure, then removes content in audited batches. Messages keep their identities, with an empty digest. */
+  erase(erasure: Erasure, note: ActionNote): Promise<ErasureCounts>
   /** The audited changes, newest first; with an id, those of that message. */
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Reads all stored content. A key and place can occur several times. */

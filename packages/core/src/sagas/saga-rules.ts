@@ -12,6 +12,8 @@ export const sagaPrefix = 'litebus.saga:'
 export interface JobReport {
   readonly instanceId: string
   readonly messageId: string
+  /** That of the job, so that an erasure by key finds this copy. */
+  readonly orderingKey?: string | undefined
   readonly result?: string | undefined
   readonly failure?: FinalFailure | undefined
 }

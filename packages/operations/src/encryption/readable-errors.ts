@@ -1,4 +1,5 @@
 /* Error texts are decrypted where they leave the storage, so that no list, plan or finding has to know of encryption. */
+import type { DeadLetterReader } from '@litebus/core/adapter'
 import { keyIdOf, type Cipher } from '@litebus/core/internal'
 import type { OperationsStorage } from '../options.ts'
 import { searchingDecrypted } from './search-errors.ts'
@@ -7,12 +8,32 @@ import { searchingDecrypted } from './search-errors.ts'
 export function withReadableErrors(storage: OperationsStorage, cipher: Cipher): OperationsStorage {
   const decrypt = (text: string): Promise<string> =>
     cipher.decryptText('error', text, 'brief').catch(() => `[encrypted with key ${String(keyIdOf(text))}]`)
+  return replacingErrors(storage, {
+    appliesTo: (text) => keyIdOf(text) !== undefined,
+    replace: decrypt,
+    readerOf: (reader) => searchingDecrypted(reader, decrypt),
+  })
+}
+
+interface Replacement {
+  readonly appliesTo: (text: string) => boolean
+  readonly replace: (text: string) => Promise<string>
+  readonly readerOf: (reader: DeadLetterReader) => DeadLetterReader
+}
+
+/** A view of a storage with other error texts. */
+export function replacingErrors(
+  storage: OperationsStorage,
+  { appliesTo, replace, readerOf }: Replacement,
+): OperationsStorage {
   const reveal = async <T>(value: T): Promise<T> => {
-    if (encryptedIn(value).length === 0) return value
+    if (failuresIn(value, appliesTo).length === 0) return value
     // The memory storage returns its own records.
     const copy = structuredClone(value)
     await Promise.all(
-      [...new Set(encryptedIn(copy))].map(async (holder) => (holder.text = await decrypt(holder.text))),
+      [...new Set(failuresIn(copy, appliesTo))].map(
+        async (holder) => (holder.text = await replace(holder.text)),
+      ),
     )
     return copy
   }
@@ -26,7 +47,7 @@ export function withReadableErrors(storage: OperationsStorage, cipher: Cipher): 
   }
   const storeOf = (store: OperationsStorage['inbox']): OperationsStorage['inbox'] =>
     revealing(store, ['get', 'query'], {
-      deadLetters: store.deadLetters && searchingDecrypted(store.deadLetters, decrypt),
+      deadLetters: store.deadLetters && readerOf(store.deadLetters),
     })
   const { inbox, outbox, operations, timers } = storage
   const work = operations?.work && revealing(operations.work, ['browse', 'heldKeys', 'front', 'pastFailures'])
@@ -38,12 +59,12 @@ export function withReadableErrors(storage: OperationsStorage, cipher: Cipher): 
   })
 }
 
-/** The failures within a value whose text is encrypted. */
-function encryptedIn(value: unknown): { text: string }[] {
+/** The failures within a value whose text is to be replaced. */
+function failuresIn(value: unknown, appliesTo: Replacement['appliesTo']): { text: string }[] {
   if (typeof value !== 'object' || value === null || 'body' in value) return []
   const { text } = value as { readonly text?: unknown }
-  if (typeof text === 'string' && keyIdOf(text) !== undefined) return [value as { text: string }]
-  return Object.values(value).flatMap(encryptedIn)
+  if (typeof text === 'string' && appliesTo(text)) return [value as { text: string }]
+  return Object.values(value).flatMap((inner) => failuresIn(inner, appliesTo))
 }
 
 /** Unlike a copy, this works for an instance of a class. */

@@ -8,6 +8,7 @@ import {
 import { controlRetentionMs } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
+import { createErasure } from '../erasure/erasure.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
@@ -22,7 +23,10 @@ export function createActions(
   read: Run,
   write: Write,
   names: Names,
-): Pick<WorkStore, 'preview' | 'changeMessages' | 'changeService' | 'actions' | 'originalBody'> {
+): Pick<
+  WorkStore,
+  'preview' | 'changeMessages' | 'changeService' | 'actions' | 'originalBody' | 'countErasable' | 'erase'
+> {
   const audit = (
     run: Run,
     { action, axis, actor, reason, subject, messageIds }: Omit<ActionRecord, 'at'>,
@@ -35,6 +39,7 @@ export function createActions(
       [action, axis, actor, reason, subject, messageIds, controlRetentionMs],
     )
   return {
+    ...createErasure({ names, read, write, audit }),
     async preview(change) {
       const { rows, values } =
         'filter' in change ? changedRows(names[change.axis], change) : serviceSql(names, change)

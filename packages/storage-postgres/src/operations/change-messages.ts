@@ -27,23 +27,14 @@ export function changedRows(names: AxisNames, change: MessageChange): ReturnType
 }
 
 /**
- * Locks a range of the messages of a change: dead letters before key mutexes, as a requeue does,
+ * Locks messages, each given as its sequence and lane: dead letters before key mutexes, as a requeue does,
  * and key mutexes before queue rows, as a lease does.
  */
-export async function lockChangedRows(
+export async function lockRows(
   run: Run,
   names: AxisNames,
-  change: MessageChange,
-  { limit, after }: ListRange,
-): Promise<{ rows: readonly Row[]; lanes: readonly string[]; next: [string] | undefined }> {
-  const all = changedRows(names, change)
-  const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
-  const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
-  const chosen = await run(
-    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} ${rest}
-    order by ${all.seq} ${direction} limit ${all.bind(limit, 'integer')}`,
-    all.values,
-  )
+  chosen: readonly Row[],
+): Promise<{ locked: readonly string[]; lanes: readonly string[] }> {
   const lock = (table: string, more: typeof chosen = []): ReturnType<Run> =>
     run(`select t.seq::text from ${table} t where t.seq = any ($1::bigint[]) order by t.seq for update`, [
       [...chosen, ...more].map(([seq]) => seq),
@@ -58,8 +49,27 @@ export async function lockChangedRows(
     [lanes, chosen.map(([seq]) => seq)],
   )
   const locked = [...letters, ...(await lock(names.queue, heads)), ...(await lock(names.done))]
-    .map(([seq]) => seq)
+    .map(([seq]) => String(seq))
     .filter((seq) => !heads.some(([head]) => head === seq))
+  return { locked, lanes }
+}
+
+/** Locks a range of the messages of a change. */
+export async function lockChangedRows(
+  run: Run,
+  names: AxisNames,
+  change: MessageChange,
+  { limit, after }: ListRange,
+): Promise<{ rows: readonly Row[]; lanes: readonly string[]; next: [string] | undefined }> {
+  const all = changedRows(names, change)
+  const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
+  const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
+  const chosen = await run(
+    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} ${rest}
+    order by ${all.seq} ${direction} limit ${all.bind(limit, 'integer')}`,
+    all.values,
+  )
+  const { locked, lanes } = await lockRows(run, names, chosen)
   // A row may have changed before it was locked.
   const still = changedRows(names, change)
   const rows = await run(

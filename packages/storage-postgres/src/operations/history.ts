@@ -20,7 +20,7 @@ function outcomes({ done, dead, failure, message }: AxisNames, from: string, unt
   const group = `coalesce((select ${groupOf('m')} from ${message} m where m.seq = e.seq), '') collate "C"`
   const hasFailed = `${period} and e.code <> ${literal(cancelledByOperator.code)}`
   return `(select e.ended_at, ${group} as group_name, 1 as succeeded, 0 as dead_lettered from ${done} e where ${period} and not e.payload_deleted
-    union all select e.ended_at, ${group}, 1, 0 from ${done} e where ${period} and e.payload_deleted
+    union all select e.ended_at, ${group}, 1, 0 from ${done} e where ${period} and e.payload_deleted and e.is_cancelled is null
     union all select e.ended_at, ${group}, 0, 1 from ${dead} e where ${hasFailed}
     union all select e.ended_at, e.group_name, 0, 1 from ${failure} e where ${hasFailed} and e.removed_at > ${from})`
 }

@@ -126,7 +126,8 @@ async function call(
 
 type Columns = [string, string, string, string, SagaStatus, string, number, SagaProgress, (string | null)?]
 
-function recordOf(json: string): SagaRecord {
+/** Parses the text of `sagaJson`. */
+export function recordOf(json: string): SagaRecord {
   const [saga, key, tenant, id, status, correlationId, version, progress, text] = JSON.parse(json) as Columns
   const body = text == null ? undefined : Buffer.from(text, 'base64')
   return { saga, key, tenantId: tenant || undefined, id, status, correlationId, version, progress, body }

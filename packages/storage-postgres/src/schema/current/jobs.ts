@@ -34,7 +34,7 @@ declare
   v_id text;
 begin
   for r in
-    select s.*, m.id, m.contract_version, m.tenant, m.trace, m.body, ${groupOf('m')} as failed_in,
+    select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, ${groupOf('m')} as failed_in,
       substring(m.metadata from ${headersPattern}) as headers, regexp_replace(m.metadata, ${headersPattern}, '') as fields
     from ${inbox.message} m, lateral (
       select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
@@ -45,14 +45,14 @@ begin
     v_id := coalesce(btrim(${member('originalId')}, '"'), r.id::text);
     perform ${inbox.fn('append_one')}(gen_random_uuid(), r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
-        'messageId', v_id, 'group', coalesce(nullif(r.failed_in, ''), '${defaultGroup}'), 'attempts', new.attempts,
+        'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), '${defaultGroup}'), 'attempts', new.attempts,
         'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
       ))::text || chr(10), 'UTF8') || coalesce(r.body, ''),
       r.tenant,
       '{' || concat_ws(',',
         '"group":' || to_json(nullif(r.group_name, '${defaultGroup}'))::text,
         '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
-        '"correlationId":' || coalesce(${member('correlationId')}, to_json(v_id)::text),
+        '"correlationId":' || coalesce(${member('correlationId')}, ${member('sourceId')}, to_json(v_id)::text),
         '"causationId":' || to_json(v_id)::text, r.headers) || '}',
       r.trace);
   end loop;

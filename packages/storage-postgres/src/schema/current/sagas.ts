@@ -127,7 +127,7 @@ begin
     v_outcome := jsonb_build_object('result', new.result);
   end if;
   perform ${inbox.fn('append_one_full')}(gen_random_uuid(), j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,
-    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id) || v_outcome)::text
+    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,
     '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
