@@ -69,8 +69,9 @@ describe('an action', () => {
       const { action, post, text } = openConsole({ storage: service.storage, contracts })
       const url = await action(`?page=correct&${message}`)
       const statuses = []
+      const digest = /name="digest" value="(\w+)"/u.exec(await text(`?page=correct&${message}`))?.[1] ?? ''
       for (const body of ['{', JSON.stringify('€'.repeat(22_000)), '{}'])
-        statuses.push((await post(url, { reason, body })).status)
+        statuses.push((await post(url, { reason, body, digest })).status)
       expect(statuses).toEqual([400, 303, 409])
       expect(await text(`?page=payload&${message}`)).toMatch(/€.*Original body.*secret/su)
       expect(await text(`?page=correct&${message}`)).toContain('with the CLI')

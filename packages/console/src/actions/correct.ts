@@ -36,8 +36,10 @@ export async function correctionPage(visit: Visit): Promise<View> {
       link(urlOf('message', { axis, id }), tag('code', id)),
       notes.map((note) => notice('warning', note)),
       actionForm(
-        urlOf('correct', { axis, id, digest: digestOf(body) }),
+        urlOf('correct', { axis, id }),
         label,
+        // Not in the URL, where an access log would keep it.
+        element('input', { type: 'hidden', name: 'digest', value: digestOf(body) }),
         tag(
           'label',
           'Payload',
@@ -79,7 +81,7 @@ export async function confirmCorrection(visit: Visit, form: URLSearchParams): Pr
   const body = form.get('body')?.replaceAll('\r\n', '\n')
   if (body === undefined) throw new HttpError(400, 'Enter the new payload. Nothing was changed.')
   const { axis, id, body: stored } = await readPayload(visit)
-  if (visit.query.get('digest') !== digestOf(stored))
+  if (form.get('digest') !== digestOf(stored))
     throw new HttpError(
       409,
       'The payload has changed since this form was opened. Nothing was saved; reload the page.',
