@@ -12,7 +12,7 @@ import {
   type Timers,
 } from '@litebus/core'
 import { isolateLogger, type TopologyResource } from '@litebus/core/adapter'
-import { canClearContext, cipherOf, withTimeoutOr } from '@litebus/core/internal'
+import { busEncryption, canClearContext, cipherOf, withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type Host, type HostedPart, type ShutdownReport, type StopBudget } from '@litebus/host'
 import { countBacklog, drainAll, type Backlog } from './backlog.ts'
 import { pick, type BusOptions, type BusStorage } from './bus-options.ts'
@@ -249,6 +249,7 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
   return {
     ...host,
     ...jobs.source,
+    ...{ [busEncryption]: options.encryption },
     ...sendersOf(write),
     ...timersOf(),
     storage,

@@ -1,6 +1,7 @@
 import {
   noTelemetry,
   OptionsError,
+  type AnySaga,
   type Logger,
   type MessageContract,
   type MessageStore,
@@ -13,6 +14,7 @@ import {
   type NewMessage,
   type SagaHost,
 } from '@litebus/core/adapter'
+import { andThen, cipherOf, encryptedSagas, isEncrypted, missingKeyOf } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import type { BusPlan } from './plan.ts'
@@ -24,7 +26,15 @@ export function withSagas<TTransaction>(
 ): ResolvedBusOptions<TTransaction> {
   const { sagas = [], storage, clock, sendOnly } = options
   if (sagas.length === 0) return options
-  const host = { inbox, clock, logger: isolateLogger(options.logger) } as SagaHost
+  const cipher = cipherOf(options.encryption)
+  const host: SagaHost = {
+    inbox() {
+      const store = inbox() as ReturnType<SagaHost['inbox']>
+      return { append: (...given) => store.append(...given), sagas: encryptedSagas(store.sagas, cipher) }
+    },
+    clock,
+    logger: isolateLogger(options.logger),
+  }
   const handlers = [...options.handlers]
   const groups = { ...options.groups }
   const faults: string[] = []
@@ -70,16 +80,36 @@ export function sagaJobFaults<TTransaction>(
  * it, and a busy instance occupies one slot. A delayed message is left alone: it would block the instance.
  */
 export function inboxWithSagaKeys<TTransaction>({
-  options: { sagas = [] },
+  options: { sagas = [], encryption },
   storage: { inbox },
 }: BusPlan<TTransaction>): Pick<
   MessageStore<TTransaction>,
-  'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures'
+  'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
 > {
   if (sagas.length === 0) return inbox
+  const cipher = cipherOf(encryption)
+  /** Without its encryption key, a delivery waits: under another ordering key, a timeout could pass it. */
+  const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
+    if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
+    const failed = (error: unknown): Promise<never> | undefined =>
+      missingKeyOf(error) === undefined ? undefined : Promise.reject(error as Error)
+    try {
+      const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
+        saga.keyOf({ ...row, body: (clear ?? row).body }),
+      )
+      return key instanceof Promise ? key.catch(failed) : key
+    } catch (error) {
+      return failed(error)
+    }
+  }
   const keyed = (rows: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {
     const keys = rows.map((row) =>
-      row.visibility === undefined ? sagas.find(({ name }) => name === row.group)?.keyOf(row) : undefined,
+      row.visibility === undefined
+        ? keyOf(
+            sagas.find(({ name }) => name === row.group),
+            row,
+          )
+        : undefined,
     )
     const apply = (found: readonly unknown[]): NewMessage[] =>
       rows.map((row, index) =>
@@ -101,6 +131,7 @@ export function inboxWithSagaKeys<TTransaction>({
   }
   return {
     axis: inbox.axis,
+    supportsEncryption: inbox.supportsEncryption === true,
     leaseFeatures: inbox.leaseFeatures ?? {},
     ownsTransaction: (transaction) => inbox.ownsTransaction?.(transaction) === true,
     append,

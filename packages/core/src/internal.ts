@@ -112,6 +112,7 @@ export { isJob, isRetryOrReject, leaseKey } from './jobs/job-rules.ts'
 export { keyedDigestBytes } from './encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './encryption/cipher.ts'
 export { isStoreOutage, missingKeyOf, type DataKey } from './encryption/data-key.ts'
+export { busEncryption, encryptedSagas } from './encryption/encrypted-sagas.ts'
 export { encryptionRule } from './encryption/encryption-options.ts'
 export {
   encryptedContentType,
@@ -121,6 +122,7 @@ export {
   keyIdOf,
   maxHeaderBytes,
   payloadOf,
+  reportPattern,
 } from './encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
 export { unreadableContract } from './messages/unreadable-contract.ts'

@@ -116,8 +116,11 @@ export function createHandlerDispatcher<TTransaction>({
           ? forgetCallsIfPostponed(store, own, outcomeOf(answer))
           : completed(own, outcomeOf(answer)),
       (error: unknown) => {
-        if (own.completion === undefined) throw error
-        return failedWithCompletion(own, error)
+        if (own.completion !== undefined) return failedWithCompletion(own, error)
+        // Sagas and NestJS put the transaction of an ORM on the context.
+        const wait = own.transaction === undefined ? undefined : waitForKey(error)
+        if (wait === undefined) throw error
+        return wait
       },
     )
   }

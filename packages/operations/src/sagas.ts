@@ -1,5 +1,5 @@
 import type { PendingTimer, SagaFilter, SagaKey, SagaRecord, SagaStatus } from '@litebus/core/adapter'
-import { timerOfSaga } from '@litebus/core/internal'
+import { encryptedSagas, timerOfSaga } from '@litebus/core/internal'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './service-arguments.ts'
@@ -41,15 +41,15 @@ export interface SagaOperations {
   sagas(request?: SagaFilter & PageRequest): Promise<Page<SagaSummary>>
   /** Reads one instance. */
   saga(selection: SagaSelection): Promise<SagaDetails | undefined>
-  /** Its serialized state, if it has one. A user interface must require the permission for payloads. */
+  /** Its serialized state, decrypted if its key is available. A user interface must require the permission for payloads. */
   sagaState(selection: SagaSelection): Promise<Uint8Array | undefined>
 }
 
 /** Creates the queries of sagas. A storage that does not support them has none. */
-export function createSagaOperations({ storage: { inbox }, store }: ServiceContext): SagaOperations {
-  const read = async (selection: SagaSelection): Promise<SagaRecord | undefined> => {
+export function createSagaOperations({ storage: { inbox }, store, cipher }: ServiceContext): SagaOperations {
+  const read = async (selection: SagaSelection, sagas = inbox.sagas): Promise<SagaRecord | undefined> => {
     const { saga, key, tenant: tenantId } = readRequest('saga', selection)
-    return inbox.sagas?.read({ saga, key, tenantId })
+    return sagas?.read({ saga, key, tenantId })
   }
   const timerOf = async (instance: SagaKey, name: string): Promise<PendingTimer | undefined> => {
     const { key, contractName, tenantId = '' } = timerOfSaga(instance, name)
@@ -87,7 +87,9 @@ export function createSagaOperations({ storage: { inbox }, store }: ServiceConte
       return { ...summaryOf(record), timeouts }
     },
     async sagaState(selection) {
-      const record = await read(selection)
+      const record = await read(selection, inbox.sagas && encryptedSagas(inbox.sagas, cipher)).catch(() =>
+        read(selection),
+      )
       return record?.status === 'waiting' ? undefined : record?.body
     },
   }

@@ -1,6 +1,7 @@
 /* Messages that return to the inbox later, each as a message of its own contract with its own retries. */
 import { jsonSerializer, uuidV7, type StoredMessage } from '@litebus/core'
-import { definedOptions, type NewMessage } from '@litebus/core/adapter'
+import { definedOptions, type NewMessage, type SagaRecord } from '@litebus/core/adapter'
+import { keyIdOf, payloadOf } from '@litebus/core/internal'
 import { Refusal } from './refusal.ts'
 
 const maxMessages = 100
@@ -52,4 +53,10 @@ export function encodeKept(messages: readonly NewMessage[]): Uint8Array {
 export function decodeKept(body: Uint8Array | undefined): NewMessage[] {
   const kept = body === undefined ? [] : (jsonSerializer.deserialize(body) as Kept[])
   return kept.map((message) => ({ ...message, body: Buffer.from(message.body, 'base64') }))
+}
+
+/** Names the encryption keys of kept messages, since a store cannot look into the body. */
+export function keptKeysOf({ status, body }: SagaRecord): { readonly keptKeys?: readonly string[] } {
+  const ids = status === 'waiting' ? decodeKept(body).flatMap((one) => keyIdOf(payloadOf(one)) ?? []) : []
+  return ids.length === 0 ? {} : { keptKeys: [...new Set(ids)] }
 }

@@ -1,5 +1,6 @@
-import { ArgumentError, type MessageContract, type MessageStore } from '@litebus/core'
+import { ArgumentError, type EncryptionOptions, type MessageContract, type MessageStore } from '@litebus/core'
 import { createContractRegistry, isStorableText } from '@litebus/core/adapter'
+import { busEncryption, cipherOf, encryptedSagas } from '@litebus/core/internal'
 
 /** A started instance. */
 export interface SagaInstance<TState> {
@@ -27,7 +28,9 @@ export async function readSaga<TState>(
   if (typeof key !== 'string')
     throw new ArgumentError(`expected the key of an instance as text, found ${typeof key}`)
   if (!isStorableText(key)) return undefined
-  const record = await bus.storage.inbox.sagas?.read({ saga: contract.name, key, tenantId })
+  const { sagas } = bus.storage.inbox
+  const cipher = cipherOf((bus as { readonly [busEncryption]?: EncryptionOptions })[busEncryption])
+  const record = sagas && (await encryptedSagas(sagas, cipher).read({ saga: contract.name, key, tenantId }))
   if (record?.body === undefined || record.status === 'waiting') return undefined
   const { status, version, body, progress } = record
   const { message } = await createContractRegistry([contract]).decode(contract.name, version, body)

@@ -12,7 +12,7 @@ import {
 import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
 import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
-import { correlationOf } from './kept.ts'
+import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext } from './types.ts'
@@ -164,7 +164,13 @@ export class Turn {
     }
     const step = name === undefined ? [] : { name, messageId: this.message.id, at: runtime.clock.now() }
     const steps = record.progress.steps.concat(step).slice(-recordedSteps)
-    const progress = { timeouts: Object.fromEntries(timeouts), pendingJobs, steps, catchUp }
+    const progress = {
+      timeouts: Object.fromEntries(timeouts),
+      pendingJobs,
+      steps,
+      catchUp,
+      ...keptKeysOf({ ...record, ...change }),
+    }
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
   }
 

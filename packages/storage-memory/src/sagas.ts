@@ -1,12 +1,13 @@
 import { uuidV7, type Clock } from '@litebus/core'
 import {
   definedOptions,
+  type KeyUse,
   type NewMessage,
   type SagaKey,
   type SagaRecord,
   type SagaStore,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, failureBody, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { cancelledByOperator, failureBody, keyIdOf, sagaPrefix, type JobReport } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
@@ -19,6 +20,7 @@ export interface MemorySagas {
   readonly store: SagaStore<MemoryTransaction>
   /** Appends the report of a row that has ended, if an instance waits for it. */
   readonly report: (row: Row, now: number) => void
+  keyUses(): KeyUse[]
   /** Ends a running instance for an operator, and returns it. */
   end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
 }
@@ -87,6 +89,12 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
   }
   return {
     store,
+    keyUses: () =>
+      [...instances.committed.values()]
+        .flatMap(({ record: { body, progress } }) =>
+          body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : [],
+        )
+        .map((keyId) => ({ keyId, place: 'sagas', count: 1 })),
     async end(key, isPreview) {
       const transaction = transactions.begin()
       try {

@@ -114,7 +114,12 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
         range,
       ),
     keyUses: () =>
-      [usesOf('timers', timers.bodies()), keyUsesOf(axes.inbox.state), keyUsesOf(axes.outbox.state)].flat(),
+      [
+        usesOf('timers', timers.bodies()),
+        sagas.keyUses(),
+        keyUsesOf(axes.inbox.state),
+        keyUsesOf(axes.outbox.state),
+      ].flat(),
     originalBody: (axis, id) => Promise.resolve(axes[axis].state.byId.get(id)?.originalBody?.slice()),
     record(axis) {
       const { state } = axes[axis]

@@ -2,6 +2,7 @@ import { expect, it, jest } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { createConsumer } from '@litebus/consumer'
 import { defineContract, defineHandler, silentLogger as logger, type EncryptionOptions } from '@litebus/core'
+import { defineSaga, readSaga } from '@litebus/saga'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { memoryWorld } from '../../../support/model/worlds.ts'
@@ -223,4 +224,27 @@ it('a start outlasts an outage of the provider, and its schedule continues after
   system.state.fault = undefined
   await system.world.pass(20_000)
   expect(system.handled).toEqual(['tick 1'])
+})
+
+it('a saga with the transaction of an ORM waits for the keys of a delivery and of its state', async () => {
+  await using system = open(faults['is unknown'])
+  const saga = defineSaga<number>({
+    state: defineContract({ name: 'attempts', version: 1 }),
+    transaction: async (work) => system.world.open('b').transaction?.(work),
+    steps: ({ start }) => [start(job, { key: (text) => text, handle: (_, { attempt }) => attempt })],
+  })
+  const bus = await system.receiver({
+    handlers: [],
+    sagas: [saga],
+    encryption: { ...encryption, keys: system.provider, currentKey: () => 'k2' },
+  })
+  const sender = await system.sender()
+  for (const tenantId of ['k1', 'k2']) await sender.send(job, tenantId, { tenantId })
+  await system.world.pass(30_000)
+  expect((await system.operations.messages()).items).toMatchObject([
+    { message: { orderingKey: 'k1' }, reason: { detail: 'noKey' } },
+  ])
+  system.state.fault = undefined
+  await system.world.pass(60_000)
+  for (const key of ['k1', 'k2']) expect(await readSaga(bus, saga, key)).toMatchObject({ state: 1 })
 })

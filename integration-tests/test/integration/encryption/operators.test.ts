@@ -37,7 +37,7 @@ it('operators read, search and correct content only with its key, and redrive wi
   expect((await cli('payload', id, ...withKeys)).out).toBe(`"${secret}"`)
   expect(await cli('payload', id)).toMatchObject({ code: 2, err: expect.stringContaining('--encryption') })
   const reader = await service.createRole(readGrants)
-  expect((await service.cliAs(reader.url)('encryption-keys')).out).toMatch(/k1\s+0\s+3\s+0\s+3/u)
+  expect((await service.cliAs(reader.url)('encryption-keys')).out).toMatch(/k1\s+0\s+3\s+0\s+0\s+3/u)
   const groups = async (...flags: string[]) =>
     (await cli('dead-letters', 'groups', '--json', ...flags, ...withKeys)).out
   expect(await groups()).toContain('"text":"no order *","count":2')
@@ -58,7 +58,8 @@ it('operators read, search and correct content only with its key, and redrive wi
   await expect(
     createServiceOperations({ storage }).preview({ action: 'correct', id, body: '""' }),
   ).rejects.toThrow('key k1')
-  const redrive = ['dead-letters', 'redrive', '--application', 'app', '--reason', 'fixed', '--no-watch']
+  await service.start({ encryption })
+  const redrive = ['dead-letters', 'redrive', '--application', 'app', '--reason', 'fixed']
   expect(await cli(...redrive, '--error', 'order *', '--confirm', '2', ...withKeys)).toMatchObject({
     code: 0,
   })

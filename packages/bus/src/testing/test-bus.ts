@@ -23,7 +23,7 @@ import {
   isolateLogger,
   optionFaults,
 } from '@litebus/core/adapter'
-import { cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
+import { busEncryption, cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { countBacklog } from '../backlog.ts'
@@ -253,6 +253,7 @@ export async function createTestBus<TTransaction>(
 
   const hidden = {
     [errorsKey]: errors,
+    [busEncryption]: cipher,
     [jobKey](contract: MessageContract<unknown>, id: string) {
       production.expectLocal('jobOf', contract)
       return jobs.source[jobKey](contract, id)

@@ -11,6 +11,7 @@ export async function encryptionKeys(invocation: Invocation): Promise<void> {
         { title: 'unfinished', value: ({ unfinished }) => String(unfinished) },
         { title: 'dead letters', value: ({ deadLetters }) => String(deadLetters) },
         { title: 'timers', value: ({ timers }) => String(timers) },
+        { title: 'sagas', value: ({ sagas }) => String(sagas) },
         { title: 'retained', value: ({ retained }) => String(retained) },
       ],
       ifEmpty: 'The service stores no content.',

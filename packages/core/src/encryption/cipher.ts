@@ -2,7 +2,7 @@ import type { MessageContract } from '../contracts/message-contract.ts'
 import { errorFields } from '../errors/error-type.ts'
 import { InboxIngressError, OptionsError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
-import { failureBody, failurePrefix, type FailedMessage } from '../jobs/failure-of.ts'
+import { failureBody } from '../jobs/failure-of.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import { errorText } from '../policies/error-text.ts'
 import type { Clock } from '../ports/clock.ts'
@@ -14,13 +14,14 @@ import { cipherBrand, keyIdFault, type EncryptionOptions } from './encryption-op
 import {
   envelopePrefix,
   isEncrypted,
-  isFailureReport,
   keyIdOf,
   payloadOf,
+  reportedIn,
   type Content,
   type MessageContent,
 } from './envelope.ts'
 import { createKeyCache, type KeyCache, type Patience } from './key-cache.ts'
+import type { JobReport } from '../sagas/saga-rules.ts'
 
 /** Continues synchronously if possible: a write has to reach its store before the caller can end the transaction. */
 export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
@@ -118,7 +119,8 @@ export class Cipher implements EncryptionOptions {
     message: MessageContent,
     patience: Patience = 'full',
   ): Decrypted | undefined | Promise<Decrypted> {
-    if (isFailureReport(message)) return this.#decryptReport(message, patience)
+    const reported = reportedIn(message)
+    if (reported !== undefined) return this.#decryptReport(message.body, reported, patience)
     const content = payloadOf(message)
     if (!isEncrypted(content)) return undefined
     return andThen(this.#keyOf(content, patience), (key) => ({
@@ -132,6 +134,11 @@ export class Cipher implements EncryptionOptions {
     return keyIdOf(text) === undefined
       ? text
       : (await this.#keyOf(text, patience)).decrypt(purpose, text).toString()
+  }
+
+  /** The same for bytes. */
+  async decryptBytes(purpose: string, bytes: Uint8Array, patience: Patience = 'full'): Promise<Uint8Array> {
+    return isEncrypted(bytes) ? (await this.#keyOf(bytes, patience)).decrypt(purpose, bytes) : bytes
   }
 
   /** The error text to store, under the key of its message or else the current one. Undefined if that is not at hand. */
@@ -161,26 +168,18 @@ export class Cipher implements EncryptionOptions {
     return this.#key(id, patience)
   }
 
-  async #decryptReport(
-    { contractName, contractVersion, body }: MessageContent,
-    patience: Patience,
-  ): Promise<Decrypted> {
-    const start = body.indexOf(0x0a) + 1
-    const failed = {
-      contractName: contractName.slice(failurePrefix.length),
-      contractVersion,
-      body: body.subarray(start),
+  async #decryptReport(body: Uint8Array, reported: MessageContent, patience: Patience): Promise<Decrypted> {
+    const line = Buffer.from(body.subarray(0, body.length - reported.body.length)).toString()
+    if (!isEncrypted(reported.body) && !line.includes(envelopePrefix)) return { body }
+    const { failure, result, ...rest } = JSON.parse(line) as JobReport
+    const text = failure?.text && (await this.decryptText('error', failure.text, patience))
+    const facts = {
+      ...rest,
+      failure: failure && { ...failure, text },
+      result: result && (await this.decryptText('result', result, patience)),
     }
-    const line = Buffer.from(body.subarray(0, start)).toString()
-    if (!isEncrypted(failed.body) && !line.includes(envelopePrefix)) return { body }
-    const facts = JSON.parse(line) as FailedMessage<unknown>
-    const { text } = facts.failure
-    const failure = {
-      ...facts.failure,
-      ...(text !== undefined && { text: await this.decryptText('error', text, patience) }),
-    }
-    const decrypted = await this.decryptMessage(failed, patience)
-    return { body: failureBody({ ...facts, failure }, (decrypted ?? failed).body), key: decrypted?.key }
+    const decrypted = await this.decryptMessage(reported, patience)
+    return { body: failureBody(facts, (decrypted ?? reported).body), key: decrypted?.key }
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { failurePrefix } from '../jobs/failure-of.ts'
 import type { StoredMessage } from '../messages/new-message.ts'
+import { sagaPrefix } from '../sagas/saga-rules.ts'
 
 /** Starts all encrypted content. */
 export const envelopePrefix = 'litebus-enc1~'
@@ -45,13 +46,22 @@ export function keyIdOf(content: Content): string | undefined {
   return header.exec(asciiOf(content, maxHeaderBytes))?.[1]
 }
 
-/** Whether a store has built the body, from a line of facts and the stored body of a dead letter. */
-export function isFailureReport(message: MessageContent): boolean {
-  return message.contractName.startsWith(failurePrefix) && !isEncrypted(message.body)
+/** Matches the prefix of the contracts whose bodies a store builds: a line of facts, then the stored body of another row. */
+export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
+const reportPrefix = new RegExp(reportPattern, 'u')
+
+/** For such a report, the message within it. */
+export function reportedIn(message: MessageContent): MessageContent | undefined {
+  if (!reportPrefix.test(message.contractName) || isEncrypted(message.body)) return undefined
+  const { contractName, contractVersion, body } = message
+  return {
+    contractName: contractName.replace(reportPrefix, ''),
+    contractVersion,
+    body: body.subarray(body.indexOf(0x0a) + 1),
+  }
 }
 
 /** The part of a stored body that is the payload, encrypted or not. */
 export function payloadOf(message: MessageContent): Content {
-  if (isFailureReport(message)) return message.body.subarray(message.body.indexOf(0x0a) + 1)
-  return message.text ?? message.body
+  return reportedIn(message)?.body ?? message.text ?? message.body
 }

@@ -23,6 +23,8 @@ export interface SagaProgress {
   readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
   /** While kept messages are back in the inbox: the token of the message that follows the last of them. */
   readonly catchUp?: string | undefined
+  /** While it is `waiting`: the encryption keys that its kept messages need. */
+  readonly keptKeys?: readonly string[]
 }
 
 /** A stored instance. */

@@ -132,7 +132,7 @@ export interface KeyUse {
   /** Absent for clear text. */
   readonly keyId?: string | undefined
   /** `retained`: the payloads of succeeded messages, results, progress and error texts. */
-  readonly place: 'unfinished' | 'deadLetters' | 'timers' | 'retained'
+  readonly place: 'unfinished' | 'deadLetters' | 'timers' | 'sagas' | 'retained'
   /** The number of payloads and texts. */
   readonly count: number
 }

@@ -1,9 +1,9 @@
 import {
   envelopePrefix,
-  failurePrefix,
   headerPattern,
   keyedDigestBytes,
   maxHeaderBytes,
+  reportPattern,
 } from '@litebus/core/internal'
 import { literal } from '../schema/names.ts'
 
@@ -22,8 +22,8 @@ export function keyOfBytes(bytes: string, start = '1'): string {
   return keyOfText(`encode(substring(${bytes} from ${start} for ${String(maxHeaderBytes)}), 'escape')`)
 }
 
-/** The key of a message `m`. The payload of a failure follows its first line. */
+/** The key of a message `m`. The payload of a report follows its first line. */
 export const keyOfMessage: string = keyOfBytes(
   'm.body',
-  `case when starts_with(m.contract_name, ${literal(failurePrefix)}) then position(decode('0a', 'hex') in m.body) + 1 else 1 end`,
+  `case when m.contract_name ~ ${literal(reportPattern)} then position(decode('0a', 'hex') in m.body) + 1 else 1 end`,
 )

@@ -43,6 +43,12 @@ export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUs
       key: { key: 'text', contract_name: 'text', tenant: 'text' },
       uses: `select ${keyOfBytes('m.body')}, 'timers' where m.body is not null`,
     },
+    {
+      table: names.saga,
+      key: { key: 'text', saga: 'text', tenant: 'text' },
+      uses: `select k, 'sagas' from (select ${keyOfBytes('m.body')}
+        union select json_array_elements_text(m.progress -> 'keptKeys')) s (k) where m.body is not null`,
+    },
     ...[names.outbox, names.inbox].flatMap(sourcesOf),
   ]
   for (const source of sources) yield* scan(read, source)
