@@ -1,8 +1,9 @@
+import { env } from 'node:process'
 import type { Logger } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
 
 /** Global, since a hot reload can load this module anew. Host and pid would not do: a restarted container keeps both. */
-const runningKey: unique symbol = Symbol.for('litebus.runningInstances')
+const runningKey = Symbol.for('litebus.runningInstances')
 
 /** Counts a bus as running in this process until `stopping` aborts, and warns if a peer here has the same handlers. */
 export function warnOfSecondStart(
@@ -10,7 +11,9 @@ export function warnOfSecondStart(
   peers: readonly ServiceInstance[],
   { stopping, logger }: { readonly stopping: AbortSignal; readonly logger: Logger },
 ): void {
-  const running = ((globalThis as { [runningKey]?: Set<string> })[runningKey] ??= new Set())
+  // Tests start replicas in one process on purpose.
+  if (env['NODE_ENV'] === 'test') return
+  const running = ((globalThis as Record<symbol, Set<string> | undefined>)[runningKey] ??= new Set())
   if (stopping.aborted || running.has(own.id)) return
   running.add(own.id)
   stopping.addEventListener('abort', () => running.delete(own.id))

@@ -7,6 +7,8 @@ import { openConsole, operator, order, startService } from './arrange.ts'
 
 const reason = 'incident'
 
+const digestIn = (html: string): string => /name="digest" value="(\w+)"/u.exec(html)?.[1] ?? ''
+
 describe('an action', () => {
   it('needs its preview and count, changes no more than that, and is audited with the ids', async () => {
     await using service = await startService()
@@ -69,7 +71,7 @@ describe('an action', () => {
       const { action, post, text } = openConsole({ storage: service.storage, contracts })
       const url = await action(`?page=correct&${message}`)
       const statuses = []
-      const digest = /name="digest" value="(\w+)"/u.exec(await text(`?page=correct&${message}`))?.[1] ?? ''
+      const digest = digestIn(await text(`?page=correct&${message}`))
       for (const body of ['{', JSON.stringify('€'.repeat(22_000)), '{}'])
         statuses.push((await post(url, { reason, body, digest })).status)
       expect(statuses).toEqual([400, 303, 409])
@@ -134,9 +136,14 @@ it('links to every page within its service, and shows text as text on each', asy
   const { id } = await bus.send(contract, { text }, ids)
   await bus.send(contract, { text }, { ...ids, causationId: id })
   await bus.schedule(contract, {}, { key: text, tenantId: text, afterMs: 3_600_000 })
-  const { crawl, shows, post, action } = openConsole({ storage, service: text })
+  const { crawl, text: read, shows, post, action } = openConsole({ storage, service: text })
   await shows('', 'Dead letters 1')
-  await post(await action(`?page=correct&axis=inbox&id=${id}`), { reason: text, body: JSON.stringify(text) })
+  const form = `?page=correct&axis=inbox&id=${id}`
+  await post(await action(form), {
+    digest: digestIn(await read(form)),
+    reason: text,
+    body: JSON.stringify(text),
+  })
   await post('?page=pause&group=default', { reason: text })
   const found = await crawl('?page=overview')
   const reached = [...found.keys()].map((url) => new URLSearchParams(url).get('page'))

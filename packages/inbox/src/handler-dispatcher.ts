@@ -13,6 +13,7 @@ import {
 } from '@litebus/core/adapter'
 import {
   cipherOf,
+  isJob,
   isPostponed,
   missingKeyOf,
   reasonOfResult,
@@ -24,6 +25,7 @@ import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
+import { createStartJobs } from './jobs.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
@@ -37,7 +39,12 @@ export interface HandlerDispatcherOptions<TTransaction> {
   /** Store whose transactions complete messages. */
   readonly store: Pick<
     MessageStore<TTransaction>,
-    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction' | 'startTimers' | 'forgetTimerCalls'
+    | 'completeIn'
+    | 'completeInTransaction'
+    | 'completeBatchInTransaction'
+    | 'startTimers'
+    | 'forgetTimerCalls'
+    | 'jobs'
   >
   /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
   readonly largestBatch?: number
@@ -76,10 +83,13 @@ export function createHandlerDispatcher<TTransaction>({
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
   }
   const startTimers = createStartTimers(store, onNoTransaction)
+  const startJobs = store.jobs ? createStartJobs(store.jobs, startTimers, onNoTransaction) : startTimers
+  const starterOf = ({ contract }: Pick<DecodedMessage, 'contract'>): typeof startTimers =>
+    isJob(contract) ? startJobs : startTimers
   const handle: typeof runHandler = (decoded, envelope, context) =>
-    envelope.message.timerId === undefined
+    envelope.message.timerId === undefined && !isJob(decoded.contract)
       ? runHandler(decoded, envelope, context)
-      : startTimers([envelope], context, (isCancelled) =>
+      : starterOf(decoded)([envelope], context, (isCancelled) =>
           isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(decoded, envelope, context),
         )
   const runHandler = (
@@ -170,7 +180,7 @@ export function createHandlerDispatcher<TTransaction>({
         envelopes.map(async (envelope) => ({ envelope, ...(await decode(envelope)) })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
-      return startTimers(envelopes, context, (isCancelled) =>
+      return starterOf(handler)(envelopes, context, (isCancelled) =>
         dispatchInTransaction<TTransaction>({
           complete: (work, options) => completeBatch(leases, work, options),
           lease,

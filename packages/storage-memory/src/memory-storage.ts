@@ -81,7 +81,6 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
-  const jobs = createMemoryJobs({ ...axes.inbox, options: resolved })
   const sagas = createMemorySagas(axes.inbox.state, transactions, resolved.clock)
   axes.inbox.state.onSuccess = sagas.report
   axes.inbox.state.onDeadLetter = (row, now) => {
@@ -104,6 +103,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
+    const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
     workStore ??= createMemoryWork({ axes, timers, subscriptions, sagas, clock: resolved.clock })
     return {
       inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs, sagas: sagas.store },
