@@ -121,6 +121,7 @@ export { idOfGroupCopy } from './ids/deterministic-ids.ts'
 export { keyedDigestBytes } from './encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './encryption/cipher.ts'
 export { isStoreOutage, missingKeyOf, type DataKey } from './encryption/data-key.ts'
+export { busEncryption, encryptedSagas } from './encryption/encrypted-sagas.ts'
 export { encryptionRule } from './encryption/encryption-options.ts'
 export {
   encryptedContentType,
@@ -130,6 +131,7 @@ export {
   keyIdOf,
   maxHeaderBytes,
   payloadOf,
+  reportPattern,
 } from './encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
 export { unreadableContract } from './messages/unreadable-contract.ts'

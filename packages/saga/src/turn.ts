@@ -13,7 +13,7 @@ import {
 import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
 import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
-import { correlationOf } from './kept.ts'
+import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext } from './types.ts'
@@ -169,7 +169,14 @@ export class Turn {
     const kept = (change?.status ?? record.status) === 'waiting' && {
       keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
     }
-    const progress = { timeouts: Object.fromEntries(timeouts), pendingJobs, steps, catchUp, ...kept }
+    const progress = {
+      timeouts: Object.fromEntries(timeouts),
+      pendingJobs,
+      steps,
+      catchUp,
+      ...kept,
+      ...keptKeysOf({ ...record, ...change }),
+    }
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
   }
 

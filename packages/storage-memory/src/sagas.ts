@@ -2,6 +2,7 @@ import { uuidV7, type Clock } from '@litebus/core'
 import {
   definedOptions,
   type Erasure,
+  type KeyUse,
   type NewMessage,
   type SagaKey,
   type SagaRecord,
@@ -12,6 +13,7 @@ import {
   erasedSaga,
   erases,
   failureBody,
+  keyIdOf,
   sagaPrefix,
   type ErasureKind,
   type JobReport,
@@ -28,6 +30,7 @@ export interface MemorySagas {
   readonly store: SagaStore<MemoryTransaction>
   /** Appends the report of a row that has ended, if an instance waits for it. */
   readonly report: (row: Row, now: number) => void
+  keyUses(): KeyUse[]
   /** Ends a running instance for an operator, and returns it. */
   end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
   /** The committed instances that have a body. */
@@ -103,6 +106,12 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
   }
   return {
     store,
+    keyUses: () =>
+      [...instances.committed.values()]
+        .flatMap(({ record: { body, progress } }) =>
+          body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : [],
+        )
+        .map((keyId) => ({ keyId, place: 'sagas', count: 1 })),
     async end(key, isPreview) {
       const transaction = transactions.begin()
       try {

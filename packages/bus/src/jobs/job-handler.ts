@@ -7,7 +7,14 @@ import {
   type HandlingContext,
 } from '@litebus/core'
 import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
-import { cipherOf, createLogThrottle, handlerKeyOf, isJob, isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import {
+  cipherOf,
+  createLogThrottle,
+  handlerKeyOf,
+  isJob,
+  isRetryOrReject,
+  leaseKey,
+} from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../bus-options.ts'
 import type { HandlerGroup } from '../groups.ts'
 import { progressKey, progressWriter } from './progress.ts'

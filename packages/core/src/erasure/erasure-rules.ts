@@ -48,19 +48,15 @@ export function erasedSaga(
   const matches = (correlationId: string): boolean =>
     isSelected(selection, { tenantId, orderingKey, correlationId })
   if (![record.correlationId, ...(progress.keptCorrelationIds ?? [])].some(matches)) return undefined
-  // It can still start, and otherwise its timeout deletes it.
-  if (status === 'waiting')
-    return {
-      kind: 'unfinishedSagas',
-      record: { ...record, body: undefined, progress: { ...progress, keptCorrelationIds: [] } },
-    }
+  // Such an instance can still start, and otherwise its timeout deletes it.
+  const isWaiting = status === 'waiting'
   return {
-    kind: status === 'running' || progress.pendingJobs > 0 ? 'unfinishedSagas' : 'finishedSagas',
+    kind: isWaiting || status === 'running' || progress.pendingJobs > 0 ? 'unfinishedSagas' : 'finishedSagas',
     record: {
       ...record,
       status: status === 'running' ? 'aborted' : status,
       body: undefined,
-      progress: { steps: progress.steps, timeouts: {}, pendingJobs: 0 },
+      progress: { steps: progress.steps, timeouts: isWaiting ? progress.timeouts : {}, pendingJobs: 0 },
     },
   }
 }
