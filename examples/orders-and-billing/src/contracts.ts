@@ -2,7 +2,7 @@ import { defineContract, type MessageContract } from '@litebus/core'
 import { z } from 'zod'
 
 /* PostgreSQL cannot store NUL in text, and half of a surrogate pair has no bytes: neither may get past the door. */
-const orderId = z
+export const orderId: z.ZodString = z
   .string()
   .min(1)
   .max(100)

@@ -32,7 +32,7 @@ export const newStream = (): string => `orders-${crypto.randomUUID().slice(0, 8)
 
 /** Starts `main.ts` of a service and waits until it listens. */
 export async function startService(
-  service: 'orders' | 'billing',
+  service: 'orders' | 'billing' | 'checkout',
   env: Readonly<Record<string, string>>,
   example: string = fileURLToPath(new URL('../../../examples/orders-and-billing', import.meta.url)),
 ): Promise<ServiceProcess> {

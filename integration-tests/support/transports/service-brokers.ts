@@ -106,13 +106,14 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
   ],
 ]
 
-/** Describes the same tests for each of the five transports. */
+/** Describes the same tests for each of the five transports, or `only` for some. */
 export async function describeServiceBrokers<Name extends ServiceName>(
   title: string,
   needs: readonly Name[],
   define: (open: () => Promise<ServiceBroker>, services: Provided<Name>) => void,
+  only?: readonly string[],
 ): Promise<void> {
-  for (const [name, own, open] of brokers)
+  for (const [name, own, open] of brokers.filter(([one]) => only?.includes(one) ?? true))
     await describeWithServices<ServiceName>(`${title} on ${name}`, [...needs, ...own], (services) => {
       define(async () => {
         const prefix = `t${randomBytes(3).toString('hex')}-`

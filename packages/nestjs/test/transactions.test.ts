@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
 import { jobOf, sendBatch } from '@litebus/bus'
 import {
+  defineContract,
   defineJob,
   failureOf,
   postpone,
@@ -12,6 +13,7 @@ import {
   type FailedMessage,
   type HandlerResult,
 } from '@litebus/core'
+import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { Inject, type Provider } from '@nestjs/common'
 import { Test } from '@nestjs/testing'
@@ -20,6 +22,7 @@ import {
   LiteBusModule,
   LiteBusService,
   OnMessage,
+  provideSaga,
   type LiteBusModuleOptions,
   type TransactionHostLike,
 } from '../src/index.ts'
@@ -272,3 +275,29 @@ it.each([false, true])(
     expect([await run(2), await run(-1), failed]).toMatchObject([{ result: 4 }, { state: 'failed' }, [-1]])
   },
 )
+
+it('runs the steps of a provided saga in transactions of the host', async () => {
+  const state = defineContract<boolean>({ name: 'checkout', version: 1 })
+  const provider = provideSaga({
+    inject: [LiteBusService, TransactionHost],
+    useFactory: (injected: LiteBusService, host: TransactionHostLike) =>
+      defineSaga({
+        state,
+        steps: (steps) => [
+          steps.start(placed, {
+            key: ({ id }) => id,
+            async handle(order, saga) {
+              await injected.send(invoiced, order)
+              return order.id === 'bad' ? reject({ code: 'BAD' }) : host.tx === saga.transaction
+            },
+          }),
+        ],
+      }),
+  })
+  await using app = await application([provider]).start()
+  const bus = getTestBus(app)
+  for (const id of ['good', 'bad']) await bus.deliver(placed, { id })
+  expect(await bus.sent(invoiced)).toMatchObject([{ payload: { id: 'good' } }])
+  expect(await readSaga(bus, { state }, 'good')).toMatchObject({ state: true })
+  expect(await readSaga(bus, { state }, 'bad')).toBeUndefined()
+})

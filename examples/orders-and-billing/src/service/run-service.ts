@@ -9,7 +9,7 @@ interface Service {
   readonly bus: LiteBus<PostgresTransaction>
   readonly app: FastifyInstance
   readonly pool: Pool
-  readonly createTables: (pool: Pool) => Promise<void>
+  readonly createTables?: (pool: Pool) => Promise<void>
   readonly config: ServiceConfig
   readonly logger: Logger
 }
@@ -23,7 +23,7 @@ export async function runService({ bus, app, pool, createTables, config, logger 
   })
 
   try {
-    await createTables(pool)
+    await createTables?.(pool)
     await bus.start()
     logger.info('listening', { url: await app.listen({ host: '127.0.0.1', port: config.port }) })
     const { outcome, elapsedMs } = await bus.run({ beforeStop: () => close(app, config.shutdownMs / 4) })

@@ -110,6 +110,26 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     expect(await bus.state()).toEqual(['start', 'a', ...later])
   })
 
+  it('lets either a cancellation or a simultaneous timeout end an instance', async () => {
+    const saga = journalSaga({
+      after(text, { complete }) {
+        if (text !== 'start') complete()
+      },
+    })
+    await using bus = await open(saga)
+    const keys = Array.from({ length: 10 }, (_, n) => String(n))
+    const at = new Date(bus.now().getTime() + hour)
+    for (const key of keys) {
+      await bus.send(noted, { id: key, text: 'cancel' }, { at })
+      await bus.send(opened, { id: key, text: 'start', timeoutMs: hour - 10 * Number(key) })
+    }
+    await bus.advance(2 * hour)
+    for (const key of keys)
+      expect(['start,cancel', 'start,due,late cancel']).toContain(
+        (await readSaga(bus, saga, key))?.state.join(),
+      )
+  })
+
   it('rolls a rejected step back, and times out behind its dead letter', async () => {
     await using bus = await open(journalSaga({ after: (text) => text !== 'a' }))
     await bus.begin({ timeoutMs: hour })

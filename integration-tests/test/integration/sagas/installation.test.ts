@@ -1,0 +1,70 @@
+import { afterAll, expect, it } from '@jest/globals'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineHandler } from '@litebus/core'
+import { readSaga } from '@litebus/saga'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { openConsole } from '../../../../packages/console/test/arrange.ts'
+import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import { openInstallation, until, writeGrants } from '../../../support/operations/installation.ts'
+import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+
+const installation = await openInstallation()
+afterAll(() => installation[Symbol.asyncDispose]())
+const { url, sql, cli } = installation
+await sql('create table public.orders (id text primary key)')
+const handlers = [defineHandler({ contract: work, handle: () => 1 })]
+const hour = 3_600_000
+
+it.each(testedLibraries)(
+  'a step commits and rolls back with the rows of $name',
+  async ({ name: id, open }) => {
+    await using scope = new AsyncDisposableStack()
+    const library = scope.adopt(await open(url), async (one) => void (await one.close()))
+    const storage = library.storage(postgresStorage({ connection: url, schema: 'libraries' }))
+    const saga = journalSaga({
+      ...(storage.lendsTransactions === false && { transaction: library.transaction }),
+      after: (text, { transaction }) => library.insert(transaction as never, text).then(() => text !== 'bad'),
+    })
+    const bus = scope.use(await createTestBus({ storage, sagas: [saga], handlers }))
+    await bus.deliver(noted, { id, text: 'early', does: 'sendJob' })
+    await bus.deliver(opened, { id, text: 'start', timeoutMs: hour })
+    await bus.deliver(noted, { id, text: 'bad', does: 'sendJob', timeoutMs: 9 * hour })
+    await bus.advance(hour)
+    const steps = ['start', 'early', 'early 1', 'due']
+    expect((await sql('delete from public.orders returning id')).rows).toEqual(
+      steps.map((step) => ({ id: step })),
+    )
+    expect((await readSaga(bus, saga, id))?.state).toEqual(steps)
+  },
+)
+
+it('runs with the documented grants, and operators find and end its instances', async () => {
+  const role = await installation.createRole(writeGrants)
+  const saga = journalSaga()
+  await using bus = await installation.start({ sagas: [saga], handlers, migrate: false }, role.url)
+  for (const tenantId of ['a', 'b']) {
+    await bus.send(opened, { id: '7', text: 'secret', does: 'sendJob', timeoutMs: hour }, { tenantId })
+    await until(async () => (await readSaga(bus, saga, '7', { tenantId }))?.state.length === 2)
+  }
+  const say = async (...args: string[]) => JSON.stringify(await cli(...args))
+  expect(await say('sagas')).toMatch(/journal +7 +a +running.*work succeeded/u)
+  expect(await say('show-saga', '7')).toContain('found several')
+  expect(await say('show-saga', '7', '--tenant', 'a')).not.toContain('secret')
+  expect(await say('show-saga', '7', '--tenant', 'a', '--state')).toMatch(
+    /opened.*Timeout due: due at.*secret/u,
+  )
+  expect(await say('end-saga', '7', '--tenant', 'a', '--reason', 'test', '--confirm', '1')).toContain(
+    '1 instance ended',
+  )
+  expect(await say('audit')).toMatch(/end.?saga/iu)
+
+  const { storage } = installation
+  const operator = openConsole({ storage })
+  const viewer = openConsole({ storage, authorize: () => ({ actor: 'viewer', permissions: ['view'] }) })
+  const instance = 'saga=journal&key=7&tenant=b'
+  expect(await viewer.text('?page=sagas&q=7')).toMatch(/Instances.*Aborted.*Running/u)
+  expect(await viewer.html(`?page=saga&${instance}`)).not.toMatch(/secret|End saga/u)
+  expect(await operator.text(`?page=saga&${instance}`)).toMatch(/secret.*due:7.*work succeeded/su)
+  await operator.post(await operator.action(`?page=endSaga&${instance}`), { reason: 'test', count: '1' })
+  expect(await viewer.text('?page=sagas')).toContain('No instance matches')
+})
