@@ -23,6 +23,7 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
   ['sustained', async () => (await import('./bus/sustained-benchmark.ts')).sustainedBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
+  ['saga', async () => (await import('./saga/saga-benchmark.ts')).sagaBenchmark],
   ['store', storeBenchmark],
   ['store-held', storeHeldBenchmark],
   ['store-backlog', storeBacklogBenchmark],
