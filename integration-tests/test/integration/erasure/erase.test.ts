@@ -49,6 +49,8 @@ describe.each(['memory', 'PostgreSQL'])('an erasure in %s', (kind) => {
     })
     async function erase(erasure: Erasure) {
       await bus.runUntilIdle()
+      // The test bus records its sends there.
+      await bus.storage.outbox.purge({ states: ['awaiting'] })
       const preview = await operations.previewErasure(erasure)
       const result = await operations.erase(erasure, by)
       expect(result.erased).toEqual(preview.erased)
@@ -105,7 +107,7 @@ describe.each(['memory', 'PostgreSQL'])('an erasure in %s', (kind) => {
         [2, 0, 5, 0].map((length) => ({
           ...by,
           action: 'erase',
-          messageIds: expect.objectContaining({ length }),
+          messageIds: Array.from({ length }, () => expect.any(String)),
         })),
       )
     },
