@@ -84,7 +84,7 @@ export function createHandlerDispatcher<TTransaction>({
   }
   const startTimers = createStartTimers(store, onNoTransaction)
   const startJobs = store.jobs ? createStartJobs(store.jobs, startTimers, onNoTransaction) : startTimers
-  const starterOf = ({ contract }: Pick<DecodedMessage, 'contract'>): typeof startTimers =>
+  const starterOf = ({ contract }: Pick<DecodedRow, 'contract'>): typeof startTimers =>
     isJob(contract) ? startJobs : startTimers
   const handle: typeof runHandler = (decoded, envelope, context) =>
     envelope.message.timerId === undefined && !isJob(decoded.contract)
