@@ -95,10 +95,9 @@ export interface SagaOptions<TState, TTimeout extends string = never, TTransacti
   readonly steps: (steps: SagaSteps<NoInfer<TState>, NoInfer<TTimeout>, TTransaction>) => readonly SagaStep[]
   /** The step of each timeout, by name. @defaultValue none */
   readonly timeouts?: {
-    readonly [Name in TTimeout]: (
-      state: NoInfer<TState>,
-      saga: SagaContext<NoInfer<TTimeout>, TTransaction>,
-    ) => NextState<NoInfer<TState>>
+    readonly [Name in TTimeout]: NoInfer<
+      (state: TState, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+    >
   }
   /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */
   readonly transaction?: (work: (transaction: TTransaction) => Promise<void>) => PromiseLike<unknown>

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineHandler } from '@litebus/core'
-import { readSaga } from '@litebus/saga'
+import { defineContract, defineHandler } from '@litebus/core'
+import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
@@ -48,4 +48,25 @@ it('a running bus deletes ended instances after their retention', async () => {
   expect(await statuses()).toEqual(['completed', 'running'])
   await clock.advance(2 * minute)
   expect(await statuses()).toEqual([undefined, 'running'])
+})
+
+it('infers a union state and the names of timeouts', () => {
+  const saga = defineSaga({
+    state: defineContract<{ stage: 'open'; due: number } | { stage: 'closed' }>({
+      name: 'typed',
+      version: 1,
+    }),
+    timeouts: {
+      close(state, { setTimeout }) {
+        setTimeout('wrong', { afterMs: state.stage === 'open' ? state.due : 0 })
+        // @ts-expect-error -- no such timeout
+        setTimeout('other', { afterMs: 0 })
+        return { stage: 'closed' }
+      },
+      // @ts-expect-error -- due is missing
+      wrong: () => ({ stage: 'open' }),
+    },
+    steps: ({ start }) => [start(opened, { key: ({ id }) => id, handle: () => ({ stage: 'open', due: 1 }) })],
+  })
+  expect(saga.name).toBe('typed')
 })
