@@ -1,4 +1,5 @@
 import {
+  isLiteBusError,
   noTelemetry,
   OptionsError,
   type AnySaga,
@@ -14,7 +15,7 @@ import {
   type NewMessage,
   type SagaHost,
 } from '@litebus/core/adapter'
-import { andThen, cipherOf, encryptedSagas, isEncrypted, missingKeyOf } from '@litebus/core/internal'
+import { andThen, cipherOf, encryptedSagas, isEncrypted } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import type { BusPlan } from './plan.ts'
@@ -92,7 +93,7 @@ export function inboxWithSagaKeys<TTransaction>({
   const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
     if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
     const failed = (error: unknown): Promise<never> | undefined =>
-      missingKeyOf(error) === undefined ? undefined : Promise.reject(error as Error)
+      isLiteBusError(error, 'STORE_UNAVAILABLE') ? Promise.reject(error) : undefined
     try {
       const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
         saga.keyOf({ ...row, body: (clear ?? row).body }),

@@ -68,10 +68,10 @@ describe('an action', () => {
     async (contracts) => {
       await using service = await startService()
       const message = `axis=inbox&id=${String(await service.park(1))}`
-      const { action, post, text } = openConsole({ storage: service.storage, contracts })
+      const { action, html, post, text } = openConsole({ storage: service.storage, contracts })
       const url = await action(`?page=correct&${message}`)
       const statuses = []
-      const digest = digestIn(await text(`?page=correct&${message}`))
+      const digest = digestIn(await html(`?page=correct&${message}`))
       for (const body of ['{', JSON.stringify('€'.repeat(22_000)), '{}'])
         statuses.push((await post(url, { reason, body, digest })).status)
       expect(statuses).toEqual([400, 303, 409])
@@ -136,7 +136,7 @@ it('links to every page within its service, and shows text as text on each', asy
   const { id } = await bus.send(contract, { text }, ids)
   await bus.send(contract, { text }, { ...ids, causationId: id })
   await bus.schedule(contract, {}, { key: text, tenantId: text, afterMs: 3_600_000 })
-  const { crawl, text: read, shows, post, action } = openConsole({ storage, service: text })
+  const { crawl, html: read, shows, post, action } = openConsole({ storage, service: text })
   await shows('', 'Dead letters 1')
   const form = `?page=correct&axis=inbox&id=${id}`
   await post(await action(form), {

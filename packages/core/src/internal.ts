@@ -118,7 +118,6 @@ export { encryptionRule } from './encryption/encryption-options.ts'
 export {
   encryptedContentType,
   envelopePrefix,
-  headerPattern,
   isEncrypted,
   keyIdOf,
   maxHeaderBytes,

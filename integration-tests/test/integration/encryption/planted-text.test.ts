@@ -31,8 +31,9 @@ async function placesOfSecret(options: Pick<BusOptions<unknown>, 'encryption'>):
       defineHandler({
         contract: placed,
         group: 'mail',
-        handle: async (text, context) =>
-          void (await context.schedule(failing, text, { key: 'now', afterMs: 0 })),
+        handle: async (text, context) => {
+          await context.schedule(failing, text, { key: 'now', afterMs: 0 })
+        },
       }),
       defineHandler({
         contract: failing,

@@ -34,9 +34,11 @@ export function cipherOf(
   clock: Clock = systemClock,
   briefMs = 1000,
 ): Cipher {
+  return isCipher(options) ? options : new Cipher(options, createKeyCache(options.keys, clock, briefMs))
+}
+
+function isCipher(options: EncryptionOptions): options is Cipher {
   return cipherBrand in options
-    ? (options as EncryptionOptions as Cipher)
-    : new Cipher(options, createKeyCache(options.keys, clock, briefMs))
 }
 
 /** The body of an encrypted message, with its key. */

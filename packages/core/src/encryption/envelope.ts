@@ -10,14 +10,12 @@ import { sagaPrefix } from '../sagas/saga-rules.ts'
 export const envelopePrefix = 'litebus-enc1~'
 /** The content type of an encrypted body on a broker. */
 export const encryptedContentType = 'application/vnd.litebus.encrypted'
-/** Matches a key id. JavaScript and PostgreSQL read these patterns alike. */
+/** Matches a key id. */
 export const keyIdPattern = '[A-Za-z0-9_.:@-]{1,128}'
-/** Matches an envelope up to its key check, and captures the key id. */
-export const headerPattern: string = `${envelopePrefix}[A-Za-z0-9_-]{0,30}~(${keyIdPattern})~`
 /** No header is longer. */
 export const maxHeaderBytes = 180
 
-const header = new RegExp(`^${headerPattern}`, 'u')
+const header = new RegExp(`^${envelopePrefix}[A-Za-z0-9_-]{0,30}~(${keyIdPattern})~`, 'u')
 
 /** Bytes, or the text that a store has decoded from them. */
 export type Content = Uint8Array | string

@@ -1,10 +1,4 @@
-import {
-  envelopePrefix,
-  headerPattern,
-  keyedDigestBytes,
-  maxHeaderBytes,
-  reportPattern,
-} from '@litebus/core/internal'
+import { envelopePrefix, keyedDigestBytes, maxHeaderBytes, reportPattern } from '@litebus/core/internal'
 import { literal } from '../schema/names.ts'
 
 /** SQL for `bodyDigest` of a message `m`, as it was first stored. */
@@ -12,9 +6,9 @@ export const storedDigest: string = `coalesce(m.body_digest,
   case when substring(m.body for ${String(envelopePrefix.length)}) = ${literal(envelopePrefix)}::bytea
     then substring(m.body for ${String(keyedDigestBytes)}) else sha256(m.body) end)`
 
-/** SQL for `keyIdOf`. */
+/** SQL for `keyIdOf`, without its regular expression, which is too slow for a whole table. */
 export function keyOfText(text: string): string {
-  return `substring(left(${text}, ${String(maxHeaderBytes)}) from ${literal(`^${headerPattern}`)})`
+  return `case when starts_with(${text}, ${literal(envelopePrefix)}) then nullif(split_part(${text}, '~', 3), '') end`
 }
 
 /** The same for bytes, of which it reads only the header. */

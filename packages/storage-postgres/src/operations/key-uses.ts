@@ -4,7 +4,7 @@ import type { Run } from '../database/database.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
 /** Rows per statement, so that a large table exceeds no timeout. */
-const pageSize = 20_000
+const pageSize = 5000
 
 /** A table `m`, the columns of its primary key with their types, and a query for the key ids and places of one row. */
 interface Source {

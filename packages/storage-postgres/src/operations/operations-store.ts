@@ -45,7 +45,7 @@ export function createOperationsStore(
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
       ...createHistory(read, write, names),
-      keyUses: () => readKeyUses(read, names),
+      keyUses: () => readKeyUses(readWith({ enable_seqscan: 'off' }), names),
       async firedTimers(key) {
         const rows = await read(
           `select t.message_id::text from ${names.timer} t where t.key = $1::text and not ${isPending}
