@@ -54,7 +54,7 @@ export async function dbosSide(
   const workflow = DBOS.registerWorkflow(
     async (n: number) => {
       for (let done = 0; done < steps; done++)
-        await DBOS.runStep(async () => void (await pool.query(insertOne, [n * steps + done])), {
+        await DBOS.runStep(() => pool.query(insertOne, [n * steps + done]).then(() => undefined), {
           name: 'insert',
         })
     },
@@ -64,7 +64,6 @@ export async function dbosSide(
     name: 'benchmark',
     systemDatabaseUrl: connectionString,
     enableOTLP: false,
-    runAdminServer: false,
     logLevel: 'warn',
   })
   await DBOS.launch()

@@ -66,7 +66,9 @@ export async function openSteps(
         round = Promise.withResolvers()
       },
       run: () => bus.start().then(() => round.promise),
-      end: async () => void (await bus.stop()),
+      async end() {
+        await bus.stop()
+      },
     }
   }
   return {

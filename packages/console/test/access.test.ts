@@ -11,7 +11,7 @@ const without = (permission: Permission | DataPermission) => () => ({
   dataPermissions: operator.dataPermissions?.filter((one) => one !== permission),
 })
 const acting = ['runNow', 'cancel', 'skip', 'moveTimer', 'runSchedule']
-const purging = ['purge', 'cancelTimer', 'unsubscribe', 'endSaga']
+const purging = ['purge', 'cancelTimer', 'endSaga', 'unsubscribe']
 const reason = { reason: 'maintenance' }
 
 describe('options', () => {

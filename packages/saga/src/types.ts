@@ -6,10 +6,9 @@ import type {
   HandlerContext,
   JobContract,
   MessageContract,
-  RejectResult,
-  RetryResult,
   Visibility,
 } from '@litebus/core'
+import type { RejectResult, RetryResult } from '@litebus/core/adapter'
 
 /** What a step can do after its instance has ended. Everything commits with the state. */
 export interface LateContext<TTransaction = unknown>

@@ -19,7 +19,7 @@ it.each(testedLibraries)(
   'a step commits and rolls back with the rows of $name',
   async ({ name: id, open }) => {
     await using scope = new AsyncDisposableStack()
-    const library = scope.adopt(await open(url), async (one) => void (await one.close()))
+    const library = scope.adopt(await open(url), (one) => one.close().then(() => undefined))
     const storage = library.storage(postgresStorage({ connection: url, schema: 'libraries' }))
     const saga = journalSaga({
       ...(storage.lendsTransactions === false && { transaction: library.transaction }),
