@@ -113,6 +113,8 @@ export function createOperator(
           const isCancelled = code === 'CANCELLED_BY_OPERATOR'
           if (!isCancelled)
             journal.deadLetters.push({ label: message.headers?.['label'] ?? message.contractName, code })
+          // A redrive makes a delayed message due.
+          journal.dueMs.set(message.headers?.['label'] ?? '', 0)
           for (const action of journal.actions)
             if (action.id === message.id) action.end = Math.min(action.end, journal.step())
           await store[isCancelled || code === 'SCRIPTED' ? 'requeue' : 'purge']({ ids: [message.id] })
