@@ -120,7 +120,14 @@ export const jobCases: readonly BusCase[] = [
         const { tenantId, correlationId, headers, causationId, orderingKey, lineage, body } = reaction.message
         const { message } = await createContractRegistry([failed]).decode(failed.name, 1, body)
         const failure = { category: 'VALIDATION', code, text: outcome.text }
-        deepStrictEqual(message, { message: 7, messageId, group: 'default', attempts: 1, failure })
+        deepStrictEqual(message, {
+          message: 7,
+          messageId,
+          orderingKey: 'k',
+          group: 'default',
+          attempts: 1,
+          failure,
+        })
         deepStrictEqual({ tenantId, correlationId, headers }, inherited)
         deepStrictEqual([causationId, orderingKey, lineage], [messageId, undefined, 'before'])
         await inbox.settle([deadLettered(reaction)])
