@@ -139,6 +139,11 @@ it('links to every page within its service, and shows text as text on each', asy
   await post('?page=pause&group=default', { reason: text })
   const found = await crawl('?page=overview')
   const reached = [...found.keys()].map((url) => new URLSearchParams(url).get('page'))
-  expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual(['progress', 'unsubscribe'])
+  expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual([
+    'saga',
+    'progress',
+    'endSaga',
+    'unsubscribe',
+  ])
   for (const html of found.values()) expect(html).not.toMatch(/<u>|="\?page=(?![^"]*service=)/u)
 })

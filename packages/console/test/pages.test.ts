@@ -12,7 +12,10 @@ describe('pages', () => {
     const { get } = openConsole({ storage: service.storage, places: [{ name: 'queue', open }] })
     for (const page of pages.keys()) {
       const response = await get(`?page=${page}&axis=inbox&id=${id}&q=k`)
-      expect([page, response.status]).toEqual([page, /Timer|runSchedule|unsubscribe/u.test(page) ? 400 : 200])
+      expect([page, response.status]).toEqual([
+        page,
+        /Timer|runSchedule|unsubscribe|[sS]aga$/u.test(page) ? 400 : 200,
+      ])
       expect(await response.text()).not.toMatch(/(?:href|src|action)="[^?#]/u)
       await get(`?page=${page}&place=queue`)
     }
