@@ -34,7 +34,10 @@ export interface ArchitectureRules {
 
 export const architectureRules: ArchitectureRules = {
   roles: {
-    contracts: { mayDependOn: [], builtins: ['node:async_hooks', 'node:crypto', 'node:timers/promises'] },
+    contracts: {
+      mayDependOn: [],
+      builtins: ['node:async_hooks', 'node:crypto', 'node:process', 'node:timers', 'node:timers/promises'],
+    },
     engine: domain('contracts'),
     axis: domain('contracts', 'engine'),
     settlement: domain('contracts', 'engine'),

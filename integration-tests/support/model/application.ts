@@ -5,8 +5,6 @@ import {
   publishBatch,
   scheduleRecurring,
   sendBatch,
-  type BusOptions,
-  type BusStorage,
   type GroupOptions,
   type LiteBus,
 } from '@litebus/bus'
@@ -26,7 +24,7 @@ import {
   type Transport,
 } from '@litebus/core'
 import type { ContractName, Operation, Script, Send } from './history.ts'
-import { failedJob, hasJobs, job, reactionsOf } from './jobs.ts'
+import { hasJobs, job, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
@@ -34,6 +32,7 @@ import { sagaPartsOf } from './sagas.ts'
 import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
+import { middlewareOf, recordLeases } from './wrappers.ts'
 
 /** What all instances share. */
 export interface Environment {
@@ -411,28 +410,6 @@ export class Instance {
   }
 }
 
-function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorage<unknown> {
-  const { inbox } = storage
-  const forService = storage.forService?.bind(storage)
-  const lease: typeof inbox.lease = async (request) => {
-    const span = journal.begin()
-    const batch = await inbox.lease(request)
-    // A reaction inherits the label of the failed message.
-    const labels = batch.envelopes.map(({ message }) =>
-      message.contractName === failedJob.name ? '' : (message.headers?.['label'] ?? ''),
-    )
-    const priorities = batch.envelopes.map(({ message }) => message.priority)
-    const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
-    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), owner, labels, priorities })
-    return batch
-  }
-  return {
-    ...storage,
-    inbox: { ...inbox, lease },
-    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal) }),
-  }
-}
-
 function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
   const groups: Record<string, GroupOptions<unknown>> = {}
   for (const { group } of [...handlers, ...removed]) {
@@ -453,21 +430,4 @@ function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
           }
   }
   return groups
-}
-
-/** Optional middleware only makes calls asynchronous. */
-function middlewareOf({ middleware }: Release): Pick<BusOptions<unknown>, 'middleware' | 'sendMiddleware'> {
-  const later = middleware
-    ? [<T>(_: unknown, next: () => Promise<T>) => Promise.resolve().then(() => next())]
-    : []
-  return {
-    middleware: later,
-    sendMiddleware: [
-      ...later,
-      ({ options }, next) => {
-        const key = /^(.*) conflict$/u.exec(options.headers?.['label'] ?? '')?.[1]
-        return next(key === undefined ? {} : { idempotency: { key } })
-      },
-    ],
-  }
 }

@@ -89,7 +89,7 @@ describe('the settlement of a delivery', () => {
     await subject.start()
     await clock.advance(1)
     const calls = seen.flatMap(({ context }) =>
-      Object.entries(context).filter(([, value]) => typeof value === 'function'),
+      Object.entries(context).filter(([name, value]) => name !== 'now' && typeof value === 'function'),
     )
     // `completeIn` is for inbox handlers, and is refused here.
     expect(calls.map(([name]) => name)).toEqual(['completeIn', 'completeIn'])

@@ -1,0 +1,46 @@
+/* What an instance puts around its storage and its calls. */
+import type { BusOptions, BusStorage } from '@litebus/bus'
+import { failedJob } from './jobs.ts'
+import type { Journal } from './journal.ts'
+import type { Release } from './releases.ts'
+
+export function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorage<unknown> {
+  const { inbox } = storage
+  const forService = storage.forService?.bind(storage)
+  const lease: typeof inbox.lease = async (request) => {
+    const span = journal.begin()
+    const batch = await inbox.lease(request)
+    // A reaction inherits the label of the failed message.
+    const labels = batch.envelopes.map(({ message }) =>
+      message.contractName === failedJob.name ? '' : (message.headers?.['label'] ?? ''),
+    )
+    const priorities = batch.envelopes.map(({ message }) => message.priority)
+    const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
+    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), owner, labels, priorities })
+    return batch
+  }
+  return {
+    ...storage,
+    inbox: { ...inbox, lease },
+    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal) }),
+  }
+}
+
+/** Optional middleware only makes calls asynchronous. */
+export function middlewareOf({
+  middleware,
+}: Release): Pick<BusOptions<unknown>, 'middleware' | 'sendMiddleware'> {
+  const later = middleware
+    ? [<T>(_: unknown, next: () => Promise<T>) => Promise.resolve().then(() => next())]
+    : []
+  return {
+    middleware: later,
+    sendMiddleware: [
+      ...later,
+      ({ options }, next) => {
+        const key = /^(.*) conflict$/u.exec(options.headers?.['label'] ?? '')?.[1]
+        return next(key === undefined ? {} : { idempotency: { key } })
+      },
+    ],
+  }
+}
