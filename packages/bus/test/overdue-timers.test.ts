@@ -50,11 +50,11 @@ it.each<[string, Partial<Transport>]>([
     'the backlog that another instance consumes',
     { depthOf: () => Promise.resolve({ ready: 9, consumers: 2 }) },
   ],
-])('a timer waits for %s, but only for 30 seconds', async (_, fault) => {
+])('a timer waits for %s, but only for a minute', async (_, fault) => {
   await using f = fixture()
   const bus = await f.start(names, { transport: { ...memoryTransport({ broker: f.broker }), ...fault } })
   await bus.schedule(...timer(2000))
-  await f.clock.advance(31_000)
+  await f.clock.advance(61_000)
   expect(f.handled).toEqual([])
   await f.clock.advance(1500)
   expect(f.handled).toEqual(['timeout 1'])

@@ -2,8 +2,8 @@ import type { Clock, Logger, Transport } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 
-/** The longest wait of due timers. */
-const limitMs = 30_000
+/** The longest wait of due timers. After a crash, Kafka takes 30 seconds to reassign the partitions. */
+const limitMs = 60_000
 /** How often the sources are checked while timers wait. */
 export const catchUpCheckMs = 500
 /** After a database outage, other instances take up to five seconds to retry the deliveries that they hold. */
