@@ -59,13 +59,13 @@ export function OnBatch<T>(
   return decorator({ isBatch: true, options: { ...options, contract } })
 }
 
-/** Like {@link OnMessage} for a job, and sends it on a schedule. */
+/** Like `OnMessage` for a job, and sends it on a schedule. */
 export function OnSchedule<T, TReturned>(
   contract: JobContract<T, unknown, unknown, TReturned>,
   schedule: OnScheduleOptions<NoInfer<T>>,
   options?: OnMessageOptions,
 ): HandlerDecorator<T, TReturned>
-/** Like {@link OnMessage}, and sends the contract on a schedule: once per tick for all instances together. */
+/** Like `OnMessage`, and sends the contract on a schedule: once per tick for all instances together. */
 export function OnSchedule<T>(
   contract: MessageContract<T>,
   schedule: OnScheduleOptions<NoInfer<T>>,

@@ -154,7 +154,7 @@ export class Cipher implements EncryptionOptions {
     return key?.encrypt('error', text)
   }
 
-  /** @throws InboxIngressError if `requireEncrypted` refuses a delivery. */
+  /** Throws an `InboxIngressError` if `requireEncrypted` refuses a delivery. */
   admit(contractName: string, body: Uint8Array, contracts: readonly MessageContract<unknown>[]): void {
     if (this.#options.requireEncrypted !== true || isEncrypted(body)) return
     if (contracts.some(({ name, clearOnBroker }) => name === contractName && clearOnBroker === true)) return

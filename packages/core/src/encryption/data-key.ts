@@ -20,6 +20,7 @@ export const digestLength = 30
 
 /** One key, with a subkey for each use. Its fields are private, so that no logger can print them. */
 export class DataKey {
+  /** Its id in `encryption.keys`. */
   readonly id: string
   readonly #cipherKey: KeyObject
   readonly #digestKey: KeyObject
@@ -53,6 +54,8 @@ export class DataKey {
   }
 
   /**
+   * Returns the content of an envelope.
+   *
    * @throws PayloadError if the envelope was altered.
    * @throws StoreUnavailableError if it needs another key of this id: a wrong setting must not dead-letter a backlog.
    */
@@ -89,7 +92,7 @@ export function keyUnavailable(keyId: string, found: string, cause?: unknown): E
   return Object.assign(new StoreUnavailableError(text, { cause }), { keyId })
 }
 
-/** The key that an error of {@link keyUnavailable} names. */
+/** The key that an error of `keyUnavailable` names. */
 export function missingKeyOf(error: unknown): string | undefined {
   return isLiteBusError(error, 'STORE_UNAVAILABLE') ? (error as { readonly keyId?: string }).keyId : undefined
 }

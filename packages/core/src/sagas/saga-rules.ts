@@ -10,11 +10,15 @@ export const sagaPrefix = 'litebus.saga:'
 
 /** The first line of a job's report, which has the format of `failureBody`. With neither result nor failure, it was cancelled. */
 export interface JobReport {
+  /** The instance that sent the job. */
   readonly instanceId: string
+  /** The id that `send` returned. */
   readonly messageId: string
   /** That of the job, so that an erasure by key finds this copy. */
   readonly orderingKey?: string | undefined
+  /** The stored result. */
   readonly result?: string | undefined
+  /** Why it has become a dead letter. */
   readonly failure?: FinalFailure | undefined
 }
 
