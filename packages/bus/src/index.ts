@@ -13,5 +13,6 @@ export {
 export { type Schedule } from './scheduling/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
 export { scheduleRecurring, type RecurringOptions } from './scheduling/schedule-recurring.ts'
-export { jobOf, type Job, type JobOutcome, type JobStatus } from './jobs/job.ts'
+export { jobOf } from './jobs/job-of.ts'
+export { type Job, type JobOutcome, type JobStatus } from './jobs/job.ts'
 export { reportProgress } from './jobs/progress.ts'

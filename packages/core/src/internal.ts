@@ -132,5 +132,5 @@ export {
   payloadOf,
   reportPattern,
 } from './encryption/envelope.ts'
-export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
+export { handlerKeyOf, withHandlerKey } from './ids/handler-key.ts'
 export { unreadableContract } from './messages/unreadable-contract.ts'

@@ -1,7 +1,7 @@
 import { InvalidOperationError } from '@litebus/core'
 import type { DeadLetterReader, DeadLetterSearch } from '@litebus/core/adapter'
 import { replacingErrors } from './encryption/readable-errors.ts'
-import type { OperationsStorage } from './options.ts'
+import type { OperationsStorage } from './storage.ts'
 
 const text = '[needs the permission for payloads]'
 

@@ -24,7 +24,8 @@ export type {
 } from '@litebus/core/adapter'
 export type { ErasureOperations, ErasureResult } from './erasure.ts'
 export { createOperations } from './operations.ts'
-export type { OperationsOptions, OperationsStorage } from './options.ts'
+export type { OperationsOptions } from './options.ts'
+export type { OperationsStorage } from './storage.ts'
 export type {
   ReplayEntry,
   ReplayOperations,

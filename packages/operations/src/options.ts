@@ -4,7 +4,6 @@ import {
   type EncryptionOptions,
   type Logger,
   type MessageContract,
-  type MessageStore,
 } from '@litebus/core'
 import {
   optional,
@@ -13,32 +12,13 @@ import {
   type OperationsStore,
   type OptionShape,
   type RedriveAudit,
-  type SubscriptionStore,
-  type TimerStore,
   type WorkStore,
 } from '@litebus/core/adapter'
 import { cipherOf, encryptionRule, type Cipher } from '@litebus/core/internal'
-import { memoryAudit, type Credentials, type DeadLetterPlace, type StorePlaceOptions } from '@litebus/redrive'
+import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'
-
-/** The parts of a storage that operators use. */
-export interface OperationsStorage {
-  /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs' | 'sagas'>
-  /** The outbox. */
-  readonly outbox: OperationsStorage['inbox']
-  /** Its queries; a storage without them is rejected. */
-  readonly operations?: OperationsStore
-  /** Its pauses; a storage without them is rejected. */
-  readonly control?: ControlLog
-  /** The contracts that each handler group gets. */
-  readonly subscriptions?: SubscriptionStore
-  /** Its schedules. */
-  readonly timers?: Pick<TimerStore, 'state'>
-  /** The redrive audit. @defaultValue an audit in memory */
-  readonly redriveAudit?: RedriveAudit
-}
+import type { OperationsStorage } from './storage.ts'
 
 /** Options of {@link createOperations}. */
 export interface OperationsOptions {

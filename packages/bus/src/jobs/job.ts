@@ -1,5 +1,4 @@
-import { ArgumentError, type FinalFailure, type JobContract, type MessageContract } from '@litebus/core'
-import type { Bus } from '../bus.ts'
+import type { FinalFailure, MessageContract } from '@litebus/core'
 
 /**
  * The state of a job. `waiting` includes the time between attempts. `noResult`: it has completed, but its result has
@@ -36,22 +35,4 @@ export const jobKey: unique symbol = Symbol.for('litebus.job')
 /** The part of a bus that {@link jobOf} calls. */
 export interface JobSource {
   readonly [jobKey]: (contract: MessageContract<unknown>, id: string) => Job<unknown>
-}
-
-/**
- * The job with the `id` that `send` returned, through any bus or `LiteBusService` of its service.
- *
- * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
- */
-export function jobOf<TResult, TTransaction>(
-  bus: Bus<TTransaction> | { readonly unwrap: () => Bus<TTransaction> },
-  contract: JobContract<unknown, TResult, unknown, never>,
-  id: string,
-): Job<TResult> {
-  const open = (('unwrap' in bus ? bus.unwrap() : bus) as Partial<JobSource>)[jobKey]
-  if (open === undefined)
-    throw new ArgumentError(
-      'expected a bus from createBus or createTestBus, found another value; if it is one, update its @litebus/bus',
-    )
-  return open(contract, id) as Job<TResult>
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import { nameUuids } from './uuid.ts'
-import { handlerKeyOf } from '../encryption/handler-key.ts'
+import { handlerKeyOf } from './handler-key.ts'
 
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
 export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'

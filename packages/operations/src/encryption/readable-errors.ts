@@ -1,7 +1,7 @@
 /* Error texts are decrypted where they leave the storage, so that no list, plan or finding has to know of encryption. */
 import type { DeadLetterReader } from '@litebus/core/adapter'
 import { keyIdOf, type Cipher } from '@litebus/core/internal'
-import type { OperationsStorage } from '../options.ts'
+import type { OperationsStorage } from '../storage.ts'
 import { searchingDecrypted } from './search-errors.ts'
 
 /** A view of a storage whose error texts are decrypted, or else replaced by the name of their key. */

@@ -1,5 +1,5 @@
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
-import type { DataKey } from './data-key.ts'
+import type { DataKey } from '../encryption/data-key.ts'
 
 const slot = Symbol.for('litebus.handlerKey')
 
