@@ -31,6 +31,8 @@ export interface HeldTransaction {
    * of this call, busy or not in an open transaction; nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
+  /** The transaction id, if the call has marked the transaction. */
+  id(): Promise<string | undefined>
   /** Has to be called at the end of the call. */
   release(): void
 }
@@ -191,6 +193,7 @@ export function holdTransaction(
       }
       return row[0]
     },
+    id: async () => (await guard)?.transactionId,
     release() {
       watch?.stop()
       if (hasMark) openCalls -= 1
