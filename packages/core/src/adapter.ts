@@ -328,6 +328,7 @@ export {
 } from './ports/service-store.ts'
 export {
   type FireOptions,
+  type NewTimer,
   type ScheduleRow,
   type TimerCall,
   type TimerInbox,

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@litebus/core'
 import type { TimerStore } from '@litebus/core/adapter'
+import type { MemoryTimers } from './timers.ts'
 import { OpenTransaction, type MemoryTransaction } from './transaction.ts'
 
 function inTurn<T>(transaction: MemoryTransaction | undefined, write: () => Promise<T>): Promise<T> {
@@ -19,10 +20,11 @@ export function storeInTurn(store: MessageStore<MemoryTransaction>): MessageStor
 }
 
 /** Like {@link storeInTurn}, for timers. */
-export function timersInTurn(timers: TimerStore<MemoryTransaction>): TimerStore<MemoryTransaction> {
+export function timersInTurn(timers: MemoryTimers): TimerStore<MemoryTransaction> {
   return {
     ...timers,
     set: (...values) => inTurn(values[1], () => timers.set(...values)),
+    setWhenReady: (...values) => inTurn(values[1], () => timers.setWhenReady(...values)),
     cancel: (...values) => inTurn(values[1], () => timers.cancel(...values)),
   }
 }

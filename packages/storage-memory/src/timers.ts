@@ -5,6 +5,7 @@ import {
   type JobStore,
   type MessageAppender,
   type NewMessage,
+  type NewTimer,
   type PendingTimer,
   type ScheduleRow,
   type ServiceChange,
@@ -15,7 +16,7 @@ import {
   type TimerSeries,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { appendTimers, timerLimits } from '@litebus/core/internal'
+import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { TransactionalMap } from './transactional-map.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -44,6 +45,7 @@ interface Firing {
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
+  readonly setWhenReady: NonNullable<TimerStore<MemoryTransaction>['setWhenReady']>
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
   /** The pending timers as jobs. */
@@ -89,6 +91,7 @@ export function createMemoryTimers(
   }>()
   /** Later calls of a serialized transaction wait behind its first, as statements on one connection do. */
   const turns = new WeakMap<OpenTransaction, Promise<void>>()
+  const inOrder = createKeyedQueue()
   const schedules = new Map<string, ScheduleRow>()
 
   const inOwnTransaction = async <T>(work: (transaction: OpenTransaction) => Promise<T>): Promise<T> => {
@@ -105,15 +108,14 @@ export function createMemoryTimers(
   const change = async (
     call: TimerKey & TimerCall & TimerRules,
     next: Timer | undefined,
-    handle?: MemoryTransaction,
+    transaction?: OpenTransaction,
   ): Promise<CancelOutcome> => {
-    if (handle === undefined) return inOwnTransaction((own) => change(call, next, own))
-    const transaction = transactions.use(handle)
+    if (transaction === undefined) return inOwnTransaction((own) => change(call, next, own))
     const name = nameOf(call)
     if (call.isSerialized === true) turns.set(transaction, transactions.takeTurn('many timers', transaction))
     if (turns.has(transaction)) await turns.get(transaction)
     await transactions.takeTurn(name, transaction)
-    if (transaction.end === 'committed') return change(call, next)
+    if (transaction.end === 'committed') return inOrder(transaction, () => change(call, next))
     if (!transaction.isOpen) throw new TransactionEndedError()
     const { callId } = call
     const first = callId === undefined ? undefined : calls.latest(callId)
@@ -190,6 +192,29 @@ export function createMemoryTimers(
     [...timers.committed].flatMap(([name, { message, series }]) =>
       message !== undefined && series === undefined && ids.has(message.id) ? { ...message, name } : [],
     )
+  const set = async (
+    { message, due, ...call }: NewTimer,
+    transaction?: OpenTransaction,
+  ): ReturnType<TimerStore['set']> => {
+    assertStorable([{ ...message, visibility: due }])
+    const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
+    const { key, maxWaitMs, isUnique, series } = call
+    const deadline = maxWaitMs === undefined ? undefined : clock.now() + maxWaitMs
+    const found = await change(
+      { ...message, ...call },
+      { at, key, message, deadline, isUnique, series },
+      transaction,
+    )
+    return found === 'cancelled' ? 'rescheduled' : 'scheduled'
+  }
+  /** Binds a call to its transaction at once, and makes it when it and the earlier ones are prepared. */
+  const whenReady =
+    <TCall, T>(make: (call: TCall, transaction?: OpenTransaction) => Promise<T>) =>
+    async (call: TCall | Promise<TCall>, handle?: MemoryTransaction): Promise<T> => {
+      const transaction = handle === undefined ? undefined : transactions.use(handle)
+      const prepared = inOrder(transaction, () => call)
+      return andThen(prepared, (ready) => make(ready, transaction))
+    }
   return {
     appliesRules: true,
     jobs: {
@@ -207,19 +232,9 @@ export function createMemoryTimers(
           return true
         }),
     },
-    async set({ message, due, ...call }, transaction) {
-      assertStorable([{ ...message, visibility: due }])
-      const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
-      const { key, maxWaitMs, isUnique, series } = call
-      const deadline = maxWaitMs === undefined ? undefined : clock.now() + maxWaitMs
-      const found = await change(
-        { ...message, ...call },
-        { at, key, message, deadline, isUnique, series },
-        transaction,
-      )
-      return found === 'cancelled' ? 'rescheduled' : 'scheduled'
-    },
-    cancel: (call, transaction) => change(call, undefined, transaction),
+    set: whenReady(set),
+    setWhenReady: whenReady(set),
+    cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
     inbox: {
       startTimers(ids) {
         if (ids.some((id) => firings.isWritten(id))) return Promise.resolve(undefined)

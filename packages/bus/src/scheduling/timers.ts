@@ -21,11 +21,12 @@ import {
   toCaller,
   uuidV5,
   type NewMessage,
+  type NewTimer,
   type TimerCall,
   type TimerKey,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
+import { andThen, createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
 import { pick } from '../bus-options.ts'
 import type { BusPlan } from '../plan.ts'
 import { withSendMiddleware } from '../sending.ts'
@@ -145,24 +146,19 @@ export function createTimers<TTransaction>({
     }
     const write = withSendMiddleware(options.sendMiddleware, async (outgoing): Promise<SendReceipt> => {
       const transaction = transactionOf(outgoing.options)
-      const set = async ({
-        visibility: due = { afterMs: 0 },
-        ...prepared
-      }: NewMessage): Promise<SendReceipt> => {
-        const row = recordsCalls ? asUnique(prepared, outgoing.options.messageId !== undefined) : prepared
-        const call = callOf('schedule', { ...row, key }, outgoing.options.from, transaction)
-        outcome = await store.set(
-          { key, message: row, due, ...call, ...rules, onRepeat, onJoin },
-          transaction,
-        )
-        return earlier === undefined
-          ? { id: row.id, outcome: 'sent' }
-          : { id: earlier.id, outcome: 'alreadySent' }
-      }
       // The key is stored as the topic, which is part of the id that a handler derives.
       // Await nothing needlessly: the store has to see the transaction before the caller can end it.
       const prepared = writer.prepare({ contract, message, options: { ...outgoing.options, topic: key } })
-      return prepared instanceof Promise ? prepared.then(set) : set(prepared)
+      const { from, tenantId = from?.tenantId, messageId } = outgoing.options
+      const call = callOf('schedule', { key, contractName: contract.name, tenantId }, from, transaction)
+      const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
+        const stored = recordsCalls ? asUnique(row, messageId !== undefined) : row
+        return { key, message: stored, due, ...call, ...rules, onRepeat, onJoin }
+      })
+      outcome = await setIn(store, timer, transaction)
+      return earlier === undefined
+        ? { id: (await timer).message.id, outcome: 'sent' }
+        : { id: earlier.id, outcome: 'alreadySent' }
     })
     const { id } = await write(
       transactions.join({ kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } }),
@@ -229,6 +225,19 @@ export function createTimers<TTransaction>({
         toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
     }
   }
+}
+
+async function setIn<TTransaction>(
+  store: TimerStore<TTransaction>,
+  timer: NewTimer | Promise<NewTimer>,
+  transaction: TTransaction | undefined,
+): Promise<TimerReceipt['outcome']> {
+  if (!(timer instanceof Promise)) return store.set(timer, transaction)
+  // Avoid an unhandled rejection: the store awaits the timer later, or never if it refuses the transaction.
+  timer.catch(() => undefined)
+  return transaction === undefined || store.setWhenReady === undefined
+    ? store.set(await timer, transaction)
+    : store.setWhenReady(timer, transaction)
 }
 
 function orderingKeyOf({ name }: MessageContract<unknown>, key: string): string {

@@ -84,6 +84,16 @@ export interface TimerRules {
   readonly series?: TimerSeries | undefined
 }
 
+/** A timer to set. */
+export interface NewTimer extends TimerCall, TimerRules {
+  /** Its business key. */
+  readonly key: string
+  /** Its message. */
+  readonly message: NewMessage
+  /** When it fires. */
+  readonly due: Visibility
+}
+
 /** The state of a recurring timer. */
 export interface TimerSeries {
   /** Its interval, or its cron expression and time zone. Opaque to the store. */
@@ -128,11 +138,13 @@ export interface TimerStore<TTransaction = unknown> {
   /** Whether it applies {@link TimerRules} and {@link FireOptions.tickOf}. @defaultValue false */
   readonly appliesRules?: boolean
   /** Sets a timer. `rescheduled`: it replaces one of the same contract, tenant and key that has not started. */
-  set(
-    timer: { readonly key: string; readonly message: NewMessage; readonly due: Visibility } & TimerCall &
-      TimerRules,
-    transaction?: TTransaction,
-  ): Promise<'scheduled' | 'rescheduled'>
+  set(timer: NewTimer, transaction?: TTransaction): Promise<'scheduled' | 'rescheduled'>
+  /**
+   * Like `set`, for a timer that is still being prepared. Binds to the transaction immediately, and precedes its later
+   * calls for timers.
+   * @defaultValue `set`, as soon as it is ready
+   */
+  setWhenReady?(timer: Promise<NewTimer>, transaction: TTransaction): Promise<'scheduled' | 'rescheduled'>
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /** Reads the state, in one statement. */

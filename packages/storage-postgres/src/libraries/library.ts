@@ -157,6 +157,7 @@ export function storageFor<TTransaction extends object>(
   }
   const { dedup, instances, subscriptions, timers, control, operations, redriveAudit } = storage
   const readSubscriptions = subscriptions?.read?.bind(subscriptions)
+  const setWhenReady = timers?.setWhenReady?.bind(timers)
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     lendsTransactions: library.lend !== undefined,
@@ -175,7 +176,10 @@ export function storageFor<TTransaction extends object>(
     }),
     ...(timers && {
       timers: {
-        ...timers,
+        ...(timers as Omit<typeof timers, 'setWhenReady'>),
+        ...(setWhenReady && {
+          setWhenReady: async (timer, transaction) => setWhenReady(timer, clientOf(transaction)),
+        }),
         set: async (timer, transaction) =>
           timers.set(timer, transaction === undefined ? undefined : clientOf(transaction)),
         cancel: async (timer, transaction) =>

@@ -2,12 +2,13 @@ import type { CancelOutcome } from '@litebus/core'
 import {
   assertStorable,
   type NewMessage,
+  type NewTimer,
   type ScheduleRow,
   type TimerCall,
   type TimerKey,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { appendTimers, timerLimits } from '@litebus/core/internal'
+import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
 import { textArray } from '../database/array-literal.ts'
 import {
   evaluate,
@@ -57,6 +58,20 @@ const callValues = ({
   textArray(undoes),
 ]
 
+function setValues({ message, due, maxWaitMs, isUnique = false, series, ...call }: NewTimer): unknown[] {
+  assertStorable([{ ...message, visibility: due }])
+  const { body, ...rest } = message
+  const times = 'at' in due ? [String(due.at.getTime()), null] : [null, String(due.afterMs)]
+  return [
+    ...callValues({ ...rest, ...call }),
+    ...times,
+    rest.id,
+    JSON.stringify(rest),
+    Buffer.from(body).toString('base64'),
+    ...[maxWaitMs, isUnique, series?.recurrence, series?.tickAt].map((value) => value?.toString() ?? null),
+  ]
+}
+
 /** Builds the timers and schedules of an installation. */
 export function createTimerStore({
   database,
@@ -70,24 +85,31 @@ export function createTimerStore({
   const { timer, timerFiring, timerCall, schedule, inbox } = names
   const doing = 'change a timer'
   const read: Run = (text, values) => database.read('read timers', text, values)
+  /** By transaction id, since a handle can stand for many transactions, and a transaction can have many handles. */
+  const inOrder = createKeyedQueue()
 
   const change = async (
     textOf: GuardedText,
-    values: readonly unknown[],
+    prepared: unknown[] | Promise<unknown[]>,
     transaction: PostgresTransaction | undefined,
   ): Promise<string> => {
     const alone = async (): Promise<string> => {
+      const values = await prepared
       await ready(read)
       return String((await database.transaction(doing, (run) => run(textOf('true', ''), values)))[0]?.[0])
     }
     if (transaction === undefined) return alone()
     const held = holdTransaction(transaction, { doing, atOnce: false })
     try {
+      // Does not wait for earlier writes: the savepoint of this call may be holding them back.
+      const values = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
       return await held.write(textOf, values)
     } catch (error) {
       if (!(error instanceof HeldTransactionEnded)) throw error
-      return await lateCalls.finish(error, { doing, again: alone, dropped: { place: 'timers' } })
+      return await inOrder(error.transactionId, () =>
+        lateCalls.finish(error, { doing, again: alone, dropped: { place: 'timers' } }),
+      )
     } finally {
       held.release()
     }
@@ -112,26 +134,22 @@ export function createTimerStore({
       firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)})
     select greatest((select count(*) from calls), (select count(*) from firings))::text`
 
+  const set = async (
+    given: NewTimer | Promise<NewTimer>,
+    transaction?: PostgresTransaction,
+  ): ReturnType<TimerStore['set']> => {
+    const values = andThen(given, setValues)
+    // Avoids an unhandled rejection before the call has its turn.
+    Promise.resolve(values).catch(() => undefined)
+    const [outcome, firstId, joined] = (await change(setSql, values, transaction)).split(' ')
+    if (firstId !== undefined) (await given)[joined === undefined ? 'onRepeat' : 'onJoin']?.(firstId)
+    return outcome as 'scheduled' | 'rescheduled'
+  }
+
   return {
     appliesRules: true,
-    async set({ message, due, maxWaitMs, isUnique = false, series, ...call }, transaction) {
-      assertStorable([{ ...message, visibility: due }])
-      const { body, ...rest } = message
-      const times = 'at' in due ? [String(due.at.getTime()), null] : [null, String(due.afterMs)]
-      const values = [
-        ...callValues({ ...rest, ...call }),
-        ...times,
-        rest.id,
-        JSON.stringify(rest),
-        Buffer.from(body).toString('base64'),
-        ...[maxWaitMs, isUnique, series?.recurrence, series?.tickAt].map(
-          (value) => value?.toString() ?? null,
-        ),
-      ]
-      const [outcome, firstId, joined] = (await change(setSql, values, transaction)).split(' ')
-      if (firstId !== undefined) call[joined === undefined ? 'onRepeat' : 'onJoin']?.(firstId)
-      return outcome as 'scheduled' | 'rescheduled'
-    },
+    set,
+    setWhenReady: set,
     cancel: async (call, transaction) =>
       (await change(cancelSql, callValues(call), transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
