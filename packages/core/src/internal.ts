@@ -111,6 +111,7 @@ export {
   erasedSaga,
   erases,
   isSelected,
+  isSelectedDelivery,
   isSelectedTimer,
   type ErasureKind,
 } from './erasure/erasure-rules.ts'
@@ -134,4 +135,4 @@ export {
   reportPattern,
 } from './encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './encryption/handler-key.ts'
-export { unreadableContract } from './messages/unreadable-contract.ts'
+export { propertiesHeader, receivedPrefix, unreadableContract } from './messages/unreadable-contract.ts'

@@ -23,19 +23,21 @@ import {
   readLenientText,
   storableId,
 } from '@litebus/core/adapter'
-import { applicationHeaders, isEncrypted, unreadableContract } from '@litebus/core/internal'
+import {
+  applicationHeaders,
+  isEncrypted,
+  propertiesHeader,
+  receivedPrefix,
+  unreadableContract,
+} from '@litebus/core/internal'
 import { orderingKeyOf } from '@litebus/delivery'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import type { MapDelivery, Received } from './map-delivery.ts'
 import { nameRows } from './row-names.ts'
 
-/** The stored header that holds {@link DeliveryProperties} as JSON. */
-const propertiesHeader = 'received'
 /** The stored header that names the source. */
 const sourceHeader = 'received-from'
-/** Stored headers cannot have reserved names, so those get this prefix. */
-const prefix = 'received.'
 
 /** What the broker said about a delivery, apart from its headers. */
 interface DeliveryProperties
@@ -67,7 +69,7 @@ export async function unreadableItem(
     [sourceHeader]: source,
     [propertiesHeader]: JSON.stringify(properties),
     ...Object.fromEntries(
-      entries.filter(([name]) => needsPrefix(name)).map(([name, value]) => [prefix + name, value]),
+      entries.filter(([name]) => needsPrefix(name)).map(([name, value]) => [receivedPrefix + name, value]),
     ),
     ...Object.fromEntries(entries.filter(([name]) => !needsPrefix(name))),
   })
@@ -108,7 +110,7 @@ function restore(
   const { tenant, identity, formerIdentity, deliveryId, ...rest } = JSON.parse(json) as DeliveryProperties
   const headers = Object.fromEntries(
     Object.entries(stored).map(([name, value]) => [
-      name.startsWith(prefix) ? name.slice(prefix.length) : name,
+      name.startsWith(receivedPrefix) ? name.slice(receivedPrefix.length) : name,
       value,
     ]),
   )

@@ -7,9 +7,11 @@ import {
   failurePrefix,
   isEncrypted,
   isSelected,
+  isSelectedDelivery,
   isSelectedTimer,
   sagaPrefix,
   timerOfSaga,
+  unreadableContract,
   type ErasureKind,
 } from '@litebus/core/internal'
 import { stripPayload } from './administration.ts'
@@ -82,6 +84,8 @@ function kindOf({ place, payload }: Row): ErasureKind {
 
 function selectedRows(state: AxisState, selection: ErasureSelection): Row[] {
   return [...state.byId.values()].filter(({ message, payload, bodyDigest = '' }) => {
+    if (payload === 'stored' && message.contractName === unreadableContract.name)
+      return isSelectedDelivery(selection, message)
     if (payload === 'stored')
       return (
         isSelected(selection, message) ||

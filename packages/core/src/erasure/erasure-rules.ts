@@ -1,7 +1,10 @@
 import type { NewMessage } from '../messages/new-message.ts'
+import { propertiesHeader, receivedPrefix } from '../messages/unreadable-contract.ts'
 import type { Erasure, ErasureCounts, ErasureSelection } from '../ports/erasure.ts'
 import type { SagaRecord } from '../ports/saga-store.ts'
 import { sagaPrefix } from '../sagas/saga-rules.ts'
+import { legacyHeaders, wireHeaders } from '../wire/header-names.ts'
+import { readLenientText } from '../wire/header-readers.ts'
 
 /** A kind of row with content. */
 export type ErasureKind = keyof ErasureCounts
@@ -37,6 +40,22 @@ export function isSelected(
 /** The same for the message of a timer. The timeouts of a saga have no content, and end with their instance. */
 export function isSelectedTimer(selection: ErasureSelection, message: Omit<NewMessage, 'body'>): boolean {
   return !message.contractName.startsWith(sagaPrefix) && isSelected(selection, message)
+}
+
+/** The same for an unreadable delivery, whose address is only in its stored headers. */
+export function isSelectedDelivery(
+  selection: ErasureSelection,
+  { id, sourceId, headers = {} }: Pick<NewMessage, 'id' | 'sourceId' | 'headers'>,
+): boolean {
+  const received = (name: string): string | undefined => readLenientText(headers, receivedPrefix + name)
+  const properties = JSON.parse(headers[propertiesHeader] ?? '{}') as Address
+  return isSelected(selection, {
+    id,
+    sourceId,
+    tenantId: received(wireHeaders.tenantId),
+    orderingKey: received(wireHeaders.orderingKey) ?? properties.orderingKey,
+    correlationId: received(wireHeaders.correlationId) ?? received(legacyHeaders.correlationId),
+  })
 }
 
 /** An instance after its erasure; undefined if it is not selected. */

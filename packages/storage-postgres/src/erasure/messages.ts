@@ -1,27 +1,45 @@
 import type { Erasure } from '@litebus/core/adapter'
-import { erases, failurePrefix, sagaPrefix, type ErasureKind } from '@litebus/core/internal'
+import {
+  erases,
+  failurePrefix,
+  isSelectedDelivery,
+  sagaPrefix,
+  unreadableContract,
+  type ErasureKind,
+} from '@litebus/core/internal'
 import type { Row, Run } from '../database/database.ts'
+import { decodeMetadataIfAny } from '../database/metadata.ts'
 import { lockRows } from '../operations/change-messages.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames } from '../schema/names.ts'
 import { bindTo, equals, hasKey, type Bind, type Found, type Source } from './source.ts'
 
+/** Their headers are compared outside the database, whose JSON types reject some values. */
+const isUnreadable = `m.contract_name = ${literal(unreadableContract.name)} and m.body is not null`
+
 /** The messages of an axis. An erased one is a done row without payload, which neither redrive nor replay takes. */
 export function messageSource(names: AxisNames, erasure: Erasure): Source {
   const { axis, message, queue, dead, done } = names
-  const isCandidate = (bind: Bind): string => isSelected(names, erasure, bind)
+  const isCandidate = (bind: Bind): string => `(${isUnreadable} or ${isSelected(names, erasure, bind)})`
   const find = async (run: Run, keys: readonly Row[]): Promise<(Found & { readonly place: Row })[]> => {
     const values = [keys.map(([seq]) => seq)]
     const rows = await run(
       `select case when q.seq is not null then 'unfinishedMessages' when x.seq is not null then 'deadLetters'
-          when m.body is null then 'remnants' else 'finishedMessages' end, m.id::text, m.seq::text, coalesce(q.lane, x.lane)
+          when m.body is null then 'remnants' else 'finishedMessages' end, m.id::text,
+        case when ${isUnreadable} then coalesce(m.metadata, '{}') end, m.seq::text, coalesce(q.lane, x.lane)
       from ${message} m left join ${queue} q on q.seq = m.seq and q.seq = any ($1::bigint[])
         left join ${dead} x on x.seq = m.seq and x.seq = any ($1::bigint[])
       where m.seq = any ($1::bigint[]) and ${isCandidate(bindTo(values))} order by m.seq`,
       values,
     )
-    return rows.map(([kind, id, ...place]) => ({ kind: kind as ErasureKind, id: String(id), place }))
+    return rows
+      .filter(
+        ([, id, metadata]) =>
+          metadata == null ||
+          isSelectedDelivery(erasure, { ...decodeMetadataIfAny(metadata), id: String(id) }),
+      )
+      .map(([kind, id, , ...place]) => ({ kind: kind as ErasureKind, id: String(id), place }))
   }
   return {
     table: message,
