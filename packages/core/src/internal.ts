@@ -130,7 +130,9 @@ export {
   envelopePrefix,
   isEncrypted,
   keyIdOf,
+  keyIdsOf,
   maxHeaderBytes,
+  outcomeKeyPattern,
   payloadOf,
   reportPattern,
 } from './encryption/envelope.ts'

@@ -1,5 +1,5 @@
 import type { KeyUse } from '@litebus/core/adapter'
-import { keyIdOf, payloadOf } from '@litebus/core/internal'
+import { keyIdOf, keyIdsOf } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 
 const places = { queue: 'unfinished', dead: 'deadLetters', done: 'retained', gone: 'retained' } as const
@@ -22,7 +22,9 @@ export function keyUsesOf({ byId, history }: AxisState): KeyUse[] {
     ...history.letters().map(({ item }) => item),
   ]
   return [
-    ...rows.flatMap(({ place, message }) => usesOf(places[place], [payloadOf(message)])),
+    ...rows.flatMap(({ place, message }) =>
+      keyIdsOf(message).map((keyId) => ({ keyId, place: places[place], count: 1 })),
+    ),
     ...usesOf(
       'retained',
       rows.flatMap(({ result, progress }) => [result, progress]),

@@ -59,6 +59,18 @@ export function reportedIn(message: MessageContent): MessageContent | undefined 
   }
 }
 
+/** Captures the key id of the error text or result in the first line of a report. */
+export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}~([^~"]+)~`
+const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
+
+/** The distinct keys that a body needs; undefined stands for a payload in clear text. */
+export function keyIdsOf(message: MessageContent): (string | undefined)[] {
+  const payload = payloadOf(message)
+  const line = reportedIn(message) ? asciiOf(message.body, message.body.length - payload.length) : ''
+  const ofPayload = payload.length === 0 ? [] : [keyIdOf(payload)]
+  return [...new Set([...ofPayload, ...(outcomeKey.exec(line)?.slice(1) ?? [])])]
+}
+
 /** The part of a stored body that is the payload, encrypted or not. */
 export function payloadOf(message: MessageContent): Content {
   return reportedIn(message)?.body ?? message.text ?? message.body

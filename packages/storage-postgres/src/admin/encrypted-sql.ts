@@ -1,4 +1,10 @@
-import { envelopePrefix, keyedDigestBytes, maxHeaderBytes, reportPattern } from '@litebus/core/internal'
+import {
+  envelopePrefix,
+  keyedDigestBytes,
+  maxHeaderBytes,
+  outcomeKeyPattern,
+  reportPattern,
+} from '@litebus/core/internal'
 import { literal } from '../schema/names.ts'
 
 /** SQL for `bodyDigest` of a message `m`, as it was first stored. */
@@ -16,8 +22,10 @@ export function keyOfBytes(bytes: string, start = '1'): string {
   return keyOfText(`encode(substring(${bytes} from ${start} for ${String(maxHeaderBytes)}), 'escape')`)
 }
 
+const reportLineBytes = `case when m.contract_name ~ ${literal(reportPattern)} then position(decode('0a', 'hex') in m.body) end`
+
 /** The key of a message `m`. The payload of a report follows its first line. */
-export const keyOfMessage: string = keyOfBytes(
-  'm.body',
-  `case when m.contract_name ~ ${literal(reportPattern)} then position(decode('0a', 'hex') in m.body) + 1 else 1 end`,
-)
+export const keyOfMessage: string = keyOfBytes('m.body', `coalesce(${reportLineBytes}, 0) + 1`)
+
+/** The key of the error text or result in a report `m`. */
+export const keyOfOutcome: string = `substring(encode(substring(m.body for ${reportLineBytes}), 'escape') from ${literal(outcomeKeyPattern)})`

@@ -1,5 +1,5 @@
 import type { KeyUse } from '@litebus/core/adapter'
-import { keyOfBytes, keyOfMessage, keyOfText } from '../admin/encrypted-sql.ts'
+import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../admin/encrypted-sql.ts'
 import type { Run } from '../database/database.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
@@ -23,7 +23,12 @@ function sourcesOf({ axis, message, queue, dead, done, failure }: AxisNames): So
   const key = { seq: 'bigint' }
   const text = (column: string): string => `select ${keyOfText(column)}, 'retained' where ${column} <> ''`
   return [
-    { table: message, key, uses: `select ${keyOfMessage}, ${place} where m.body is not null` },
+    {
+      table: message,
+      key,
+      uses: `select ${keyOfMessage}, ${place} where m.body is not null
+        union select ${keyOfOutcome}, ${place} where ${keyOfOutcome} is not null`,
+    },
     {
       table: queue,
       key,
