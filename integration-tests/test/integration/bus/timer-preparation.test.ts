@@ -43,7 +43,7 @@ async function open(kind: string) {
   await bus.start()
   const timer = { key: 'k', tenantId: 'slow' }
   return {
-    [Symbol.asyncDispose]: async () => void (await bus.stop()),
+    [Symbol.asyncDispose]: async () => bus[Symbol.asyncDispose](),
     provide: key.resolve,
     transaction: <T>(work: (transaction: unknown) => Promise<T>) =>
       kind === 'Knex' ? orm.transaction(work) : bus.transaction(work),
