@@ -48,6 +48,7 @@ export { maxPerKeyOf } from './stores/lease-request.ts'
 export { PriorityTurns } from './stores/priority-turns.ts'
 export { describeTenantLimits, hasTenantRate, limitOfTenant } from './stores/tenant-limits.ts'
 export { priorities } from './messages/priority.ts'
+export { createKeyedQueue } from './stores/keyed-queue.ts'
 export { appendTimers } from './stores/append-timers.ts'
 export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
 export { timerLimits } from './stores/timer-limits.ts'
@@ -110,6 +111,7 @@ export {
   erasedSaga,
   erases,
   isSelected,
+  isSelectedDelivery,
   isSelectedTimer,
   type ErasureKind,
 } from './erasure/erasure-rules.ts'
@@ -128,9 +130,11 @@ export {
   envelopePrefix,
   isEncrypted,
   keyIdOf,
+  keyIdsOf,
   maxHeaderBytes,
+  outcomeKeyPattern,
   payloadOf,
   reportPattern,
 } from './encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './ids/handler-key.ts'
-export { unreadableContract } from './messages/unreadable-contract.ts'
+export { propertiesHeader, receivedPrefix, unreadableContract } from './messages/unreadable-contract.ts'
