@@ -77,9 +77,10 @@ it.each(['bus', 'caller'])(
     ]
     const work = async (transaction: Parameters<Parameters<typeof bus.transaction>[0]>[0]) => {
       const busy = transaction.query('select pg_sleep(0.05)')
-      const refused = expect(sendBatch(bus, job, batch, { transaction })).rejects.toThrow('is taken')
+      const refused = sendBatch(bus, job, batch, { transaction }).catch(String)
       await new Promise(setImmediate)
-      const [{ outcome }] = await Promise.all([bus.send(job, 1, { ...once(1), transaction }), busy, refused])
+      const [{ outcome }] = await Promise.all([bus.send(job, 1, { ...once(1), transaction }), busy])
+      expect(await refused).toContain('is taken')
       expect(outcome).toBe('sent')
     }
     if (owner === 'bus') await bus.transaction(work)

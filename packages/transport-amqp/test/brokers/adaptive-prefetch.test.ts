@@ -46,14 +46,14 @@ await describeWithServices('a prefetch of 2, or 50 if bodies are small', ['rabbi
     return {
       state,
       changed: changed.promise,
-      async send(count: number, bytes: number) {
+      send: async (count: number, bytes: number) => {
         const message = { destination: 'q', body: Buffer.alloc(bytes), headers: {} }
         await transport.publisher.publish(
           Array.from({ length: count }, () => ({ ...message, messageId: String(state.sent++) })),
         )
       },
       /** Expects that `held` deliveries come without an ack, and then all of them in order. */
-      async finish(held: number) {
+      finish: async (held: number) => {
         await untilHeld(held)
         isAcking = true
         ack()
@@ -94,8 +94,9 @@ await describeWithServices('a prefetch of 2, or 50 if bodies are small', ['rabbi
 
   it('stays low on a queue that would be deleted with its channel', async () => {
     await using scope = new AsyncDisposableStack()
-    const { send, finish } = await open(scope, { kind: 'classic', autoDelete: true })
+    const { state, send, finish } = await open(scope, { kind: 'classic', autoDelete: true })
     await send(12, large)
     await finish(2)
+    expect(state.revoked).toBe(0)
   })
 })
