@@ -1,10 +1,14 @@
 /* What a message, a signal and a report mean for an instance in each status. */
-import type { HandlerResult } from '@litebus/core'
+import { postpone, type HandlerResult } from '@litebus/core'
+import { deploymentDelayMs } from '@litebus/core/adapter'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
 import { Refusal } from './refusal.ts'
 import type { Turn } from './turn.ts'
+
+/** How long a timeout waits for older messages that lack their business key. */
+const unkeyedWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
 export async function onMessage(
@@ -39,6 +43,10 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
     turn.catchUp = undefined
     return turn.save()
   }
+  const { createdAt } = turn.message
+  const now = runtime.clock.now()
+  if (now - createdAt.getTime() < unkeyedWaitMs && (await turn.followsUnkeyed()))
+    return postpone({ afterMs: deploymentDelayMs(createdAt, now) })
   if (timeout === startTimeout) {
     // They find no instance, and so become dead letters.
     await turn.requeue(decodeKept(record.body))

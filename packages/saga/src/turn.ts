@@ -180,6 +180,13 @@ export class Turn {
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
   }
 
+  /** Whether an older message waits that may be for this instance, but lacks its key. */
+  async followsUnkeyed(): Promise<boolean> {
+    const { routes, inbox } = this.runtime
+    const starts = routes.flatMap(({ start, contract }) => (start ? contract.name : []))
+    return inbox().sagas.followsUnkeyed(this.message.id, starts, this.#context.transaction)
+  }
+
   /** Deletes a waiting instance. */
   async remove(): Promise<undefined> {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)

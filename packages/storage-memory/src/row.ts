@@ -18,6 +18,8 @@ export interface Row {
   isSetAside?: boolean
   /** Whether the application has cancelled it. */
   isCancelled?: boolean
+  /** Tells a postponed row, which has used no attempt, from a delayed one. */
+  wasReleased?: boolean
   progress?: string | undefined
   result?: string | undefined
   movedTo?: string | undefined

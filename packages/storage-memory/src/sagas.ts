@@ -21,7 +21,7 @@ import {
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
-import type { Row } from './row.ts'
+import { tenantOf, type Row } from './row.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
 
@@ -78,6 +78,22 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
+    followsUnkeyed(messageId, starts) {
+      const own = state.byId.get(messageId)
+      const isAhead = (row: Row): boolean => {
+        if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
+        const { group: saga = '', orderingKey: key, tenantId, contractName } = row.message
+        return (
+          saga === own.message.group &&
+          tenantOf(row) === tenantOf(own) &&
+          !contractName.startsWith(sagaPrefix) &&
+          (row.dueAt <= own.createdAt || row.attempts > 0 || row.wasReleased === true) &&
+          (key === undefined ||
+            !(starts.includes(contractName) || instances.committed.has(nameOf({ saga, key, tenantId }))))
+        )
+      }
+      return Promise.resolve([...state.byId.values()].some(isAhead))
+    },
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list(filter, range) {
       const found = [...instances.committed.values()].filter(({ record }) => {

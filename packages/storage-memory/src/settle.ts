@@ -70,6 +70,7 @@ export function release(state: AxisState, lease: Lease, now: number, delayMs?: n
   const row = fenced(state, lease)
   if (row === undefined) return
   row.attempts = Math.max(0, row.attempts - 1)
+  row.wasReleased = true
   wait(state, row, now, delayMs)
 }
 

@@ -1,7 +1,15 @@
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { createBus, sendBatch, type BusOptions, type BusStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  postpone,
+  reject,
+  retry,
+  silentLogger,
+} from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -258,6 +266,32 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     await until(async () => (await readSaga(bus, newer, id))?.state.join() === 'start,upcast,a,b')
     expect(attempts).toEqual([1])
   })
+
+  it.each(
+    [{}, { orderingKey: 'payment' }].flatMap((options) =>
+      [retry({ code: 'BUSY', afterMs: hour }), postpone({ afterMs: hour })].map((wait) => ({
+        options,
+        wait,
+      })),
+    ),
+  )(
+    'holds a timeout for a message without its business key, for a limited time: %j',
+    async ({ options, wait }) => {
+      await using bus = await open(journalSaga(), {
+        middleware: [({ contract }, next) => (contract.name === noted.name ? wait : next())],
+      })
+      await bus.send(noted, { id, text: 'a' }, { ...options, afterMs: 0 })
+      await bus.send(noted, { id, text: 'not due' }, { ...options, afterMs: hour, tenantId: 't' })
+      for (const contract of [opened, noted])
+        await bus.deliver(contract, { id: 'other', text: 'keyed' }, { tenantId: 't' })
+      for (const tenant of [{}, { tenantId: 't' }])
+        await bus.deliver(opened, { id, text: 'start', timeoutMs: 30_000 }, tenant)
+      await bus.advance(60_000)
+      expect([await bus.state(), await bus.state('t')]).toEqual([['start'], ['start', 'due']])
+      await bus.advance(hour / 3)
+      expect(await bus.state()).toEqual(['start', 'due'])
+    },
+  )
 
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
   it(`ends an import of ${String(rows)} rows once, and lets another instance pass its reports`, async () => {

@@ -143,7 +143,7 @@ begin
       where p_delay is null and not q.is_asleep group by 1, 2) g
   ) update ${queue} q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
-      keeps_turn = p_delay is null,
+      keeps_turn = p_delay is null, was_released = true,
       queued_at = coalesce((select f.front from f
         where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
     where q.seq = any (v_seqs);
