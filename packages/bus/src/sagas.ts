@@ -1,5 +1,4 @@
 import {
-  isLiteBusError,
   noTelemetry,
   OptionsError,
   type AnySaga,
@@ -89,18 +88,16 @@ export function inboxWithSagaKeys<TTransaction>({
 > {
   if (sagas.length === 0) return inbox
   const cipher = cipherOf(encryption)
-  /** Without its encryption key, a delivery waits: under another ordering key, a timeout could pass it. */
+  /** A delivery that cannot be decrypted is stored as it is: a timeout can only wait for what is in the inbox. */
   const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
     if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
-    const failed = (error: unknown): Promise<never> | undefined =>
-      isLiteBusError(error, 'STORE_UNAVAILABLE') ? Promise.reject(error) : undefined
     try {
       const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
         saga.keyOf({ ...row, body: (clear ?? row).body }),
       )
-      return key instanceof Promise ? key.catch(failed) : key
-    } catch (error) {
-      return failed(error)
+      return key instanceof Promise ? key.catch(() => undefined) : key
+    } catch {
+      return undefined
     }
   }
   const keyed = (rows: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {

@@ -1,10 +1,13 @@
 import { expect, it } from '@jest/globals'
+import { createBus } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, reject, type EncryptionOptions } from '@litebus/core'
+import { defineHandler, reject, silentLogger, type EncryptionOptions } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { readSaga } from '@litebus/saga'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryStorage } from '@litebus/storage-memory'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { until } from '../../../support/operations/installation.ts'
 import { columnsContaining } from '../../../support/payloads/byte-search.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
@@ -44,6 +47,42 @@ it.each([
   expect(String(await operations.sagaState({ saga: 'journal', key: 'a' }))).toBe(JSON.stringify(state))
   expect(await operations.encryptionKeys()).toHaveLength(1)
   expect(await columnsContaining(database.url, secret)).toEqual(columns)
+})
+
+it('stores a delivery whose encryption key is missing, and holds the timeout for it', async () => {
+  const storage = memoryStorage()
+  const broker = memoryBroker()
+  const common = () => ({ transport: memoryTransport({ broker }), logger: silentLogger })
+  const command = { ...noted, receiver: 'journals' }
+  const own = journalSaga({
+    steps: ({ start, on }) => [
+      start(opened, {
+        key: ({ id }) => id,
+        handle: (_, { setTimeout }) => (setTimeout('due', { afterMs: 0 }), []),
+      }),
+      on(command, { key: ({ id }) => id, handle: (_, state) => state }),
+    ],
+  })
+  await using bus = createBus({
+    ...common(),
+    service: 'journals',
+    storage,
+    encryption: { ...encryption, keys: { k1: keys.k1, identity: keys.identity } },
+    sagas: [own],
+  })
+  await using sender = createBus({
+    ...common(),
+    service: 'sender',
+    storage: memoryStorage(),
+    encryption: rotated,
+    sends: [command],
+  })
+  for (const one of [bus, sender]) await one.start()
+  await sender.send(command, { id: 'a', text: 'reply' })
+  await until(async () => (await createServiceOperations({ storage }).messages()).items.length === 1)
+  await bus.send(opened, { id: 'a', text: 'open' })
+  await bus.drain()
+  expect((await readSaga(bus, own, 'a'))?.state).toEqual([])
 })
 
 it.each(['memory', 'PostgreSQL'])(
