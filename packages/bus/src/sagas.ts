@@ -14,9 +14,9 @@ import {
   type NewMessage,
   type SagaHost,
 } from '@litebus/core/adapter'
-import { andThen, cipherOf, encryptedSagas, isEncrypted } from '@litebus/core/internal'
+import { andThen, cipherOf, encryptedSagas, isEncrypted, sagaPrefix } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
-import type { ResolvedBusOptions } from './bus-options.ts'
+import type { ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
 import type { BusPlan } from './plan.ts'
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
@@ -57,7 +57,21 @@ export function withSagas<TTransaction>(
     groups[name] = { onKeyDeadLetter: 'skip', ...groups[name] }
   }
   if (faults.length > 0) throw new OptionsError('bus', faults)
-  return { ...options, handlers, groups }
+  return { ...options, handlers, groups, sendMiddleware: options.sendMiddleware.map(sparingSignals) }
+}
+
+/** Middleware can only add headers to a saga's signals: under another tenant, key or id, they would miss their instance. */
+function sparingSignals<TTransaction>(
+  middleware: SendMiddleware<TTransaction>,
+): SendMiddleware<TTransaction> {
+  return (outgoing, next) => {
+    // The writer reports a value that is not a contract.
+    const { name } = Object(outgoing.contract) as { readonly name?: unknown }
+    return middleware(
+      outgoing,
+      String(name).startsWith(sagaPrefix) ? ({ headers } = {}) => next(headers && { headers }) : next,
+    )
+  }
 }
 
 /** Only a job in the service's own inbox can report back. */

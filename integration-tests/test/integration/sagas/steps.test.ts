@@ -293,6 +293,18 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     },
   )
 
+  it('takes only headers from send middleware for its timeouts', async () => {
+    const saga = journalSaga({ after: (text, { headers }) => text !== 'due' || headers.added === 'yes' })
+    await using bus = await open(saga, {
+      sendMiddleware: [
+        ({ kind }, next) => next(kind === 'schedule' ? { tenantId: 'other', headers: { added: 'yes' } } : {}),
+      ],
+    })
+    await bus.begin({ timeoutMs: hour })
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['start', 'due'])
+  })
+
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
   it(`ends an import of ${String(rows)} rows once, and lets another instance pass its reports`, async () => {
     const upload = defineContract<number>({ name: 'upload', version: 1 })
