@@ -43,7 +43,7 @@ export interface BusPlan<TTransaction> {
  * @throws OptionsError naming every fault.
  */
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
-  const plan: BusPlan<TTransaction> = planOf(withSagas(readBusOptions(given), () => plan.storage.inbox))
+  const plan: BusPlan<TTransaction> = planOf(withSagas(readBusOptions(given), () => plan))
   return plan
 }
 

@@ -22,15 +22,18 @@ import type { BusPlan } from './plan.ts'
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
-  inbox: () => MessageStore<TTransaction>,
+  plan: () => BusPlan<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
   const { sagas = [], storage, clock, sendOnly } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
   const host: SagaHost = {
     inbox() {
-      const store = inbox() as ReturnType<SagaHost['inbox']>
+      const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
       return { append: (...given) => store.append(...given), sagas: encryptedSagas(store.sagas, cipher) }
+    },
+    onRollback(undo) {
+      plan().transactions.onRollback(undo)
     },
     clock,
     logger: isolateLogger(options.logger),

@@ -21,6 +21,8 @@ export interface BusTransactions<TTransaction> {
   ) => Promise<T>
   /** The surrounding transaction of `run` or of a handler. */
   readonly current: () => TTransaction | undefined
+  /** Calls `undo` if a surrounding savepoint of `run` rolls back, before its caller continues. */
+  onRollback(undo: () => void): void
   /** Runs a handler in the scope of its transaction, if it has one. */
   runHandler(transaction: TTransaction | undefined, handle: () => HandlerReturn): HandlerReturn
   /** Adds the transaction of the surrounding `run` to a message that names none, so that middleware sees it. */
@@ -34,6 +36,7 @@ interface Surrounding<TTransaction> {
   readonly isOfHandler: boolean
   /** The outcomes of its nested transactions. */
   readonly nested: Promise<boolean>[]
+  readonly onRollback?: (undo: () => void) => void
 }
 
 /** The commit waits for nested transactions, so the scope stays open as long: they may be waiting for one of its writes. */
@@ -61,8 +64,13 @@ export function createTransactions<TTransaction>(
         'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
       )
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
+    const undos: (() => void)[] = []
     const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
-      const value = { transaction, isOfHandler: false, nested: [] }
+      const onRollback = (undo: () => void): void => {
+        undos.push(undo)
+        outer?.onRollback?.(undo)
+      }
+      const value = { transaction, isOfHandler: false, nested: [], ...(isNested && { onRollback }) }
       return scope.run({ value, committed, isNested }, () => withNested(value.nested, work(transaction)))
     }
     const nested = outer && storage.savepoint?.(outer.transaction, () => enter(outer.transaction, true))
@@ -75,7 +83,10 @@ export function createTransactions<TTransaction>(
     resolve(
       running.then(
         () => true,
-        () => false,
+        () => {
+          for (const undo of undos) undo()
+          return false
+        },
       ),
     )
     return running
@@ -90,6 +101,7 @@ export function createTransactions<TTransaction>(
   return {
     run: (work, options) => toCaller(run(work, options)),
     current: () => scope.current()?.transaction,
+    onRollback: (undo) => scope.current()?.onRollback?.(undo),
     runHandler(transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()

@@ -39,10 +39,11 @@ export class Turn {
   readonly timeouts: Map<string, string>
   /** The timers to set or, without a time, to cancel. */
   readonly timers: Map<string, Visibility | undefined> = new Map<string, Visibility | undefined>()
+  /** Without those that this turn sends. */
   pendingJobs: number
   catchUp: string | undefined
   readonly #context: Context
-  readonly #jobIds: string[] = []
+  readonly #jobIds = new Set<string>()
 
   static async begin(runtime: Runtime, context: Context, key: string): Promise<Turn> {
     const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
@@ -101,7 +102,7 @@ export class Turn {
         writes.push(write.catch(() => undefined))
         return write.then()
       }
-    const countJobs = (): number => this.pendingJobs
+    const countJobs = (): number => this.pendingJobs + this.#jobIds.size
     const saga: SagaContext<string> = {
       ...definedOptions<Pick<Context, 'tenantId' | 'correlationId'>>({ tenantId, correlationId }),
       ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
@@ -171,13 +172,13 @@ export class Turn {
     }
     const progress = {
       timeouts: Object.fromEntries(timeouts),
-      pendingJobs,
+      pendingJobs: pendingJobs + this.#jobIds.size,
       steps,
       catchUp,
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
-    await runtime.inbox().sagas.save({ ...record, ...change, progress }, this.#jobIds, transaction)
+    await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
   /** Whether an older message waits that may be for this instance, but lacks its key. */
@@ -206,8 +207,8 @@ export class Turn {
       transaction,
     })
     if (receipt.outcome === 'sent' && this.runtime.jobs.some((job) => job.contract.name === contract.name)) {
-      this.#jobIds.push(receipt.id)
-      this.pendingJobs += 1
+      this.#jobIds.add(receipt.id)
+      this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }
     return receipt
   }

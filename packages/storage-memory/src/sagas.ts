@@ -70,8 +70,14 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         const { saga, key, tenantId, id: instanceId, status } = record
         const hasEnded = status === 'completed' || status === 'aborted'
         const endedAt = instances.latest(name)?.endedAt ?? (hasEnded ? clock.now() : undefined)
-        instances.write(name, { record, endedAt }, transaction)
-        for (const messageId of jobIds)
+        const written = new Set(transaction.pending.map(({ row }) => row.message.id))
+        const sent = jobIds.filter((id) => written.has(id))
+        const progress = {
+          ...record.progress,
+          pendingJobs: record.progress.pendingJobs - jobIds.length + sent.length,
+        }
+        instances.write(name, { record: { ...record, progress }, endedAt }, transaction)
+        for (const messageId of sent)
           jobs.write(messageId, { saga, key, tenantId, instanceId, messageId }, transaction)
       }),
     remove: (key, handle) =>

@@ -305,6 +305,29 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     expect(await bus.state()).toEqual(['start', 'due'])
   })
 
+  it('does not count a job whose savepoint rolls back', async () => {
+    const counts: number[] = []
+    const saga = journalSaga({
+      async after(text, step): Promise<void> {
+        const failing = async () => {
+          await bus.transaction(() => step.send(work, 'undone'))
+          throw new Error('planned')
+        }
+        if (text === 'start') {
+          await bus.transaction(() => step.send(work, 'kept'))
+          await expect(bus.transaction(failing)).rejects.toThrow('planned')
+        }
+        counts.push(step.pendingJobs)
+        // The bus does not see this savepoint, like one of an ORM.
+        if (text === 'start')
+          await expect(bus.storage.savepoint?.(step.transaction, failing)).rejects.toThrow('planned')
+      },
+    })
+    await using bus = await open(saga)
+    await bus.begin()
+    expect(counts).toEqual([1, 0])
+  })
+
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
   it(`ends an import of ${String(rows)} rows once, and lets another instance pass its reports`, async () => {
     const upload = defineContract<number>({ name: 'upload', version: 1 })

@@ -64,7 +64,7 @@ export interface SagaStore<TTransaction = unknown> {
   /**
    * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
    * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
-   * the instance's key as ordering key.
+   * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
   /** Deletes a locked instance that is `waiting`. */

@@ -9,6 +9,8 @@ import type { MessageStore } from '../ports/message-store.ts'
 export interface SagaHost {
   /** The service's inbox. Available once the bus is created. */
   readonly inbox: () => Required<Pick<MessageStore, 'append' | 'sagas'>>
+  /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
+  readonly onRollback: (undo: () => void) => void
   /** Time source. */
   readonly clock: Clock
   /** Where log lines go. */

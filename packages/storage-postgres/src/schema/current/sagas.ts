@@ -117,20 +117,28 @@ function saveFunction(names: Names): string {
 ) returns text
 ${settings}
 as $litebus$
+declare
+  v_sent integer;
 begin
   if p_id is null then
     delete from ${names.saga} s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
     return '';
+  end if;
+  if p_jobs <> '{}' then
+    insert into ${names.sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
+    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
+    where exists (select from ${names.inbox.message} m where m.id = u.id offset 0);
+    get diagnostics v_sent = row_count;
+    if v_sent < cardinality(p_jobs) then
+      p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
+        to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
+    end if;
   end if;
   insert into ${names.saga} as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
   values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
     p_status, p_correlation_id, p_progress, p_body)
   on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
     status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
-  if p_jobs <> '{}' then
-    insert into ${names.sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
-    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id);
-  end if;
   return '';
 end $litebus$`
 }
