@@ -46,8 +46,8 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
   }
   const report =
     (isLate: boolean) =>
-    ({ message }: { message: SagaMessage }, state: number[], saga: LateContext) =>
-      record({ action: 'report', label: `${message.label} report`, isLate }, state, saga)
+    ({ message }: { message: SagaMessage | undefined }, state: number[], saga: LateContext) =>
+      record({ action: 'report', label: `${String(message?.label)} report`, isLate }, state, saga)
   const key = (message: SagaMessage) => message.key
   const saga = defineSaga({
     state: stateOf(release),

@@ -41,7 +41,7 @@ export function journalSaga({ after, ...options }: Options = {}) {
       onJob(work, {
         handle(job, state, saga) {
           const detail = job.state === 'failed' ? job.failure.code : job.state === 'succeeded' && job.result
-          return handle({ text: `${job.message} ${String(detail || job.state)}` }, state, saga)
+          return handle({ text: `${String(job.message)} ${String(detail || job.state)}` }, state, saga)
         },
       }),
     ],

@@ -1,6 +1,6 @@
 /* The contracts that a saga has besides those of its steps. */
-import { defineContract, failureOf, type MessageContract } from '@litebus/core'
-import { validate } from '@litebus/core/adapter'
+import { defineContract, failureOf, isLiteBusError, type MessageContract } from '@litebus/core'
+import { createContractRegistry, validate } from '@litebus/core/adapter'
 import { sagaPrefix, type JobReport } from '@litebus/core/internal'
 import type { JobEnd } from './types.ts'
 
@@ -13,7 +13,7 @@ export interface Signal {
 }
 
 /** The message that a store appends when a job ends. */
-export type Report = JobReport & { readonly message: unknown }
+export type Report = JobReport & { readonly message: Uint8Array }
 
 /** The timeout of a waiting instance. No other has a dot in its name. */
 export const startTimeout = 'litebus.start'
@@ -23,16 +23,31 @@ export function signalsOf(saga: string): MessageContract<Signal> {
   return defineContract({ name: sagaPrefix + saga, version: 1 })
 }
 
-/** Like the contract of a failure, it upcasts and validates the job's payload. */
+/** Like the contract of a failure, but it leaves the job's payload as bytes: that may be why the job has failed. */
 export function reportsOf(saga: string, job: MessageContract<unknown>): MessageContract<unknown> {
-  return defineContract({ ...failureOf(job), name: `${sagaPrefix}${saga}:${job.name}` })
+  const same = <T>(value: T): T => value
+  const bytes = defineContract<Uint8Array>({
+    name: job.name,
+    version: job.version,
+    upcast: Object.fromEntries(Object.keys(job.upcast ?? {}).map((from) => [from, same])),
+    serializer: { contentType: 'application/octet-stream', serialize: same<Uint8Array>, deserialize: same },
+  })
+  return defineContract({ ...failureOf(bytes), name: `${sagaPrefix}${saga}:${job.name}` })
 }
 
-/** @throws PayloadError if the job's contract refuses the result. */
+/** @throws PayloadError if the job's contract refuses the payload or result of a job that has succeeded. */
 export async function endOf(
-  { name, version, result: schema = true }: MessageContract<unknown>,
-  { messageId: id, message, result, failure }: Report,
+  job: MessageContract<unknown>,
+  { messageId: id, message: body, result, failure }: Report,
+  sentVersion: number,
 ): Promise<JobEnd<unknown, unknown>> {
+  const { name, version, result: schema = true } = job
+  const { message } = await createContractRegistry([job])
+    .decode(name, sentVersion, body)
+    .catch((error: unknown) => {
+      if (result !== undefined || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+      return { message: undefined }
+    })
   if (failure !== undefined) return { id, message, state: 'failed', failure }
   if (result === undefined) return { id, message, state: 'cancelled' }
   const value: unknown = result === '' ? undefined : JSON.parse(result)

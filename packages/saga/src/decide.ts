@@ -77,7 +77,7 @@ export async function onReport(
       `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted; purge this message`,
     )
   return inOrder(turn, async () => {
-    const end = await endOf(job.contract, report)
+    const end = await endOf(job.contract, report, turn.message.contractVersion)
     turn.pendingJobs -= 1
     return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
   })

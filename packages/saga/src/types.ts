@@ -41,9 +41,9 @@ export interface SagaContext<
 export type NextState<TState> =
   TState | RetryResult | RejectResult | Promise<TState | RetryResult | RejectResult>
 
-/** How a job has ended, with its payload and the id that `send` returned. */
-export type JobEnd<T, TResult> = { readonly id: string; readonly message: T } & (
-  | { readonly state: 'succeeded'; readonly result: TResult }
+/** How a job has ended, with its payload, unless that is invalid, and the id that `send` returned. */
+export type JobEnd<T, TResult> = { readonly id: string; readonly message: T | undefined } & (
+  | { readonly state: 'succeeded'; readonly message: T; readonly result: TResult }
   | { readonly state: 'failed'; readonly failure: FinalFailure }
   | { readonly state: 'cancelled' }
 )

@@ -61,7 +61,7 @@ export const checkout: Saga<Checkout> = defineSaga({
 
 function recordRefund(job: JobEnd<Payment, void>, state: Checkout): Checkout {
   const payments = state.payments.map((one) =>
-    one.id === job.message.paymentId ? { ...one, refund: job.state } : one,
+    one.id === job.message?.paymentId ? { ...one, refund: job.state } : one,
   )
   return { ...state, payments }
 }

@@ -328,6 +328,27 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     expect(counts).toEqual([1, 0])
   })
 
+  it('hears of a job whose payload has become invalid', async () => {
+    let isValid = true
+    const job = defineJob({ name: 'strict', version: 1, schema: z.string().refine(() => isValid) })
+    const saga = journalSaga({
+      steps: ({ start, onJob }) => [
+        start(opened, {
+          key: () => id,
+          handle: (_, { send }) => send(job, 'a', { afterMs: hour }).then(() => []),
+        }),
+        onJob(job, { handle: ({ state, message }) => [state, typeof message] }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [defineHandler({ contract: job, handle: () => undefined })],
+    })
+    await bus.begin()
+    isValid = false
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['failed', 'undefined'])
+  })
+
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
   it(`ends an import of ${String(rows)} rows once, and lets another instance pass its reports`, async () => {
     const upload = defineContract<number>({ name: 'upload', version: 1 })
