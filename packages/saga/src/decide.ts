@@ -41,16 +41,17 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   if (token !== (timeout === undefined ? turn.catchUp : turn.timeouts.get(timeout))) return undefined
   if (timeout === undefined) {
     turn.catchUp = undefined
-    return turn.save()
+    return record.status === 'waiting' && record.body === undefined ? turn.remove() : turn.save()
   }
   const { createdAt } = turn.message
   const now = runtime.clock.now()
   if (now - createdAt.getTime() < unkeyedWaitMs && (await turn.followsUnkeyed()))
     return postpone({ afterMs: deploymentDelayMs(createdAt, now) })
   if (timeout === startTimeout) {
-    // They find no instance, and so become dead letters.
+    // They become dead letters, unless a start is ahead of them. For that case, the record stays until they have run.
     await turn.requeue(decodeKept(record.body))
-    return turn.remove()
+    turn.timeouts.delete(timeout)
+    return turn.catchUp === undefined ? turn.remove() : turn.save(undefined, { body: undefined })
   }
   const step = runtime.timeouts[timeout]
   if (step === undefined)

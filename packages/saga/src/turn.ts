@@ -167,9 +167,11 @@ export class Turn {
     }
     const step = name === undefined ? [] : { name, messageId: this.message.id, at: runtime.clock.now() }
     const steps = record.progress.steps.concat(step).slice(-recordedSteps)
-    const kept = (change?.status ?? record.status) === 'waiting' && {
-      keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
-    }
+    const { status, body } = { ...record, ...change }
+    const kept = status === 'waiting' &&
+      body !== undefined && {
+        keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
+      }
     const progress = {
       timeouts: Object.fromEntries(timeouts),
       pendingJobs: pendingJobs + this.#jobIds.size,

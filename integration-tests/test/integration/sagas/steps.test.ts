@@ -349,6 +349,21 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     expect(await bus.state()).toEqual(['failed', 'undefined'])
   })
 
+  it('keeps the order of early messages if the start is queued behind their deadline', async () => {
+    let isHeld = false
+    await using bus = await open(journalSaga({ startWaitMs: hour }), {
+      middleware: [(_, next) => (isHeld ? postpone({ afterMs: hour }) : next())],
+    })
+    await bus.note('a')
+    isHeld = true
+    await bus.advance(hour)
+    await bus.begin()
+    await bus.note('b')
+    isHeld = false
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['start', 'a', 'b'])
+  })
+
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
   it(`ends an import of ${String(rows)} rows once, and lets another instance pass its reports`, async () => {
     const upload = defineContract<number>({ name: 'upload', version: 1 })
