@@ -191,6 +191,7 @@ CREATE TABLE litebus.inbox_queue (
   line_tenant text COLLATE "C",
   priority smallint NOT NULL DEFAULT 0,
   progress text,
+  was_released boolean,
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -2485,7 +2486,7 @@ begin
       where p_delay is null and not q.is_asleep group by 1, 2) g
   ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
       attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
-      keeps_turn = p_delay is null,
+      keeps_turn = p_delay is null, was_released = true,
       queued_at = coalesce((select f.front from f
         where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
     where q.seq = any (v_seqs);
@@ -3024,6 +3025,37 @@ begin
   return null;
 end $function$;
 
+CREATE OR REPLACE FUNCTION litebus.saga_follows(p_id uuid, p_starts jsonb)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  t record;
+begin
+  select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
+  cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
+  return exists (select from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
+    cross join lateral (select m.tenant, m.ordering_key, m.contract_name from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
+      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
+      and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from "litebus"."saga" s
+        where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
+          and s.tenant = t.tenant collate "default" offset 0)))::text;
+end $function$;
+
 CREATE OR REPLACE FUNCTION litebus.saga_lock(p_key text, p_saga text, p_tenant text)
  RETURNS text
  LANGUAGE plpgsql
@@ -3090,20 +3122,28 @@ CREATE OR REPLACE FUNCTION litebus.saga_save(p_key text, p_saga text, p_tenant t
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
 AS $function$
+declare
+  v_sent integer;
 begin
   if p_id is null then
     delete from "litebus"."saga" s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
     return '';
+  end if;
+  if p_jobs <> '{}' then
+    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
+    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
+    where exists (select from "litebus"."inbox_message" m where m.id = u.id offset 0);
+    get diagnostics v_sent = row_count;
+    if v_sent < cardinality(p_jobs) then
+      p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
+        to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
+    end if;
   end if;
   insert into "litebus"."saga" as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
   values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
     p_status, p_correlation_id, p_progress, p_body)
   on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
     status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
-  if p_jobs <> '{}' then
-    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
-    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id);
-  end if;
   return '';
 end $function$;
 
