@@ -1,5 +1,4 @@
 import {
-  isLiteBusError,
   noTelemetry,
   OptionsError,
   type AnySaga,
@@ -15,23 +14,26 @@ import {
   type NewMessage,
   type SagaHost,
 } from '@litebus/core/adapter'
-import { andThen, cipherOf, encryptedSagas, isEncrypted } from '@litebus/core/internal'
+import { andThen, cipherOf, encryptedSagas, isEncrypted, sagaPrefix } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
-import type { ResolvedBusOptions } from './bus-options.ts'
+import type { ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
 import type { BusPlan } from './plan.ts'
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
-  inbox: () => MessageStore<TTransaction>,
+  plan: () => BusPlan<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
   const { sagas = [], storage, clock, sendOnly } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
   const host: SagaHost = {
     inbox() {
-      const store = inbox() as ReturnType<SagaHost['inbox']>
+      const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
       return { append: (...given) => store.append(...given), sagas: encryptedSagas(store.sagas, cipher) }
+    },
+    onRollback(undo) {
+      plan().transactions.onRollback(undo)
     },
     clock,
     logger: isolateLogger(options.logger),
@@ -58,7 +60,21 @@ export function withSagas<TTransaction>(
     groups[name] = { onKeyDeadLetter: 'skip', ...groups[name] }
   }
   if (faults.length > 0) throw new OptionsError('bus', faults)
-  return { ...options, handlers, groups }
+  return { ...options, handlers, groups, sendMiddleware: options.sendMiddleware.map(sparingSignals) }
+}
+
+/** Middleware can only add headers to a saga's signals: under another tenant, key or id, they would miss their instance. */
+function sparingSignals<TTransaction>(
+  middleware: SendMiddleware<TTransaction>,
+): SendMiddleware<TTransaction> {
+  return (outgoing, next) => {
+    // The writer reports a value that is not a contract.
+    const { name } = Object(outgoing.contract) as { readonly name?: unknown }
+    return middleware(
+      outgoing,
+      String(name).startsWith(sagaPrefix) ? ({ headers } = {}) => next(headers && { headers }) : next,
+    )
+  }
 }
 
 /** Only a job in the service's own inbox can report back. */
@@ -89,18 +105,16 @@ export function inboxWithSagaKeys<TTransaction>({
 > {
   if (sagas.length === 0) return inbox
   const cipher = cipherOf(encryption)
-  /** Without its encryption key, a delivery waits: under another ordering key, a timeout could pass it. */
+  /** A delivery that cannot be decrypted is stored as it is: a timeout can only wait for what is in the inbox. */
   const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
     if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
-    const failed = (error: unknown): Promise<never> | undefined =>
-      isLiteBusError(error, 'STORE_UNAVAILABLE') ? Promise.reject(error) : undefined
     try {
       const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
         saga.keyOf({ ...row, body: (clear ?? row).body }),
       )
-      return key instanceof Promise ? key.catch(failed) : key
-    } catch (error) {
-      return failed(error)
+      return key instanceof Promise ? key.catch(() => undefined) : key
+    } catch {
+      return undefined
     }
   }
   const keyed = (rows: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {

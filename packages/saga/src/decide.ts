@@ -1,10 +1,14 @@
 /* What a message, a signal and a report mean for an instance in each status. */
-import type { HandlerResult } from '@litebus/core'
+import { postpone, type HandlerResult } from '@litebus/core'
+import { deploymentDelayMs } from '@litebus/core/adapter'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
 import { Refusal } from './refusal.ts'
 import type { Turn } from './turn.ts'
+
+/** How long a timeout waits for older messages that lack their business key. */
+const unkeyedWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
 export async function onMessage(
@@ -37,12 +41,17 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   if (token !== (timeout === undefined ? turn.catchUp : turn.timeouts.get(timeout))) return undefined
   if (timeout === undefined) {
     turn.catchUp = undefined
-    return turn.save()
+    return record.status === 'waiting' && record.body === undefined ? turn.remove() : turn.save()
   }
+  const { createdAt } = turn.message
+  const now = runtime.clock.now()
+  if (now - createdAt.getTime() < unkeyedWaitMs && (await turn.followsUnkeyed()))
+    return postpone({ afterMs: deploymentDelayMs(createdAt, now) })
   if (timeout === startTimeout) {
-    // They find no instance, and so become dead letters.
+    // They become dead letters, unless a start is ahead of them. For that case, the record stays until they have run.
     await turn.requeue(decodeKept(record.body))
-    return turn.remove()
+    turn.timeouts.delete(timeout)
+    return turn.catchUp === undefined ? turn.remove() : turn.save(undefined, { body: undefined })
   }
   const step = runtime.timeouts[timeout]
   if (step === undefined)
@@ -69,7 +78,7 @@ export async function onReport(
       `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted; purge this message`,
     )
   return inOrder(turn, async () => {
-    const end = await endOf(job.contract, report)
+    const end = await endOf(job.contract, report, turn.message.contractVersion)
     turn.pendingJobs -= 1
     return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
   })

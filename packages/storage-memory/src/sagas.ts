@@ -21,7 +21,7 @@ import {
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
-import type { Row } from './row.ts'
+import { tenantOf, type Row } from './row.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
 
@@ -70,14 +70,36 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         const { saga, key, tenantId, id: instanceId, status } = record
         const hasEnded = status === 'completed' || status === 'aborted'
         const endedAt = instances.latest(name)?.endedAt ?? (hasEnded ? clock.now() : undefined)
-        instances.write(name, { record, endedAt }, transaction)
-        for (const messageId of jobIds)
+        const written = new Set(transaction.pending.map(({ row }) => row.message.id))
+        const sent = jobIds.filter((id) => written.has(id))
+        const progress = {
+          ...record.progress,
+          pendingJobs: record.progress.pendingJobs - jobIds.length + sent.length,
+        }
+        instances.write(name, { record: { ...record, progress }, endedAt }, transaction)
+        for (const messageId of sent)
           jobs.write(messageId, { saga, key, tenantId, instanceId, messageId }, transaction)
       }),
     remove: (key, handle) =>
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
+    followsUnkeyed(messageId, starts) {
+      const own = state.byId.get(messageId)
+      const isAhead = (row: Row): boolean => {
+        if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
+        const { group: saga = '', orderingKey: key, tenantId, contractName } = row.message
+        return (
+          saga === own.message.group &&
+          tenantOf(row) === tenantOf(own) &&
+          !contractName.startsWith(sagaPrefix) &&
+          (row.dueAt <= own.createdAt || row.attempts > 0 || row.wasReleased === true) &&
+          (key === undefined ||
+            !(starts.includes(contractName) || instances.committed.has(nameOf({ saga, key, tenantId }))))
+        )
+      }
+      return Promise.resolve([...state.byId.values()].some(isAhead))
+    },
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list(filter, range) {
       const found = [...instances.committed.values()].filter(({ record }) => {

@@ -1,7 +1,15 @@
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { createBus, sendBatch, type BusOptions, type BusStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  postpone,
+  reject,
+  retry,
+  silentLogger,
+} from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -257,6 +265,97 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     await bus.start()
     await until(async () => (await readSaga(bus, newer, id))?.state.join() === 'start,upcast,a,b')
     expect(attempts).toEqual([1])
+  })
+
+  it.each(
+    [{}, { orderingKey: 'payment' }].flatMap((options) =>
+      [retry({ code: 'BUSY', afterMs: hour }), postpone({ afterMs: hour })].map((wait) => ({
+        options,
+        wait,
+      })),
+    ),
+  )(
+    'holds a timeout for a message without its business key, for a limited time: %j',
+    async ({ options, wait }) => {
+      await using bus = await open(journalSaga(), {
+        middleware: [({ contract }, next) => (contract.name === noted.name ? wait : next())],
+      })
+      await bus.send(noted, { id, text: 'a' }, { ...options, afterMs: 0 })
+      await bus.send(noted, { id, text: 'not due' }, { ...options, afterMs: hour, tenantId: 't' })
+      for (const contract of [opened, noted])
+        await bus.deliver(contract, { id: 'other', text: 'keyed' }, { tenantId: 't' })
+      for (const tenant of [{}, { tenantId: 't' }])
+        await bus.deliver(opened, { id, text: 'start', timeoutMs: 30_000 }, tenant)
+      await bus.advance(60_000)
+      expect([await bus.state(), await bus.state('t')]).toEqual([['start'], ['start', 'due']])
+      await bus.advance(hour / 3)
+      expect(await bus.state()).toEqual(['start', 'due'])
+    },
+  )
+
+  it('takes only headers from send middleware for its timeouts', async () => {
+    const saga = journalSaga({ after: (text, { headers }) => text !== 'due' || headers.added === 'yes' })
+    await using bus = await open(saga, {
+      sendMiddleware: [
+        ({ kind }, next) => next(kind === 'schedule' ? { tenantId: 'other', headers: { added: 'yes' } } : {}),
+      ],
+    })
+    await bus.begin({ timeoutMs: hour })
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['start', 'due'])
+  })
+
+  it('does not count a job whose savepoint rolls back', async () => {
+    const counts: number[] = []
+    const saga = journalSaga({
+      async after(text, step): Promise<void> {
+        const send = (payload: string) => bus.transaction(() => step.send(work, payload))
+        const failing = () => send('undone').then(() => Promise.reject(new Error('planned')))
+        if (text === 'start') await send('kept').then(() => bus.transaction(failing).catch(() => undefined))
+        counts.push(step.pendingJobs)
+        // The bus does not see this savepoint, like one of an ORM.
+        if (text === 'start') await bus.storage.savepoint?.(step.transaction, failing)?.catch(() => undefined)
+      },
+    })
+    await using bus = await open(saga)
+    await bus.begin()
+    expect(counts).toEqual([1, 0])
+  })
+
+  it('hears of a job whose payload has become invalid', async () => {
+    let isValid = true
+    const job = defineJob({ name: 'strict', version: 1, schema: z.string().refine(() => isValid) })
+    const saga = journalSaga({
+      steps: ({ start, onJob }) => [
+        start(opened, {
+          key: () => id,
+          handle: (_, { send }) => send(job, 'a', { afterMs: hour }).then(() => []),
+        }),
+        onJob(job, { handle: ({ state, message }) => [state, typeof message] }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [defineHandler({ contract: job, handle: () => undefined })],
+    })
+    await bus.begin()
+    isValid = false
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['failed', 'undefined'])
+  })
+
+  it('keeps the order of early messages if the start is queued behind their deadline', async () => {
+    let isHeld = false
+    await using bus = await open(journalSaga({ startWaitMs: hour }), {
+      middleware: [(_, next) => (isHeld ? postpone({ afterMs: hour }) : next())],
+    })
+    await bus.note('a')
+    isHeld = true
+    await bus.advance(hour)
+    await bus.begin()
+    await bus.note('b')
+    isHeld = false
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['start', 'a', 'b'])
   })
 
   const rows = process.env.LITEBUS_LONG === '1' ? 5000 : 400
