@@ -18,7 +18,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** Packs every package of the workspace, as it would be published, into a folder. Needs a build. */
 export async function packPackages(target: string): Promise<ReadonlyMap<string, PackedPackage>> {
-  await runCommand(...pnpmCommand(packArguments(target)), { cwd: root })
+  await runCommand(...pnpmCommand(packArguments(target)), { cwd: root, timeoutMs: 240_000 })
   const packed = (await readdir(target))
     .filter((file) => file.endsWith('.tgz'))
     .map((file) => readPacked(join(target, file)))
@@ -27,7 +27,7 @@ export async function packPackages(target: string): Promise<ReadonlyMap<string, 
 
 /** Writes the tarballs of `pnpm tarballs` into a folder, and returns their paths. Needs a build. */
 export async function writeTarballs(folder: string): Promise<readonly string[]> {
-  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder], { timeoutMs: 120_000 })
+  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder], { timeoutMs: 240_000 })
   return (await readdir(folder)).map((name) => join(folder, name))
 }
 

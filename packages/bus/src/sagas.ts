@@ -17,12 +17,19 @@ import {
 import { andThen, cipherOf, encryptedSagas, isEncrypted, sagaPrefix } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
-import type { BusPlan } from './plan.ts'
+import type { BusTransactions } from './transactions.ts'
+
+/** What sagas need of the plan of their bus. */
+interface Plan<TTransaction> {
+  readonly options: ResolvedBusOptions<TTransaction>
+  readonly storage: { readonly inbox: MessageStore<TTransaction> }
+  readonly transactions: BusTransactions<TTransaction>
+}
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
-  plan: () => BusPlan<TTransaction>,
+  plan: () => Plan<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
   const { sagas = [], storage, clock, sendOnly } = options
   if (sagas.length === 0) return options
@@ -99,7 +106,7 @@ export function sagaJobFaults<TTransaction>(
 export function inboxWithSagaKeys<TTransaction>({
   options: { sagas = [], encryption },
   storage: { inbox },
-}: BusPlan<TTransaction>): Pick<
+}: Plan<TTransaction>): Pick<
   MessageStore<TTransaction>,
   'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
 > {
@@ -156,7 +163,7 @@ export function inboxWithSagaKeys<TTransaction>({
 
 /** The part that deletes ended instances. */
 export function sagaRetentionPart<TTransaction>(
-  { options, storage: { inbox } }: BusPlan<TTransaction>,
+  { options, storage: { inbox } }: Plan<TTransaction>,
   logger: Logger,
 ): HostedPart | undefined {
   const { sagas = [], clock, sendOnly, telemetry = noTelemetry } = options
