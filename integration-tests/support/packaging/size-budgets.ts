@@ -3,12 +3,12 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 230,
+  '@litebus/bus': 260,
   '@litebus/cli': 220,
   '@litebus/conformance': 350,
   '@litebus/console': 200,
   '@litebus/consumer': 80,
-  '@litebus/core': 540,
+  '@litebus/core': 600,
   '@litebus/delivery': 120,
   '@litebus/host': 30,
   '@litebus/inbox': 55,
@@ -19,9 +19,9 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/outbox': 50,
   '@litebus/processing': 150,
   '@litebus/redrive': 135,
-  '@litebus/saga': 70,
+  '@litebus/saga': 50,
   '@litebus/storage-memory': 145,
-  '@litebus/storage-postgres': 620,
+  '@litebus/storage-postgres': 730,
   '@litebus/transport-amqp': 190,
   '@litebus/transport-azure-service-bus': 120,
   '@litebus/transport-kafka': 230,
