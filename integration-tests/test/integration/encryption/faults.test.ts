@@ -243,6 +243,7 @@ it('a saga with the transaction of an ORM waits for the keys of a delivery and o
   await system.world.pass(30_000)
   expect((await system.operations.messages()).items).toMatchObject([
     { message: { orderingKey: 'k1' }, reason: { detail: 'noKey' } },
+    { message: { attempts: 0 }, reason: { detail: 'noKey' } },
   ])
   system.state.fault = undefined
   await system.world.pass(60_000)
