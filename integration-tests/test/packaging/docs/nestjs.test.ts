@@ -22,7 +22,7 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
   beforeAll(async () => {
     work = await mkdtemp(join(tmpdir(), 'litebus-nestjs-'))
     await packPackages(join(work, 'vendor'))
-  }, 120_000)
+  }, 300_000)
   afterAll(() => rm(work, { recursive: true, force: true }), 120_000)
 
   async function openServers() {

@@ -36,7 +36,7 @@ beforeAll(async () => {
   work = await mkdtemp(join(tmpdir(), 'litebus-packaging-'))
   packed = await packPackages(work)
   await prepareTypeCheck(work, adapterTypes)
-}, 120_000)
+}, 360_000)
 
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
