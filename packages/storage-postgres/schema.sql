@@ -3025,37 +3025,6 @@ begin
   return null;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.saga_follows(p_id uuid, p_starts jsonb)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  t record;
-begin
-  select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
-  cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
-  return exists (select from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
-    cross join lateral (select m.tenant, m.ordering_key, m.contract_name from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
-      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from "litebus"."saga" s
-        where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
-          and s.tenant = t.tenant collate "default" offset 0)))::text;
-end $function$;
-
 CREATE OR REPLACE FUNCTION litebus.saga_lock(p_key text, p_saga text, p_tenant text)
  RETURNS text
  LANGUAGE plpgsql
@@ -3145,6 +3114,37 @@ begin
   on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
     status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
   return '';
+end $function$;
+
+CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid, p_starts jsonb)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  t record;
+begin
+  select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
+  cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
+  return coalesce((select m.id::text from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
+    cross join lateral (select m.id, m.tenant, m.ordering_key, m.contract_name from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
+      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
+      and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from "litebus"."saga" s
+        where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
+          and s.tenant = t.tenant collate "default" offset 0)) limit 1), '');
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.timer_await()

@@ -98,8 +98,8 @@ export type Command = { readonly on: number } & (
   | { readonly rollout: 'finish' | 'rollBack' }
 )
 
-const sagaActions = ['open', 'open', 'set', 'clear', 'job', 'throw', 'reject', 'end'] as const
-/** What a message makes the step of a saga do. */
+const sagaActions = ['open', 'open', 'set', 'clear', 'job', 'throw', 'reject', 'linger', 'end'] as const
+/** What a message makes the step of a saga do. One that lingers lacks its business key, and is postponed past a timeout. */
 export type SagaAction = (typeof sagaActions)[number]
 
 export interface ServiceSpec {

@@ -96,6 +96,7 @@ export interface SagaMessage {
 /** A step of a saga. It writes `step` as an application row. */
 export interface SagaRun extends SagaMessage {
   readonly step: number
+  readonly atMs: number
   readonly isLate?: boolean
 }
 
@@ -106,7 +107,7 @@ export class Journal {
   readonly runs: Run[] = []
   readonly jobs: SentJob[] = []
   /** Those whose send was confirmed. */
-  readonly sagaMessages: SagaMessage[] = []
+  readonly sagaMessages: (SagaMessage & { readonly step: number })[] = []
   readonly sagaRuns: SagaRun[] = []
   readonly sagaStates = new Map<string, readonly number[]>()
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */

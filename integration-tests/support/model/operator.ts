@@ -149,6 +149,17 @@ export function createOperator(
           step: journal.step(),
           dueMs: Number(dueAt) - clock.now() + clock.monotonic(),
         })
+      const { records: ofSaga } = await storage.inbox.query({
+        states: ['awaiting', 'retryScheduled'],
+        groups: ['flow'],
+        limit: 1000,
+      })
+      /** After a rollback, the messages of a saga wait for the release that wrote its state. */
+      const isTrueOfSaga = (text: string): boolean =>
+        /waits for (?:another release|the older message)/u.test(text) &&
+        ofSaga.some(
+          ({ message }) => text.includes(message.id) && clock.now() - Number(message.createdAt) > 60_000,
+        )
       journal.inspections.push({
         step: journal.step(),
         paused: journal.pauses
@@ -162,7 +173,7 @@ export function createOperator(
         // The history does not delete the queue of a service that has removed its last event handler.
         findings: (await operations.doctor())
           .map(({ problem }) => problem)
-          .filter((text) => !text.startsWith('No instance reads')),
+          .filter((text) => !text.startsWith('No instance reads') && !isTrueOfSaga(text)),
         rows: items.map(
           ({ message: { id, group, contractName, state, dueAt, tenantId, orderingKey = id }, reason }) => ({
             id,

@@ -19,10 +19,13 @@ export function* sagas({ sagaStates, sagaRuns, sagaMessages, committed }: Journa
       .map(({ label }) => `${label} report`)
     for (const label of [...notes.map((note) => note.label), ...reports])
       if (labels.filter((one) => one === label).length !== 1) yield `${label} did not have one step in ${key}`
-    const ordered = notes.filter(({ action }) => action !== 'reject').map(({ label }) => label)
+    const ordered = notes
+      .filter(({ action }) => !['reject', 'linger'].includes(action))
+      .map(({ label }) => label)
     if (labels.filter((label) => ordered.includes(label)).join() !== ordered.join())
       yield `${key} ran out of order: ${labels.join()}`
     yield* lifeCycle(key, runs)
+    yield* punctuality(notes, runs)
   }
 }
 
@@ -39,4 +42,16 @@ function* lifeCycle(key: string, runs: readonly SagaRun[]) {
     else isSet ||= action === 'open' || action === 'set'
   }
   if (isSet) yield `${key} lost a timeout`
+}
+
+/** For 15 minutes, a timeout does not pass a message that was sent before it was set, unless that was a dead letter. */
+function* punctuality(notes: Journal['sagaMessages'], runs: readonly SagaRun[]) {
+  for (const due of runs.filter(({ action }) => action === 'due')) {
+    const earlier = runs.filter(({ step }) => step < due.step)
+    const set = earlier.findLast(({ action }) => action === 'open' || action === 'set')
+    if (set === undefined || due.atMs - set.atMs >= 15 * 60_000) continue
+    for (const { action, label, step } of notes)
+      if (action !== 'reject' && step < set.step && !earlier.some((run) => run.label === label))
+        yield `a timeout of ${due.key} passed ${label}`
+  }
 }

@@ -1,5 +1,5 @@
 /* What a service with `saga` does. Each step writes an application row, and adds the row's number to the state. */
-import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, postpone, reject } from '@litebus/core'
 import { defineSaga, readSaga, type LateContext, type SagaContext } from '@litebus/saga'
 import type { Environment, Instance } from './application.ts'
 import type { SagaAction } from './history.ts'
@@ -24,12 +24,12 @@ function stateOf({ handlers, removed }: Release) {
 export function sagaPartsOf(release: Release, { journal, world }: Environment) {
   if (!release.saga) return { sagas: [], handlers: [] }
   const record = async (
-    run: Omit<SagaRun, 'step' | 'key'>,
+    run: Omit<SagaRun, 'step' | 'key' | 'atMs'>,
     state: number[],
     { key, transaction }: LateContext,
   ) => {
     const step = journal.step()
-    journal.sagaRuns.push({ ...run, key, step })
+    journal.sagaRuns.push({ ...run, key, step, atMs: world.clock.monotonic() })
     await world.writeRow(release.service, transaction, step)
     return [...state, step]
   }
@@ -41,6 +41,7 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
     if (action === 'clear') saga.clearTimeout('due')
     if (action === 'end') saga.complete()
     if (action === 'job') await saga.send(task, message)
+    if (action === 'linger' && isFirst) return postpone({ afterMs: 5000 })
     if (action === 'throw' && isFirst) throw new Error('scripted')
     return action === 'reject' && isFirst ? reject({ code: 'SCRIPTED' }) : next
   }
@@ -84,8 +85,8 @@ export async function useSaga(
       action,
       label: `${action} ${String(journal.step())}`,
     }
-    await bus.send(action === 'open' ? opened : noted, message)
-    journal.sagaMessages.push(message)
+    await bus.send(action === 'open' ? opened : noted, message, action === 'linger' ? { afterMs: 0 } : {})
+    journal.sagaMessages.push({ ...message, step: journal.step() })
   }
 }
 

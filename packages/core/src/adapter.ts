@@ -55,7 +55,7 @@ export {
   type RegisteredHandler,
   type HandlerRegistry,
 } from './handlers/handler-registry.ts'
-export { failureOfResult, type RetryResult, type RejectResult } from './handlers/handler-result.ts'
+export { failureOfResult, type Hold, type RetryResult, type RejectResult } from './handlers/handler-result.ts'
 export { recognize } from './foreign/foreign-message.ts'
 export {
   liteBusNamespace,

@@ -118,6 +118,7 @@ export {
 export { RecreatedSources } from './deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './jobs/failure-of.ts'
+export { decodeResult, parseJobValue } from './jobs/job-result.ts'
 export { isJob, isRetryOrReject, leaseKey } from './jobs/job-rules.ts'
 export { idOfGroupCopy } from './ids/deterministic-ids.ts'
 export { keyedDigestBytes } from './encryption/body-digest.ts'

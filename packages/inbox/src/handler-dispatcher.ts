@@ -249,7 +249,12 @@ function waitForKey(keyError: unknown): DispatchOutcome | undefined {
 function outcomeOf(result: HandlerResult): DispatchOutcome {
   const failed = failureOfResult(result)
   if (isPostponed(result))
-    return { kind: 'unavailable', delayMs: failed?.retryAfterMs ?? Number.NaN, isPostponed: true }
+    return {
+      kind: 'unavailable',
+      delayMs: failed?.retryAfterMs ?? Number.NaN,
+      isPostponed: true,
+      ...(result?.kind === 'retry' && result.hold && { hold: result.hold }),
+    }
   return failed === undefined
     ? { kind: 'succeeded' }
     : { kind: 'failed', ...failed, error: reasonOfResult(result) }

@@ -1,5 +1,5 @@
 import type { BackoffOptions, Failure, StoredMessage } from '@litebus/core'
-import type { ContractSelector, LeasedEnvelope } from '@litebus/core/adapter'
+import type { ContractSelector, Hold, LeasedEnvelope } from '@litebus/core/adapter'
 
 /** The context of one dispatch. */
 export interface DispatchContext {
@@ -56,6 +56,8 @@ export type DispatchOutcome =
       readonly delayMs: number
       /** The handler asked for the delay, so it is not recorded as an error. */
       readonly isPostponed?: boolean
+      /** Why it is postponed. */
+      readonly hold?: Hold
       /** This instance cannot process the message, so one outside `handles` is available to others at once. */
       readonly needsOtherInstance?: boolean
       /** The error of an unavailable encryption key. The processor then chooses the delay. */

@@ -1,5 +1,12 @@
 import type { Clock, Logger, StoredMessage } from '@litebus/core'
-import type { Axis, LeaseBatch, ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
+import type {
+  Axis,
+  Hold,
+  LeaseBatch,
+  LeasedEnvelope,
+  ProcessorLimits,
+  ProcessorReport,
+} from '@litebus/core/adapter'
 import { overdueMs } from '@litebus/core/internal'
 import type { HeldLeases } from './held-work.ts'
 import { createMissingKeys, type MissingKeys } from './missing-keys.ts'
@@ -10,6 +17,8 @@ export interface Progress {
   leased(batch: LeaseBatch): void
   /** Records a message that is released without an attempt, although no handler has asked for that. */
   readonly deferred: (message: StoredMessage, delayMs: number) => void
+  /** Records a message that a saga has postponed. */
+  readonly postponed: (envelope: LeasedEnvelope, hold: Hold, delayMs: number) => void
   /** Records a message that waits for an encryption key, and returns its delay. */
   readonly lacksKey: MissingKeys['defer']
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
@@ -30,13 +39,16 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   let leasedAt = clock.monotonic()
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
-  const deferred = new Map<string, { readonly id: string; readonly until: number }>()
+  const deferred = createSample<string>(clock)
+  const holds = createSample<Required<ProcessorReport>['holds'][number]>(clock)
   const missingKeys = createMissingKeys(options)
   return {
     lacksKey: missingKeys.defer,
     deferred({ id, contractName, createdAt }, delayMs) {
-      if (clock.now() - createdAt.getTime() > overdueMs && (deferred.size < 20 || deferred.has(contractName)))
-        deferred.set(contractName, { id, until: clock.monotonic() + delayMs + overdueMs })
+      if (clock.now() - createdAt.getTime() > overdueMs) deferred.put(contractName, id, delayMs)
+    },
+    postponed({ message: { id }, attempt }, { text, remedy }, delayMs) {
+      holds.put(id, { id, attempts: attempt - 1, text, remedy }, delayMs)
     },
     leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
       // A suspect waits until all slots are free.
@@ -52,7 +64,6 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         leasedAt = now
         caughtUpAt = undefined
       }
-      for (const [contract, { until }] of deferred) if (until < now) deferred.delete(contract)
       const running = held
         .all()
         .filter(({ stage }) => stage === 'running')
@@ -66,7 +77,8 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
-        deferred: [...deferred.values()].map(({ id }) => id),
+        deferred: deferred.values(),
+        holds: holds.values(),
         ...missingKeys.report(),
         running: running
           .filter(({ startedAt }) => now - startedAt >= 1000)
@@ -77,6 +89,21 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
             timeoutMs: Number.isFinite(executionBudgetMs) ? executionBudgetMs : undefined,
           })),
       }
+    },
+  }
+}
+
+/** Keeps entries for up to 20 released messages, each until its next turn is overdue. */
+function createSample<T>(clock: Clock): { put(key: string, value: T, delayMs: number): void; values(): T[] } {
+  const entries = new Map<string, { readonly value: T; readonly until: number }>()
+  return {
+    put(key, value, delayMs) {
+      if (entries.size < 20 || entries.has(key))
+        entries.set(key, { value, until: clock.monotonic() + delayMs + overdueMs })
+    },
+    values() {
+      for (const [key, { until }] of entries) if (until < clock.monotonic()) entries.delete(key)
+      return [...entries.values()].map(({ value }) => value)
     },
   }
 }

@@ -6,7 +6,13 @@ import type {
   TimeoutBudgetOptions,
   TenantLimits,
 } from '@litebus/core'
-import { backoffDelayMs, createTimeoutBudget, type SettleOutcome } from '@litebus/core/adapter'
+import {
+  backoffDelayMs,
+  createTimeoutBudget,
+  type SettleOutcome,
+  type Hold,
+  type LeasedEnvelope,
+} from '@litebus/core/adapter'
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
@@ -75,6 +81,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called when a message is released because its destination is unavailable. */
   readonly onDeferred: (message: StoredMessage, delayMs: number) => void
+  /** Called when a saga postpones a message. */
+  readonly onHold: (envelope: LeasedEnvelope, hold: Hold, delayMs: number) => void
   /** Called when a message is released for lack of an encryption key. Returns the delay to apply. */
   readonly onMissingKey: (message: StoredMessage, keyError: unknown) => number
   /** Called when the store has refused an outcome. Other held rows may have lost their leases too. */
@@ -234,7 +242,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'release') {
-      const delayMs = announceRelease(work.envelope.message, outcome, settlement.delayMs)
+      const delayMs = announceRelease(work.envelope, outcome, settlement.delayMs)
       giveBack(work, delayMs)
       giveBackRestOfKey(work, delayMs)
       return
@@ -314,8 +322,11 @@ export function createRunner(options: RunnerOptions): Runner {
     pump()
   }
   /** Returns the delay to apply. */
-  const announceRelease = (message: StoredMessage, outcome: DispatchOutcome, delayMs: number): number => {
-    if (outcome.kind !== 'unavailable' || outcome.isPostponed === true) return delayMs
+  const announceRelease = (envelope: LeasedEnvelope, outcome: DispatchOutcome, delayMs: number): number => {
+    if (outcome.kind !== 'unavailable') return delayMs
+    if (outcome.hold !== undefined) options.onHold(envelope, outcome.hold, delayMs)
+    if (outcome.isPostponed === true) return delayMs
+    const { message } = envelope
     if (outcome.keyError !== undefined) return options.onMissingKey(message, outcome.keyError)
     if (outcome.needsOtherInstance === true) return options.onNeedsOtherInstance(message, delayMs)
     if (delayMs > 0) options.onDeferred(message, delayMs)

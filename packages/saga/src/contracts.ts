@@ -1,7 +1,7 @@
 /* The contracts that a saga has besides those of its steps. */
 import { defineContract, failureOf, isLiteBusError, type MessageContract } from '@litebus/core'
-import { createContractRegistry, validate } from '@litebus/core/adapter'
-import { sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { createContractRegistry } from '@litebus/core/adapter'
+import { decodeResult, sagaPrefix, type JobReport } from '@litebus/core/internal'
 import type { JobEnd } from './types.ts'
 
 /** A message of an instance to itself. It counts only while the instance has its token. */
@@ -41,20 +41,13 @@ export async function endOf(
   { messageId: id, message: body, result, failure }: Report,
   sentVersion: number,
 ): Promise<JobEnd<unknown, unknown>> {
-  const { name, version, result: schema = true } = job
   const { message } = await createContractRegistry([job])
-    .decode(name, sentVersion, body)
+    .decode(job.name, sentVersion, body)
     .catch((error: unknown) => {
       if (result !== undefined || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
       return { message: undefined }
     })
   if (failure !== undefined) return { id, message, state: 'failed', failure }
   if (result === undefined) return { id, message, state: 'cancelled' }
-  const value: unknown = result === '' ? undefined : JSON.parse(result)
-  return {
-    id,
-    message,
-    state: 'succeeded',
-    result: schema === true ? value : await validate({ name, version, schema }, value),
-  }
+  return { id, message, state: 'succeeded', result: await decodeResult(job, result) }
 }

@@ -1,10 +1,9 @@
 /* What a message, a signal and a report mean for an instance in each status. */
-import { postpone, type HandlerResult } from '@litebus/core'
-import { deploymentDelayMs } from '@litebus/core/adapter'
+import type { HandlerResult } from '@litebus/core'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
-import { Refusal } from './refusal.ts'
+import { holdBack, Refusal } from './refusal.ts'
 import type { Turn } from './turn.ts'
 
 /** How long a timeout waits for older messages that lack their business key. */
@@ -45,8 +44,12 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   }
   const { createdAt } = turn.message
   const now = runtime.clock.now()
-  if (now - createdAt.getTime() < unkeyedWaitMs && (await turn.followsUnkeyed()))
-    return postpone({ afterMs: deploymentDelayMs(createdAt, now) })
+  const unkeyedId = now - createdAt.getTime() < unkeyedWaitMs ? await turn.findUnkeyed() : undefined
+  if (unkeyedId !== undefined)
+    return holdBack(createdAt, now, {
+      text: `This timeout waits for the older message ${unkeyedId}, which was stored without its business key.`,
+      remedy: `Resolve or cancel the message ${unkeyedId}. Otherwise the timeout runs 15 minutes after it has fired.`,
+    })
   if (timeout === startTimeout) {
     // They become dead letters, unless a start is ahead of them. For that case, the record stays until they have run.
     await turn.requeue(decodeKept(record.body))

@@ -1,18 +1,16 @@
 import {
-  postpone,
   reject,
   type AnyMessageHandler,
   type HandlerResult,
   type HandlingContext,
   type MessageContract,
 } from '@litebus/core'
-import { deploymentDelayMs } from '@litebus/core/adapter'
 import { createHandleInTransaction, createLogThrottle, storedMessageKey } from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
 import { readDefinition } from './options.ts'
-import { Refusal } from './refusal.ts'
+import { holdBack, Refusal } from './refusal.ts'
 import { createStateCodec } from './state.ts'
 import { Turn, type Context, type Runtime } from './turn.ts'
 import type { Saga, SagaOptions } from './types.ts'
@@ -54,7 +52,10 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
     const count = throttle(code)
     if (count > 0)
       logger.warn(`a message waits for another release: ${reason}`, { saga, messageId: id, count })
-    return postpone({ afterMs: deploymentDelayMs(createdAt, clock.now()) })
+    return holdBack(createdAt, clock.now(), {
+      text: `It waits for another release: ${reason}.`,
+      remedy: 'Deploy that release. Otherwise the message becomes a dead letter when it is 24 hours old.',
+    })
   }
   const handler = (
     contract: MessageContract<unknown>,

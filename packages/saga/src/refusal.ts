@@ -1,3 +1,6 @@
+import { postpone, type HandlerResult } from '@litebus/core'
+import { deploymentDelayMs, type Hold } from '@litebus/core/adapter'
+
 /** Ends a step. Its message becomes a dead letter, and nothing that the step has written remains. */
 export class Refusal extends Error {
   readonly code: string
@@ -13,4 +16,9 @@ export class Refusal extends Error {
     this.code = code
     this.needsOtherRelease = needsOtherRelease
   }
+}
+
+/** Postpones a message with a reason for operators. The older it is, the longer the delay. */
+export function holdBack(createdAt: Date, now: number, hold: Hold): HandlerResult {
+  return { ...postpone({ afterMs: deploymentDelayMs(createdAt, now) }), hold }
 }

@@ -183,11 +183,11 @@ export class Turn {
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
-  /** Whether an older message waits that may be for this instance, but lacks its key. */
-  async followsUnkeyed(): Promise<boolean> {
+  /** The id of an older, unfinished message that may be for this instance, but lacks its key. */
+  async findUnkeyed(): Promise<string | undefined> {
     const { routes, inbox } = this.runtime
     const starts = routes.flatMap(({ start, contract }) => (start ? contract.name : []))
-    return inbox().sagas.followsUnkeyed(this.message.id, starts, this.#context.transaction)
+    return inbox().sagas.findUnkeyed(this.message.id, starts, this.#context.transaction)
   }
 
   /** Deletes a waiting instance. */

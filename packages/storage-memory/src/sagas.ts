@@ -84,7 +84,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
-    followsUnkeyed(messageId, starts) {
+    findUnkeyed(messageId, starts) {
       const own = state.byId.get(messageId)
       const isAhead = (row: Row): boolean => {
         if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
@@ -98,7 +98,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
             !(starts.includes(contractName) || instances.committed.has(nameOf({ saga, key, tenantId }))))
         )
       }
-      return Promise.resolve([...state.byId.values()].some(isAhead))
+      return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)
     },
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list(filter, range) {

@@ -1,8 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
-import { cancelledByOperator, type Cipher } from '@litebus/core/internal'
+import { cancelledByOperator, decodeResult, parseJobValue, type Cipher } from '@litebus/core/internal'
 import type { JobStatus } from './job.ts'
-import { decode, decodeResult } from './values.ts'
 
 const idsPerRead = 1000
 const maxMoves = 100
@@ -38,7 +37,9 @@ export async function statusOf(
   if (isUnfinished(record))
     return {
       state: state === 'leased' ? 'running' : 'waiting',
-      ...(progress !== undefined && { progress: decode(await cipher.decryptText('progress', progress)) }),
+      ...(progress !== undefined && {
+        progress: parseJobValue(await cipher.decryptText('progress', progress)),
+      }),
     }
   if (state === 'cancelled' || failure?.code === cancelledByOperator.code) return { state: 'cancelled' }
   if (state === 'parked') {

@@ -1,7 +1,6 @@
 /* Results and progress as stored: JSON text, or the empty text for `undefined`. */
-import { isLiteBusError, PayloadError, type MessageContract } from '@litebus/core'
-import { validate } from '@litebus/core/adapter'
-import { jsonLosses, jsonLossesButDates, jsonRefusals } from '@litebus/core/internal'
+import { PayloadError, type MessageContract } from '@litebus/core'
+import { decodeResult, jsonLosses, jsonLossesButDates, jsonRefusals } from '@litebus/core/internal'
 
 const maxResultBytes = 65_536
 const maxProgressBytes = 1024
@@ -14,30 +13,9 @@ export async function encodeResult(contract: MessageContract<unknown>, value: un
   return text
 }
 
-/** @throws PayloadError if the contract's `result` refuses it. */
-export async function decodeResult(
-  { name, version, result: schema = true }: MessageContract<unknown>,
-  text: string,
-): Promise<unknown> {
-  if (schema === true) return decode(text)
-  try {
-    return await validate({ name, version, schema }, decode(text))
-  } catch (cause) {
-    if (!isLiteBusError(cause, 'PAYLOAD_INVALID')) throw cause
-    throw new PayloadError(`invalid result: ${cause.message}; correct the handler or the schema in result`, {
-      cause,
-    })
-  }
-}
-
 /** @throws PayloadError if it is too large, or JSON would change it. */
 export function encodeProgress(value: unknown): string {
   return encode(value, 'progress', maxProgressBytes, jsonLosses)
-}
-
-/** Parses a stored value. */
-export function decode(text = ''): unknown {
-  return text === '' ? undefined : JSON.parse(text)
 }
 
 function encode(value: unknown, what: string, maxBytes: number, lossesOf: typeof jsonLosses): string {

@@ -39,6 +39,7 @@ export function statusOf({ message, reason }: ExplainedMessage): string {
     noWorker: 'no instance',
     noHandler: 'no handler',
     noBroker: 'no broker',
+    saga: 'postponed by its saga',
     noKey: 'no encryption key',
     retry: `retry at ${timeOf(message.dueAt)}`,
     delayed: `delayed until ${timeOf(message.dueAt)}`,

@@ -48,6 +48,8 @@ export async function commandsFor(
         command('groups', undefined, { outbox }),
         command('messages', undefined, { outbox, state: 'running', group }),
       ]
+    case 'saga':
+      return [command('messages', undefined, { group }), command('workers')]
     case 'noKey':
       return [command('encryption-keys')]
     case 'noBroker':

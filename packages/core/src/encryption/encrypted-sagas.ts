@@ -25,7 +25,7 @@ export function encryptedSagas<TTransaction>(
       return store.save({ ...record, body }, ...rest)
     },
     remove: (...given) => store.remove(...given),
-    followsUnkeyed: (...given) => store.followsUnkeyed(...given),
+    findUnkeyed: (...given) => store.findUnkeyed(...given),
     list: (...given) => store.list(...given),
     prune: (...given) => store.prune(...given),
   }

@@ -14,6 +14,16 @@ export interface RetryResult {
   readonly afterMs?: number
   /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
+  /** Set by a saga that postpones the message. */
+  readonly hold?: Hold
+}
+
+/** Tells operators why a message is postponed. It must contain nothing from payloads. */
+export interface Hold {
+  /** What the message waits for, as a sentence. */
+  readonly text: string
+  /** What to do if the wait lasts. */
+  readonly remedy: string
 }
 
 /** The handler will never be able to handle the message. */

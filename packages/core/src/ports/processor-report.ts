@@ -1,3 +1,4 @@
+import type { Hold } from '../handlers/handler-result.ts'
 import type { Axis } from '../messages/message-state.ts'
 import type { RateLimit, TenantLimits } from './lease.ts'
 
@@ -35,6 +36,8 @@ export interface ProcessorReport {
   readonly deferred?: readonly string[]
   /** Up to 100 encryption keys that it has lately lacked, each with the last message that it released. */
   readonly missingKeys?: readonly { readonly keyId: string; readonly messageId: string }[]
+  /** Up to 20 messages that a saga has lately postponed, each with the attempts that it had used. */
+  readonly holds?: readonly (Hold & { readonly id: string; readonly attempts: number })[]
   /** Its 20 longest dispatches, of those that have run for a second. */
   readonly running: readonly {
     readonly id: string

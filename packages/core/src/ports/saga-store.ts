@@ -70,10 +70,14 @@ export interface SagaStore<TTransaction = unknown> {
   /** Deletes a locked instance that is `waiting`. */
   remove(key: SagaKey, transaction: TTransaction): Promise<void>
   /**
-   * Whether an older inbox row of the same group and tenant has been due, is unfinished, and lacks its business key: it has no
+   * The id of an older inbox row of the same group and tenant that has been due, is unfinished, and lacks its business key: it has no
    * ordering key, or one without an instance although its contract is not in `starts`. A store may bound its search.
    */
-  followsUnkeyed(messageId: string, starts: readonly string[], transaction: TTransaction): Promise<boolean>
+  findUnkeyed(
+    messageId: string,
+    starts: readonly string[],
+    transaction: TTransaction,
+  ): Promise<string | undefined>
   /** Reads a committed instance. */
   read(key: SagaKey): Promise<SagaRecord | undefined>
   /** Committed instances, in the order of their ids. */

@@ -13,6 +13,7 @@ export const stallCauses: readonly Stall['cause'][] = [
   'noHandler',
   'noBroker',
   'noKey',
+  'saga',
   'limited',
   'unclaimed',
   'running',
@@ -30,6 +31,7 @@ export interface Stall {
     | 'noHandler'
     | 'noBroker'
     | 'noKey'
+    | 'saga'
     | 'limited'
     | 'unclaimed'
     | 'running'
@@ -58,19 +60,24 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
 async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
   const ids = situation.instances
     .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
-    .flatMap(({ running, deferred = [], missingKeys = [] }) => [
+    .flatMap(({ running, deferred = [], missingKeys = [], holds = [] }) => [
       ...running.filter(({ elapsedMs }) => elapsedMs > standstillMs).map(({ id }) => id),
       ...deferred,
+      ...holds.map(({ id }) => id),
       ...missingKeys.map(({ messageId }) => messageId),
     ])
     .slice(0, 1000)
   const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })
   const stalls: Stall[] = []
+  const seen = new Set<string>()
   for (const item of [...(await work.front(axis)), ...reported.map((one) => ({ ...one.item, count: 1 }))]) {
     const reason = await reasonOf(item, situation)
-    if (reason?.remedy === undefined || stalls.some(({ message }) => message?.id === item.message.id))
-      continue
+    if (reason?.remedy === undefined) continue
     const { message, count } = item
+    // Many instances of a saga wait for the same thing.
+    const subject = reason.detail === 'saga' ? reason.text : message.id
+    if (seen.has(subject)) continue
+    seen.add(subject)
     const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
     stalls.push({
       cause: (reason.detail ?? reason.code) as Stall['cause'],

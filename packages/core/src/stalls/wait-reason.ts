@@ -19,9 +19,9 @@ export interface WaitReason {
   /** The reason, for programs. */
   readonly code:
     'deadLettered' | 'blocked' | 'paused' | 'noWorker' | 'behind' | 'retry' | 'delayed' | 'running' | 'queued'
-  /** Narrows the code: `setAside` for `deadLettered`, `noHandler` for `noWorker`, and the others for `queued`. */
+  /** Narrows the code: `setAside` for `deadLettered`, `noHandler` for `noWorker`, `saga` for `delayed`, and the others for `queued`. */
   readonly detail?:
-    'setAside' | 'noHandler' | 'limited' | 'tenantLimited' | 'noBroker' | 'noKey' | 'unclaimed'
+    'setAside' | 'noHandler' | 'saga' | 'limited' | 'tenantLimited' | 'noBroker' | 'noKey' | 'unclaimed'
   /** The reason as a sentence. */
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
@@ -127,6 +127,16 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       detail: axis === 'outbox' ? 'noBroker' : 'unclaimed',
       text: `It keeps being put back, because ${axis === 'outbox' ? 'its destination is missing, full or forbidden, or it cannot be routed' : 'its worker cannot start it'}.`,
       remedy: 'Check the logs of the instances, which name the cause.',
+    }
+  const hold = processorsOf(able, message)
+    .flatMap(({ holds = [] }) => holds)
+    .find(({ id, attempts }) => id === message.id && attempts === message.attempts)
+  if (hold !== undefined)
+    return {
+      code: 'delayed',
+      detail: 'saga',
+      text: hold.text,
+      ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
   if (isDue) return readyReason(item, able, situation.now)
   return state === 'retryScheduled'

@@ -1,6 +1,6 @@
 import { deepStrictEqual, rejects } from 'node:assert/strict'
 import { uuidV7 } from '@litebus/core'
-import type { LeasedEnvelope, SagaFilter, SagaRecord } from '@litebus/core/adapter'
+import type { LeasedEnvelope, NewMessage, SagaFilter, SagaRecord } from '@litebus/core/adapter'
 import { aMessage, deadLettered, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'
@@ -97,6 +97,42 @@ export const sagaCases: readonly BusCase[] = [
       for (const count of [1, 1, 0])
         deepStrictEqual(await sagas.prune('checkout', { retentionMs: 0, limit: 1 }), count)
       deepStrictEqual(await keys({}), ['other', 'running', 'waiting'])
+    },
+  },
+  {
+    concern,
+    needs,
+    title:
+      'a timeout finds the older messages of its saga and tenant that have been due and lack their business key',
+    async run(fixture) {
+      const { storage, sagas, save } = open(fixture)
+      const { inbox } = storage
+      const cases: [Partial<NewMessage>, isFound: boolean][] = [
+        [{}, true],
+        [{ orderingKey: 'payment' }, true],
+        [{ orderingKey: 'running' }, false],
+        [{ orderingKey: 'new', contractName: 'placed' }, false],
+        [{ visibility: { afterMs: hourMs } }, false],
+        [{ tenantId: 'other' }, false],
+        [{ group: 'other' }, false],
+      ]
+      for (const [index, [change, isFound]] of cases.entries()) {
+        const group = `saga-${String(index)}`
+        await save(anInstance({ saga: group, key: 'running', tenantId: undefined }))
+        const older = aMessage({ group, ...change })
+        const timeout = aMessage({ group, contractName: `litebus.saga:${group}`, orderingKey: '7' })
+        for (const message of [older, timeout, aMessage({ group })]) await inbox.append([message])
+        const find = (): Promise<string | undefined> =>
+          storage.transaction((transaction) => sagas.findUnkeyed(timeout.id, ['placed'], transaction))
+        const expected = isFound ? older.id : undefined
+        deepStrictEqual([change, await find()], [change, expected])
+        const leases = (await leaseAll(inbox, { group })).map(({ lease }) => lease)
+        deepStrictEqual(await find(), expected, 'while it is leased')
+        await inbox.release(leases, { delayMs: hourMs })
+        deepStrictEqual(await find(), expected, 'while it is postponed')
+        await inbox.purge({ ids: [older.id] })
+        deepStrictEqual(await find(), undefined)
+      }
     },
   },
   {

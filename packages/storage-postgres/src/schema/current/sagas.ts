@@ -48,13 +48,13 @@ export function sagaSchema(names: Names): readonly string[] {
     ...[saga, sagaJob].map((table) => grantLike(names.timer, table)),
     // Tells a postponed row, which has used no attempt, from a delayed one.
     ...[inbox, names.outbox].map(({ queue }) => `alter table ${queue} add column was_released boolean`),
-    followsFunction(names),
+    unkeyedFunction(names),
     lockFunction(names),
     saveFunction(names),
     reportFunction(names),
     grantFunctionLike(
       `${inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
-      `${names.fn('saga_lock')}, ${names.fn('saga_save')}, ${names.fn('saga_follows')}`,
+      `${names.fn('saga_lock')}, ${names.fn('saga_save')}, ${names.fn('saga_unkeyed')}`,
     ),
     `create trigger saga_report after insert or update of moved_to on ${inbox.done} for each row
   when (new.result is not null or new.moved_to is not null or new.is_cancelled) ${report}`,
@@ -63,7 +63,7 @@ export function sagaSchema(names: Names): readonly string[] {
 }
 
 /** Reads the front of each index of the group, so that a backlog in one hides nothing in the others. */
-function followsFunction(names: Names): string {
+function unkeyedFunction(names: Names): string {
   const { queue, message } = names.inbox
   const fronts = [
     'q.lane is null and q.due_at is null order by q.seq + 0',
@@ -73,7 +73,7 @@ function followsFunction(names: Names): string {
       (priority) => `q.priority = ${String(priority)} and not q.is_asleep order by ${lineOrder}`,
     ),
   ].map((part) => `(select q.* from ${queue} q where q.group_name = t.group_name and ${part} limit 1000)`)
-  return `create function ${names.fn('saga_follows')}(p_id uuid, p_starts jsonb) returns text
+  return `create function ${names.fn('saga_unkeyed')}(p_id uuid, p_starts jsonb) returns text
 ${lineSettings}
 as $litebus$
 declare
@@ -81,13 +81,13 @@ declare
 begin
   select m.seq, m.tenant, m.created_at, q.group_name into t from ${message} m
   cross join lateral (select q.group_name from ${queue} q where q.seq = m.seq offset 0) q where m.id = p_id;
-  return exists (select from (${fronts.join('\n    union all ')}) q
-    cross join lateral (select m.tenant, m.ordering_key, m.contract_name from ${message} m where m.seq = q.seq offset 0) m
+  return coalesce((select m.id::text from (${fronts.join('\n    union all ')}) q
+    cross join lateral (select m.id, m.tenant, m.ordering_key, m.contract_name from ${message} m where m.seq = q.seq offset 0) m
     where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, ${literal(sagaPrefix)})
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
       and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from ${names.saga} s
         where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
-          and s.tenant = t.tenant collate "default" offset 0)))::text;
+          and s.tenant = t.tenant collate "default" offset 0)) limit 1), '');
 end $litebus$`
 }
 
