@@ -40,7 +40,7 @@ const { broker } =
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
 if (name === 'peers')
   refuse('expected a benchmark of the product alone, found peers, which compares libraries')
-const sizes = (['keys', 'messages'] as const).flatMap((option) =>
+const selection = (['case', 'keys', 'messages'] as const).flatMap((option) =>
   values[option] === undefined ? [] : [`--${option}`, values[option]],
 )
 
@@ -70,7 +70,7 @@ async function ratesOf(contenders: readonly Contender[]): Promise<number[]> {
 async function* round(): AsyncGenerator<{ readonly side: string; readonly rates: readonly number[] }> {
   await using resources = new AsyncDisposableStack()
   const contenders = await Promise.all(
-    mains.map(async (main) => resources.use(await startContender(main, [name, ...sizes], broker))),
+    mains.map(async (main) => resources.use(await startContender(main, [name, ...selection], broker))),
   )
   for (let request: 'next' | undefined; ; request = 'next') {
     const [ready] = await Promise.all(contenders.map((contender) => contender.ask(request)))
