@@ -16,7 +16,7 @@ export const sagaBenchmark: Benchmark = {
         instances,
         messages,
       })
-      const [product, floor, ordered] = await measure(sides, context)
+      const [floor, product, ordered] = await measure(sides, context)
       if (!product || !floor || !ordered) throw new Error('expected three measurements')
       return {
         instances,

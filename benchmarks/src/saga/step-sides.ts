@@ -8,7 +8,7 @@ import type { Side } from '../harness/benchmark.ts'
 
 const counted = defineContract<string>({ name: 'counted', version: 1 })
 
-/** The saga, the handler, and the handler with ordering keys. All drain a backlog with default options. */
+/** The handler, the saga, and the handler with ordering keys. All drain a backlog with default options. */
 export async function openSteps(
   scope: AsyncDisposableStack,
   connectionString: string,
@@ -73,8 +73,8 @@ export async function openSteps(
   }
   return {
     sides: [
-      side('saga', { sagas: [saga] }),
       side('handler', { handlers: [handler] }),
+      side('saga', { sagas: [saga] }),
       side('ordered', { handlers: [handler] }),
     ],
     peakHeapMiB: () => Math.round(peakHeap / 2 ** 20),
