@@ -85,11 +85,12 @@ await describeWithServices(
         proxy.cut()
       }
       await arrivals(before)
-      // Every key is blocked at its unroutable message, however often that was retried.
+      // Every key is blocked at its unroutable message, however often that was retried. Each retry leases rows.
       await eventually(
         async () => {
           const { records } = await orders.storage.outbox.query({ limit: 1000 })
-          expect(records.filter(({ state }) => state === 'awaiting').length).toBe(keys * perKey - before)
+          const waiting = records.filter(({ state }) => state === 'awaiting' || state === 'leased')
+          expect(waiting.length).toBe(keys * perKey - before)
         },
         { expectation: 'every unroutable message to be rejected' },
       )
