@@ -124,7 +124,7 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations:
       'timer_(firing|call)|saga|saga_job|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_(failure|tenant)',
-    functions: `inbox_announce_failure|saga_(follows|lock|save|report)|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+    functions: `inbox_announce_failure|saga_(lock|save|report|unkeyed)|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         ...lineSchema(axis),
