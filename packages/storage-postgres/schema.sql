@@ -3116,7 +3116,7 @@ begin
   return '';
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid, p_starts jsonb)
+CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3139,12 +3139,10 @@ begin
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
-    cross join lateral (select m.id, m.tenant, m.ordering_key, m.contract_name from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    cross join lateral (select m.id, m.tenant, m.metadata from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from "litebus"."saga" s
-        where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
-          and s.tenant = t.tenant collate "default" offset 0)) limit 1), '');
+      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
 end $function$;
 
 CREATE OR REPLACE FUNCTION litebus.timer_await()

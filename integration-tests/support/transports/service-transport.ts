@@ -6,13 +6,17 @@ export interface ServiceBrokerAddress {
 }
 
 /** The transport line of a service: connection options, and shorter timeouts for the takeover from an ended process. */
-export async function connectTo({ system, url }: ServiceBrokerAddress, logger: Logger): Promise<Transport> {
+export async function connectTo(
+  { system, url }: ServiceBrokerAddress,
+  logger: Logger,
+  kafkaSession: object = { sessionTimeoutMs: 10_000, heartbeatIntervalMs: 500 },
+): Promise<Transport> {
   switch (system) {
     case 'rabbitmq':
       return (await import('@litebus/transport-amqp')).amqpTransport({ url, logger })
     case 'kafka': {
       const { kafkaTransport } = await import('@litebus/transport-kafka')
-      return kafkaTransport({ brokers: url, logger, sessionTimeoutMs: 10_000, heartbeatIntervalMs: 500 })
+      return kafkaTransport({ brokers: url, logger, ...kafkaSession })
     }
     case 'aws_sqs': {
       const { sqsTransport } = await import('@litebus/transport-sqs')

@@ -135,7 +135,7 @@ export function inboxWithSagaKeys<TTransaction>({
     )
     const apply = (found: readonly unknown[]): NewMessage[] =>
       rows.map((row, index) =>
-        typeof found[index] === 'string' ? { ...row, orderingKey: found[index] } : row,
+        typeof found[index] === 'string' ? { ...row, orderingKey: found[index], hasSagaKey: true } : row,
       )
     return keys.some((key) => key instanceof Promise)
       ? Promise.all(keys.map(async (key) => key)).then(apply)

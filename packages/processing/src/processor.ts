@@ -179,7 +179,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       heartbeat.renewNow()
     },
     onDeferred: progress.deferred,
-    onHold: progress.postponed,
+    onPostponed: progress.postponed,
     onMissingKey: progress.lacksKey,
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)

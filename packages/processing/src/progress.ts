@@ -17,8 +17,8 @@ export interface Progress {
   leased(batch: LeaseBatch): void
   /** Records a message that is released without an attempt, although no handler has asked for that. */
   readonly deferred: (message: StoredMessage, delayMs: number) => void
-  /** Records a message that a saga has postponed. */
-  readonly postponed: (envelope: LeasedEnvelope, hold: Hold, delayMs: number) => void
+  /** Records why a message is postponed. */
+  readonly postponed: (envelope: LeasedEnvelope, hold: Hold | undefined, delayMs: number) => void
   /** Records a message that waits for an encryption key, and returns its delay. */
   readonly lacksKey: MissingKeys['defer']
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
@@ -47,8 +47,9 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
     deferred({ id, contractName, createdAt }, delayMs) {
       if (clock.now() - createdAt.getTime() > overdueMs) deferred.put(contractName, id, delayMs)
     },
-    postponed({ message: { id }, attempt }, { text, remedy }, delayMs) {
-      holds.put(id, { id, attempts: attempt - 1, text, remedy }, delayMs)
+    postponed({ message: { id }, attempt }, hold, delayMs) {
+      if (hold === undefined) holds.delete(id)
+      else holds.put(id, { ...hold, id, attempts: attempt - 1 }, delayMs)
     },
     leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
       // A suspect waits until all slots are free.
@@ -94,13 +95,18 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
 }
 
 /** Keeps entries for up to 20 released messages, each until its next turn is overdue. */
-function createSample<T>(clock: Clock): { put(key: string, value: T, delayMs: number): void; values(): T[] } {
+function createSample<T>(clock: Clock): {
+  put(key: string, value: T, delayMs: number): void
+  delete(key: string): void
+  values(): T[]
+} {
   const entries = new Map<string, { readonly value: T; readonly until: number }>()
   return {
     put(key, value, delayMs) {
       if (entries.size < 20 || entries.has(key))
         entries.set(key, { value, until: clock.monotonic() + delayMs + overdueMs })
     },
+    delete: (key) => void entries.delete(key),
     values() {
       for (const [key, { until }] of entries) if (until < clock.monotonic()) entries.delete(key)
       return [...entries.values()].map(({ value }) => value)

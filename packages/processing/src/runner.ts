@@ -81,8 +81,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly onNeedsOtherInstance: (message: StoredMessage, delayMs: number) => number
   /** Called when a message is released because its destination is unavailable. */
   readonly onDeferred: (message: StoredMessage, delayMs: number) => void
-  /** Called when a saga postpones a message. */
-  readonly onHold: (envelope: LeasedEnvelope, hold: Hold, delayMs: number) => void
+  /** Called when a handler postpones a message. */
+  readonly onPostponed: (envelope: LeasedEnvelope, hold: Hold | undefined, delayMs: number) => void
   /** Called when a message is released for lack of an encryption key. Returns the delay to apply. */
   readonly onMissingKey: (message: StoredMessage, keyError: unknown) => number
   /** Called when the store has refused an outcome. Other held rows may have lost their leases too. */
@@ -324,8 +324,10 @@ export function createRunner(options: RunnerOptions): Runner {
   /** Returns the delay to apply. */
   const announceRelease = (envelope: LeasedEnvelope, outcome: DispatchOutcome, delayMs: number): number => {
     if (outcome.kind !== 'unavailable') return delayMs
-    if (outcome.hold !== undefined) options.onHold(envelope, outcome.hold, delayMs)
-    if (outcome.isPostponed === true) return delayMs
+    if (outcome.isPostponed === true) {
+      options.onPostponed(envelope, outcome.hold, delayMs)
+      return delayMs
+    }
     const { message } = envelope
     if (outcome.keyError !== undefined) return options.onMissingKey(message, outcome.keyError)
     if (outcome.needsOtherInstance === true) return options.onNeedsOtherInstance(message, delayMs)

@@ -48,7 +48,7 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   if (unkeyedId !== undefined)
     return holdBack(createdAt, now, {
       text: `This timeout waits for the older message ${unkeyedId}, which was stored without its business key.`,
-      remedy: `Resolve or cancel the message ${unkeyedId}. Otherwise the timeout runs 15 minutes after it has fired.`,
+      remedy: `Find out why the message ${unkeyedId} waits. Otherwise the timeout runs 15 minutes after it has fired.`,
     })
   if (timeout === startTimeout) {
     // They become dead letters, unless a start is ahead of them. For that case, the record stays until they have run.
@@ -61,7 +61,8 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
     throw new Refusal(
       'SAGA_TIMEOUT_UNKNOWN',
       `expected a timeout of saga ${runtime.name}, found ${timeout}; deploy a release that has it`,
-      { needsOtherRelease: true },
+      // The timeout may have been removed for good, and must not block its instance.
+      { releaseWaitMs: 24 * 3_600_000 },
     )
   return inOrder(turn, () => {
     turn.timeouts.delete(timeout)

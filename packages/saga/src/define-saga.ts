@@ -15,9 +15,6 @@ import { createStateCodec } from './state.ts'
 import { Turn, type Context, type Runtime } from './turn.ts'
 import type { Saga, SagaOptions } from './types.ts'
 
-/** How long a message waits for a release that can handle it. */
-const releaseWaitMs = 24 * 3_600_000
-
 /**
  * Declares a business process with one instance per tenant and business key. Each step commits the state together with
  * its messages, timeouts and business rows.
@@ -46,15 +43,15 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const throttle = createLogThrottle(clock, 60_000)
   const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
-    const { code, message: reason, needsOtherRelease } = error
-    if (!needsOtherRelease || clock.now() - createdAt.getTime() >= releaseWaitMs)
+    const { code, message: reason, releaseWaitMs } = error
+    if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)
       return reject({ code, reason })
     const count = throttle(code)
     if (count > 0)
       logger.warn(`a message waits for another release: ${reason}`, { saga, messageId: id, count })
     return holdBack(createdAt, clock.now(), {
       text: `It waits for another release: ${reason}.`,
-      remedy: 'Deploy that release. Otherwise the message becomes a dead letter when it is 24 hours old.',
+      remedy: 'Deploy that release. If it is gone for good, cancel the message.',
     })
   }
   const handler = (

@@ -27,6 +27,7 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     correlationId: correlationOf(message),
     causationId: id,
     orderingKey,
+    hasSagaKey: true,
     topic,
   })
 }

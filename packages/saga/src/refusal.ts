@@ -4,17 +4,13 @@ import { deploymentDelayMs, type Hold } from '@litebus/core/adapter'
 /** Ends a step. Its message becomes a dead letter, and nothing that the step has written remains. */
 export class Refusal extends Error {
   readonly code: string
-  /** Whether another release may be able to handle the message, so that it waits first. */
-  readonly needsOtherRelease: boolean
+  /** The age until which the message waits instead, because another release may be able to handle it. */
+  readonly releaseWaitMs: number | undefined
 
-  constructor(
-    code: string,
-    reason: string,
-    { needsOtherRelease = false }: { readonly needsOtherRelease?: boolean } = {},
-  ) {
+  constructor(code: string, reason: string, { releaseWaitMs }: { readonly releaseWaitMs?: number } = {}) {
     super(reason)
     this.code = code
-    this.needsOtherRelease = needsOtherRelease
+    this.releaseWaitMs = releaseWaitMs
   }
 }
 

@@ -35,7 +35,7 @@ export function createStateCodec({ name, state: contract, maxStateBytes }: Defin
           throw new Refusal(
             'SAGA_STATE_NEWER',
             `expected state of saga ${name} in version ${String(contract.version)} or older, found version ${String(version)}; deploy the newer release`,
-            { needsOtherRelease: true },
+            { releaseWaitMs: Infinity },
           )
         return (await registry.decode(name, version, body)).message
       }),

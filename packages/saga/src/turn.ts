@@ -185,9 +185,7 @@ export class Turn {
 
   /** The id of an older, unfinished message that may be for this instance, but lacks its key. */
   async findUnkeyed(): Promise<string | undefined> {
-    const { routes, inbox } = this.runtime
-    const starts = routes.flatMap(({ start, contract }) => (start ? contract.name : []))
-    return inbox().sagas.findUnkeyed(this.message.id, starts, this.#context.transaction)
+    return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
   }
 
   /** Deletes a waiting instance. */

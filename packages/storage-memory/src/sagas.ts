@@ -84,18 +84,17 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
-    findUnkeyed(messageId, starts) {
+    findUnkeyed(messageId) {
       const own = state.byId.get(messageId)
       const isAhead = (row: Row): boolean => {
         if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
-        const { group: saga = '', orderingKey: key, tenantId, contractName } = row.message
+        const { group, hasSagaKey = false, contractName } = row.message
         return (
-          saga === own.message.group &&
+          group === own.message.group &&
           tenantOf(row) === tenantOf(own) &&
           !contractName.startsWith(sagaPrefix) &&
           (row.dueAt <= own.createdAt || row.attempts > 0 || row.wasReleased === true) &&
-          (key === undefined ||
-            !(starts.includes(contractName) || instances.committed.has(nameOf({ saga, key, tenantId }))))
+          !hasSagaKey
         )
       }
       return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)

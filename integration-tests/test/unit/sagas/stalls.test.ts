@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, retry, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, postpone, retry, silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { readSaga } from '@litebus/saga'
 import { memoryWorld } from '../../../support/model/worlds.ts'
@@ -51,7 +51,7 @@ it('names the message for which timeouts wait, and reports them as one stall aft
   expect([await bus.state('7'), await operations.stalls()]).toEqual([['start', 'due'], []])
 })
 
-it('reports the messages that wait for a release that was rolled back', async () => {
+it('keeps and reports the messages that wait for a release that was rolled back, at any age', async () => {
   const { world, operations, start } = openService()
   const newer = journalSaga({ state: defineContract({ name: 'journal', version: 2 }) })
   {
@@ -62,10 +62,25 @@ it('reports the messages that wait for a release that was rolled back', async ()
   {
     await using bus = await start()
     await bus.send(noted, { id: '7', text: 'a' })
+    await world.pass(1000)
+    await world.jump(48 * 3_600_000)
     await world.pass(90_000)
     expect(await operations.doctor()).toMatchObject([{ problem: expect.stringContaining('found version 2') }])
   }
   await using bus = await start(newer)
   await world.pass(61_000)
   expect([await bus.state('7'), await operations.doctor()]).toEqual([['start', 'a'], []])
+})
+
+it('forgets the reason of a timeout that its own step postpones', async () => {
+  const { world, operations, start } = openService()
+  await using bus = await start(journalSaga({ timeouts: { due: () => postpone({ afterMs: 3_600_000 }) } }))
+  const { id } = await bus.send(noted, { id: '7', text: 'a' }, { afterMs: 0, headers: { fails: 'yes' } })
+  await bus.send(opened, { id: '7', text: 'start', timeoutMs: 1000 })
+  await world.pass(10_000)
+  await operations.act({ action: 'cancel', ids: [id] }, by)
+  await world.pass(30_000)
+  expect((await operations.messages({ state: 'awaiting' })).items).toMatchObject([
+    { reason: { text: expect.stringContaining('delayed until') } },
+  ])
 })

@@ -8,7 +8,11 @@ export function parseJobValue(text: string): unknown {
   return text === '' ? undefined : JSON.parse(text)
 }
 
-/** @throws PayloadError if the contract's `result` refuses it. */
+/**
+ * Parses and validates a stored result.
+ *
+ * @throws PayloadError if the contract's `result` refuses it.
+ */
 export async function decodeResult(
   { name, version, result: schema = true }: MessageContract<unknown>,
   text: string,

@@ -51,6 +51,7 @@ export function forwardedCopy(
   delete message.group
   delete message.lineage
   delete message.originalId
+  delete message.hasSagaKey
   delete message.idempotencyKey
   // The stored row keeps its id and key, and so continues to absorb duplicates.
   if (lineage === from)

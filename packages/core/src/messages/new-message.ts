@@ -37,6 +37,8 @@ export interface MessageMetadata {
   readonly sourceId?: string
   /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
   readonly timerId?: string
+  /** Its ordering key is the business key in the saga of its group. */
+  readonly hasSagaKey?: true
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */

@@ -70,12 +70,12 @@ export interface SagaStore<TTransaction = unknown> {
   /** Deletes a locked instance that is `waiting`. */
   remove(key: SagaKey, transaction: TTransaction): Promise<void>
   /**
-   * The id of an older inbox row of the same group and tenant that has been due, is unfinished, and lacks its business key: it has no
-   * ordering key, or one without an instance although its contract is not in `starts`. A store may bound its search.
+   * The id of an older, unfinished inbox row of the same group and tenant that has been due, and lacks `hasSagaKey`. Timeouts
+   * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(
     messageId: string,
-    starts: readonly string[],
+
     transaction: TTransaction,
   ): Promise<string | undefined>
   /** Reads a committed instance. */

@@ -6,7 +6,7 @@ import type { TraceContext } from '../messages/trace-context.ts'
 /** Options of one write, common to inbox and outbox. */
 export interface WriteOptions extends Omit<
   MessageMetadata,
-  'sourceId' | 'contentType' | 'lineage' | 'originalId' | 'timerId'
+  'sourceId' | 'contentType' | 'lineage' | 'originalId' | 'timerId' | 'hasSagaKey'
 > {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */
   readonly messageId?: string

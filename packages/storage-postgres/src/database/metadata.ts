@@ -15,6 +15,7 @@ type Metadata = Pick<
   | 'lineage'
   | 'originalId'
   | 'timerId'
+  | 'hasSagaKey'
   | 'priority'
 >
 
@@ -32,6 +33,7 @@ export function encodeMetadata(message: Metadata): string | null {
     lineage,
     originalId,
     timerId,
+    hasSagaKey: message.hasSagaKey,
     priority: message.priority,
     topic,
     correlationId,

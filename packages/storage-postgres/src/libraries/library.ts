@@ -136,8 +136,7 @@ export function storageFor<TTransaction extends object>(
           ...sagas,
           lock: async (key, transaction) => sagas.lock(key, clientOf(transaction)),
           save: async (record, jobIds, transaction) => sagas.save(record, jobIds, clientOf(transaction)),
-          findUnkeyed: async (id, starts, transaction) =>
-            sagas.findUnkeyed(id, starts, clientOf(transaction)),
+          findUnkeyed: async (id, transaction) => sagas.findUnkeyed(id, clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
         },
       }),

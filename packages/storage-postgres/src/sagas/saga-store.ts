@@ -56,9 +56,9 @@ export function createSagaStore(
     async remove(key, transaction) {
       await call(transaction, `${names.fn('saga_save')}(${keyArguments})`, keyValues(key))
     },
-    async findUnkeyed(messageId, starts, transaction) {
-      const expression = `${names.fn('saga_unkeyed')}($1::text::uuid, $2::text::jsonb)`
-      return (await call(transaction, expression, [messageId, JSON.stringify(starts)])) || undefined
+    async findUnkeyed(messageId, transaction) {
+      const expression = `${names.fn('saga_unkeyed')}($1::text::uuid)`
+      return (await call(transaction, expression, [messageId])) || undefined
     },
     read: async (key) =>
       (

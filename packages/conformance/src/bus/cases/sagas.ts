@@ -105,25 +105,25 @@ export const sagaCases: readonly BusCase[] = [
     title:
       'a timeout finds the older messages of its saga and tenant that have been due and lack their business key',
     async run(fixture) {
-      const { storage, sagas, save } = open(fixture)
+      const { storage, sagas } = open(fixture)
       const { inbox } = storage
       const cases: [Partial<NewMessage>, isFound: boolean][] = [
         [{}, true],
         [{ orderingKey: 'payment' }, true],
-        [{ orderingKey: 'running' }, false],
-        [{ orderingKey: 'new', contractName: 'placed' }, false],
+        [{ headers: { hasSagaKey: 'true' }, correlationId: '"hasSagaKey":true' }, true],
+        [{ orderingKey: '8', hasSagaKey: true }, false],
+        [{ orderingKey: '8', contractName: 'litebus.saga:checkout' }, false],
         [{ visibility: { afterMs: hourMs } }, false],
         [{ tenantId: 'other' }, false],
         [{ group: 'other' }, false],
       ]
       for (const [index, [change, isFound]] of cases.entries()) {
         const group = `saga-${String(index)}`
-        await save(anInstance({ saga: group, key: 'running', tenantId: undefined }))
         const older = aMessage({ group, ...change })
         const timeout = aMessage({ group, contractName: `litebus.saga:${group}`, orderingKey: '7' })
         for (const message of [older, timeout, aMessage({ group })]) await inbox.append([message])
         const find = (): Promise<string | undefined> =>
-          storage.transaction((transaction) => sagas.findUnkeyed(timeout.id, ['placed'], transaction))
+          storage.transaction((transaction) => sagas.findUnkeyed(timeout.id, transaction))
         const expected = isFound ? older.id : undefined
         deepStrictEqual([change, await find()], [change, expected])
         const leases = (await leaseAll(inbox, { group })).map(({ lease }) => lease)

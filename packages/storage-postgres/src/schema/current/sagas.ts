@@ -62,7 +62,10 @@ export function sagaSchema(names: Names): readonly string[] {
   ]
 }
 
-/** Reads the front of each index of the group, so that a backlog in one hides nothing in the others. */
+/**
+ * Reads the front of each index of the group, so that a backlog in one hides nothing in the others. No header in the metadata
+ * can pass for `hasSagaKey`, since their values are strings.
+ */
 function unkeyedFunction(names: Names): string {
   const { queue, message } = names.inbox
   const fronts = [
@@ -73,7 +76,7 @@ function unkeyedFunction(names: Names): string {
       (priority) => `q.priority = ${String(priority)} and not q.is_asleep order by ${lineOrder}`,
     ),
   ].map((part) => `(select q.* from ${queue} q where q.group_name = t.group_name and ${part} limit 1000)`)
-  return `create function ${names.fn('saga_unkeyed')}(p_id uuid, p_starts jsonb) returns text
+  return `create function ${names.fn('saga_unkeyed')}(p_id uuid) returns text
 ${lineSettings}
 as $litebus$
 declare
@@ -82,12 +85,10 @@ begin
   select m.seq, m.tenant, m.created_at, q.group_name into t from ${message} m
   cross join lateral (select q.group_name from ${queue} q where q.seq = m.seq offset 0) q where m.id = p_id;
   return coalesce((select m.id::text from (${fronts.join('\n    union all ')}) q
-    cross join lateral (select m.id, m.tenant, m.ordering_key, m.contract_name from ${message} m where m.seq = q.seq offset 0) m
+    cross join lateral (select m.id, m.tenant, m.metadata from ${message} m where m.seq = q.seq offset 0) m
     where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, ${literal(sagaPrefix)})
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and (q.lane is null or not jsonb_exists(p_starts, m.contract_name) and not exists (select from ${names.saga} s
-        where s.key = m.ordering_key collate "default" and s.saga = t.group_name collate "default"
-          and s.tenant = t.tenant collate "default" offset 0)) limit 1), '');
+      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
 end $litebus$`
 }
 
