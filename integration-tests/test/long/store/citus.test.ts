@@ -1,16 +1,20 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
-import { createBus } from '@litebus/bus'
+import { createBus, sendBatch } from '@litebus/bus'
 import {
   defineContract,
   defineHandler,
   defineTransactionalHandler,
   silentLogger as logger,
 } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
 import { createOutbox } from '@litebus/outbox'
+import { readSaga } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import { by } from '../../../support/operations/in-memory.ts'
+import { journalSaga, opened, work } from '../../../support/sagas/journal-saga.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 
@@ -113,6 +117,41 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
       })
     },
   )
+
+  it('a backlog of sagas and their jobs commits in two phases under tenant limits, and can be erased', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { storage } = open(scope)
+    const saga = journalSaga({ after: (_, { transaction }) => insert(transaction as PostgresTransaction) })
+    const handler = defineTransactionalHandler({
+      contract: work,
+      handle: (text, { transaction }) => insert(transaction as PostgresTransaction).then(() => text.length),
+    })
+    const worker = { maxAttempts: 1, tenantLimits: { concurrency: 4 } }
+    const bus = scope.use(createBus({ storage, sagas: [saga], handlers: [handler], worker, logger }))
+    const ids = Array.from({ length: 100 }, (_, n) => String(n))
+    const options = { tenantId: 't' }
+    await bus.prepare()
+    await sendBatch(
+      bus,
+      opened,
+      ids.map((id) => ({ message: { id, text: 'a', does: 'sendJob' as const, timeoutMs: 0 }, options })),
+    )
+    await bus.start()
+    for (const id of ids)
+      await eventually(
+        async () => {
+          expect((await readSaga(bus, saga, id, options))?.state.sort()).toEqual(['a', 'a 1', 'due'])
+        },
+        { expectation: 'the start, the report and the timeout' },
+      )
+    const operations = createServiceOperations({
+      storage,
+      principal: 'on-call',
+      credentials: { application: ['app'] },
+    })
+    await operations.erase({ tenant: 't', cancelUnfinished: true }, by)
+    expect(await operations.sagaState({ saga: saga.name, key: '7', tenant: 't' })).toBeUndefined()
+  })
 
   it('doctor reports a schema from a script, until a heartbeat prepares it', async () => {
     await using scope = new AsyncDisposableStack()
