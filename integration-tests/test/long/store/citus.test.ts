@@ -104,11 +104,12 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
         contract,
         handle: (id, { transaction }) => insert(transaction, id),
       })
-      const bus = scope.use(createBus({ storage, handlers: [handler], logger }))
+      const bus = scope.use(createBus({ storage, handlers: [handler], worker: { maxAttempts: 1 }, logger }))
       await bus.start()
-      const id = randomUUID()
-      await bus.send(contract, id)
-      await untilStored(id)
+      // In a backlog, each commit also begins the next transaction.
+      const backlog = Array.from({ length: 300 }, () => ({ message: randomUUID() }))
+      await sendBatch(bus, contract, backlog)
+      for (const { message } of backlog) await untilStored(message)
       const { generation } = await storage.dedup.claim('key', 60_000)
       expect(await storage.dedup.completeInTransaction({ key: 'key', generation }, insert)).toBe('applied')
       expect(await storage.operations.diagnose?.([])).toEqual([])
