@@ -64,10 +64,16 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
       onJob(task, { handle: report(false), late: report(true) }),
     ],
   })
+  const rejectedJobs = new Set<string>()
   const worker = defineHandler({
     contract: task,
     group: 'tasks',
-    handle: () => (journal.step() % 3 === 0 ? reject({ code: 'SCRIPTED' }) : undefined),
+    handle({ label }) {
+      // Only once: the steps between two redrives can be a multiple of three for good.
+      if (journal.step() % 3 !== 0 || rejectedJobs.has(label)) return undefined
+      rejectedJobs.add(label)
+      return reject({ code: 'SCRIPTED' })
+    },
   })
   return { sagas: [saga], handlers: [worker] }
 }
