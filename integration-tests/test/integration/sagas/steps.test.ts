@@ -293,18 +293,6 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
     },
   )
 
-  it('does not hold a timeout for the messages of another instance whose start fails', async () => {
-    await using bus = await open(journalSaga(), {
-      middleware: [
-        ({ orderingKey }, next) => (orderingKey === '9' ? retry({ code: 'BUSY', afterMs: hour }) : next()),
-      ],
-    })
-    for (const contract of [opened, noted]) await bus.deliver(contract, { id: '9', text: 'other' })
-    await bus.begin({ timeoutMs: 30_000 })
-    await bus.advance(60_000)
-    expect(await bus.state()).toEqual(['start', 'due'])
-  })
-
   it('takes only headers from send middleware for its timeouts', async () => {
     const saga = journalSaga({ after: (text, { headers }) => text !== 'due' || headers.added === 'yes' })
     await using bus = await open(saga, {

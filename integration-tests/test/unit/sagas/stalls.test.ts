@@ -24,7 +24,7 @@ function openService() {
     })
     await Promise.all([bus.start(), world.pass(100)])
     return {
-      send: bus.send,
+      send: bus.send.bind(bus),
       state: async (key: string) => (await readSaga(bus, saga, key))?.state,
       async [Symbol.asyncDispose]() {
         await Promise.all([bus.stop(), world.pass(1000)])
@@ -83,4 +83,14 @@ it('forgets the reason of a timeout that its own step postpones', async () => {
   expect((await operations.messages({ state: 'awaiting' })).items).toMatchObject([
     { reason: { text: expect.stringContaining('delayed until') } },
   ])
+})
+
+it('does not hold a timeout for the messages of another instance whose start fails', async () => {
+  const { world, start } = openService()
+  await using bus = await start()
+  await bus.send(opened, { id: '9', text: 'start' }, { headers: { fails: 'yes' } })
+  await bus.send(noted, { id: '9', text: 'a' })
+  await bus.send(opened, { id: '7', text: 'start', timeoutMs: 1000 })
+  await world.pass(10_000)
+  expect(await bus.state('7')).toEqual(['start', 'due'])
 })
