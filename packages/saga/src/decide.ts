@@ -48,7 +48,7 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   if (unkeyedId !== undefined)
     return holdBack(createdAt, now, {
       text: `This timeout waits for the older message ${unkeyedId}, which was stored without its business key.`,
-      remedy: `Find out why the message ${unkeyedId} waits. Otherwise the timeout runs 15 minutes after it has fired.`,
+      remedy: `Find out why the message ${unkeyedId} waits. The timeout stops waiting 15 minutes after it has fired.`,
     })
   if (timeout === startTimeout) {
     // They become dead letters, unless a start is ahead of them. For that case, the record stays until they have run.
