@@ -73,11 +73,7 @@ export interface SagaStore<TTransaction = unknown> {
    * The id of an older, unfinished inbox row of the same group and tenant that has been due, and lacks `hasSagaKey`. Timeouts
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
-  findUnkeyed(
-    messageId: string,
-
-    transaction: TTransaction,
-  ): Promise<string | undefined>
+  findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
   /** Reads a committed instance. */
   read(key: SagaKey): Promise<SagaRecord | undefined>
   /** Committed instances, in the order of their ids. */
