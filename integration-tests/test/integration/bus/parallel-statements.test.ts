@@ -42,6 +42,16 @@ it('runs parallel sends, statements and savepoints in order, without the query q
     await Promise.all([sendAll(), bus.transaction(() => transaction.query('select 1'))])
     expect((await Promise.all(reads)).map(({ rows }) => rows[0]?.n)).toEqual(numbers)
   })
+  const interrupted: Promise<unknown>[] = []
+  await expect(
+    bus.transaction(() => {
+      interrupted.push(...numbers.map((n) => bus.send(job, n)))
+      return Promise.all([...interrupted, Promise.reject(new Error('no stock'))])
+    }),
+  ).rejects.toThrow('no stock')
+  expect((await Promise.allSettled(interrupted)).at(-1)).toMatchObject({
+    reason: { code: 'INVALID_OPERATION' },
+  })
   expect(overlaps).toBe(0)
   await bus.drain()
   expect(handled).toEqual(numbers)

@@ -8,7 +8,7 @@ import { sqlStateOf, translateError } from './translate-error.ts'
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {
   /**
-   * Runs a query in the transaction's session after its commit or rollback; undefined if that is no longer possible.
+   * Runs a query in the transaction's session after its end; undefined if the handler failed, or the session is lost.
    */
   readonly readAfterwards: (text: string) => Promise<Row | undefined>
 
@@ -52,11 +52,14 @@ export function lendTransaction(
   const underWay = new Set<Promise<unknown>>()
   const { promise: settled, resolve: settle } = Promise.withResolvers<undefined>()
   let isOver = false
+  let hasFailed = false
   let failure: unknown
   let refusal: Error | undefined
   const queue = new QueryQueue(client.query.bind(client) as (...values: unknown[]) => unknown)
   const readAfterwards = async (text: string): Promise<Row | undefined> => {
     await settled
+    // A rollback decides for all calls, whose queries would only queue up on a client that is back in the pool.
+    if (hasFailed) return undefined
     return statement(client, text).then(
       ({ rows }) => rows[0],
       () => undefined,
@@ -125,7 +128,8 @@ export function lendTransaction(
         ? Promise.reject(new TransactionEndedError())
         : (nested ??= new NestedTransactions(clock, beginSavepoint)).run(work),
     async takeBack(handler) {
-      isOver = handler === 'failed'
+      hasFailed = handler === 'failed'
+      isOver = hasFailed
       if (isOver) nested?.abort()
       else if (nested !== undefined) await nested.finish()
       while (underWay.size > 0 || queue.running !== undefined) {
