@@ -1,6 +1,6 @@
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { asStoreNotReached } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { onNextTurn } from '@litebus/core/internal'
 import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
 import { statement, type StatementResult } from './statement.ts'
@@ -54,7 +54,7 @@ async function checkOutIdle(
           new StoreUnavailableError(
             `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
           )
-        await withTimeout(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
+        await awaitResponse(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
       }
     } catch (error) {
       fault = error
@@ -110,7 +110,7 @@ export async function withConnection<T>(
   }
   const run: OwnConnection['run'] = async (text, values) => {
     try {
-      return await withTimeout(statement(client, text, values), {
+      return await awaitResponse(statement(client, text, values), {
         clock,
         limitMs: statementTimeoutMs,
         onLate,
@@ -137,6 +137,31 @@ export async function withConnection<T>(
   } finally {
     end()
   }
+}
+
+/** After a blocked event loop, timers run before sockets are read. The timeout waits one turn for a response that has arrived. */
+function awaitResponse(
+  response: Promise<StatementResult>,
+  {
+    clock,
+    limitMs,
+    onLate,
+  }: { readonly clock: Clock; readonly limitMs: number; readonly onLate: () => Error },
+): Promise<StatementResult> {
+  return new Promise((resolve, reject) => {
+    let isAnswered = false
+    const timer = clock.schedule(limitMs, () => {
+      onNextTurn(() => {
+        if (!isAnswered) reject(onLate())
+      })
+    })
+    const onAnswer = (): void => {
+      isAnswered = true
+      timer.cancel()
+    }
+    response.then(onAnswer, onAnswer)
+    response.then(resolve, reject)
+  })
 }
 
 function asError(error: unknown): Error {

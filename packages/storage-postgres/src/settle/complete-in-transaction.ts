@@ -11,14 +11,25 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
-  const complete: CompletedWork['complete'] = (run, commitSql) =>
-    completeAndCommit(run, axis, leases, commitSql('chained'))
+  const complete: CompletedWork['complete'] = async (run, commitSql) => {
+    const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
+    return completeAndCommit(run, axis, leases, endings + commitSql('chained'))
+  }
   return completeWith(database, {
     ...work,
     doing: 'complete a message',
     complete,
     isShared: leases.length > 1,
   })
+}
+
+/**
+ * Returns the statement that records results. They are sent ahead as a parameter, because the server logs the text of a
+ * failed query. If they followed the completion, its rows would be locked while the server waits for this process.
+ */
+async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<string> {
+  await run("select set_config('litebus.endings', $1, true) is null", [endingsOf(leases)])
+  return `${recordEndings(axis, "current_setting('litebus.endings')")}; `
 }
 
 /**
@@ -29,15 +40,14 @@ async function completeAndCommit(
   run: Run,
   axis: AxisNames,
   leases: readonly Lease[],
-  commit: string,
+  lastStatements: string,
 ): Promise<'applied' | 'lost' | 'ended'> {
   const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
   const owner = inDigits(leases[0]?.owner ?? '')
-  const endings = leases.some(hasEnding) ? `${recordEndings(axis, inDigits(endingsOf(leases)))}; ` : ''
   try {
     await run(
-      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${endings}${commit}`,
+      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${lastStatements}`,
       [],
     )
     return 'applied'

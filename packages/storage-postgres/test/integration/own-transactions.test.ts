@@ -4,6 +4,7 @@ import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorageOptions } from '../../src/index.ts'
+import { poolWith } from '../pool-with.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 const schema = freshSchema()
@@ -132,6 +133,49 @@ it('takes three round trips for a handler with one statement, whatever the owner
   })
   expect(roundTrips).toBe(3)
   expect((await inbox.get(leased.lease.id))?.state).toBe('succeeded')
+})
+
+it('keeps the result of a job out of the SQL text, which the server logs if the lease is lost', async () => {
+  await using scope = new AsyncDisposableStack()
+  const texts: string[] = []
+  const pool = poolWith(
+    scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end()),
+    (statement, send) => {
+      texts.push(statement.text)
+      return send(statement)
+    },
+  )
+  const watched = scope.use(postgresStorage({ pool, schema, listen: false }))
+  await inbox.append([message()])
+  const [leased] = (await inbox.lease(request)).envelopes
+  if (leased === undefined) throw new Error('expected a message')
+  const complete = (result: string) =>
+    watched.inbox.completeInTransaction({ ...leased.lease, result }, () => Promise.resolve())
+  expect([await complete('"secret"'), await complete('"late secret"')]).toEqual(['applied', 'leaseLost'])
+  expect(texts.join()).not.toMatch(new RegExp(`secret|${Buffer.from('secret').toString('hex')}`))
+  const { rows } = await storage.transaction((own) =>
+    own.query(`select result from "${schema}".inbox_done where seq = $1`, [leased.lease.sequence]),
+  )
+  expect(rows).toEqual([{ result: '"secret"' }])
+})
+
+it('accepts a response that arrived while the event loop was blocked beyond the statement timeout', async () => {
+  await using scope = new AsyncDisposableStack()
+  const statementTimeoutMs = 2000
+  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, statementTimeoutMs + 50)
+  const pool = poolWith(
+    scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end()),
+    (statement, send) => {
+      if (statement.text.includes("set_config('litebus.endings'")) queueMicrotask(block)
+      return send(statement)
+    },
+  )
+  const blocked = scope.use(postgresStorage({ pool, schema, listen: false, statementTimeoutMs }))
+  await inbox.append([message()])
+  const [leased] = (await inbox.lease(request)).envelopes
+  if (leased === undefined) throw new Error('expected a message')
+  const lease = { ...leased.lease, result: '1' }
+  expect(await blocked.inbox.completeInTransaction(lease, () => Promise.resolve())).toBe('applied')
 })
 
 it('sets no idle timeout between the statements of a handler', async () => {
