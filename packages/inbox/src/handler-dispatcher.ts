@@ -28,6 +28,7 @@ import { handlerOf } from './handler-overrides.ts'
 import { createStartJobs } from './jobs.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
+import { createSharedCommitPauses } from './shared-commit-pauses.ts'
 import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
 import { decodeStored, type DecodedRow } from './decode-stored.ts'
@@ -56,7 +57,7 @@ export interface HandlerDispatcherOptions<TTransaction> {
   readonly clock: Clock
   /** Logs messages that are skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
-  /** Logs errors that occur after a handler has called `completeIn`. */
+  /** Logs paused shared commits, and errors that occur after a handler has called `completeIn`. */
   readonly logger: Logger
   /** Classifies decoding failures. */
   readonly classifier?: FailureClassifier | undefined
@@ -170,9 +171,13 @@ export function createHandlerDispatcher<TTransaction>({
   const decode = ({ message }: LeasedEnvelope): DecodedRow | Promise<DecodedRow> =>
     decodeStored(message, registry.contracts, cipher)
   const completeBatch = store.completeBatchInTransaction?.bind(store)
+  const pauses = createSharedCommitPauses(clock, logger)
   const batches: HandlerBatches | undefined = completeBatch && {
     largest: largestBatch,
-    of: (message) => batchingOf(handlerOf(registry, message)),
+    of(message) {
+      const handler = handlerOf(registry, message)
+      return handler !== undefined && pauses.isPaused(handler) ? undefined : batchingOf(handler)
+    },
     async dispatch(envelopes, context, spans) {
       const [{ lease, message: first }] = envelopes
       const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
@@ -198,6 +203,9 @@ export function createHandlerDispatcher<TTransaction>({
             return outcomeOf(await handleTogether(handler, items))
           },
           onNoTransaction,
+        }).catch((error: unknown) => {
+          pauses.failed(handler, error)
+          throw error
         }),
       )
     },

@@ -149,6 +149,26 @@ it('starts no further message after the timeout, and then runs each alone', asyn
   expect([calls, commits]).toEqual([21, 20])
 })
 
+it.each<[string, (error: pg.DatabaseError) => object]>([
+  ['pg', (error) => error],
+  ['Drizzle', (cause) => new Error('query failed', { cause })],
+  ['Prisma', ({ code }) => ({ meta: { driverAdapterError: { cause: { originalCode: code } } } })],
+])('commits each message alone after a deadlock in the form of %s', async (_, wrap) => {
+  const warn = jest.fn()
+  let calls = 0
+  const { rows, commits } = await run(
+    async (_, { transaction }) => {
+      if ((calls += 1) > 1) return
+      await transaction.query('do $$ begin raise deadlock_detected; end $$').catch((error: unknown) => {
+        throw wrap(error as pg.DatabaseError) as Error
+      })
+    },
+    { logger: { ...silentLogger, warn } },
+  )
+  expect([commits, rows.filter(({ attempt }) => attempt === 1).length]).toEqual([20, 20])
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('maxPerCommit'), expect.anything())
+})
+
 it('serializes timers from the first message on, so that two commits cannot lock them in opposite orders', async () => {
   const storage = memoryStorage()
   const cancel = jest.spyOn(storage.timers, 'cancel')

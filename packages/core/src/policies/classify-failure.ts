@@ -136,11 +136,20 @@ interface Wrapped {
 }
 
 /** TypeORM and MikroORM copy the fields of the driver's error; Drizzle, Sequelize and Prisma keep it within their own. */
-function classifyWrappedOutage(error: Wrapped): Failure | undefined {
+function wrappedStates(error: Wrapped): string[] {
   const answers = [error, error.cause, error.original].filter((one) => typeof one?.severity === 'string')
-  const state = [...answers.map(codeOf), error.meta?.driverAdapterError?.cause?.originalCode].find(
-    (one): one is string => typeof one === 'string' && /^[0-9A-Z]{5}$/u.test(one) && outageStates.test(one),
+  return [...answers.map(codeOf), error.meta?.driverAdapterError?.cause?.originalCode].filter(
+    (one): one is string => typeof one === 'string' && /^[0-9A-Z]{5}$/u.test(one),
   )
+}
+
+/** Whether a store, the driver or an ORM reports a deadlock. */
+export function isDeadlock(error: unknown): boolean {
+  return classifyFailure(error).code === 'SQLSTATE_40P01' || wrappedStates(error ?? {}).includes('40P01')
+}
+
+function classifyWrappedOutage(error: Wrapped): Failure | undefined {
+  const state = wrappedStates(error).find((one) => outageStates.test(one))
   return state === undefined ? undefined : { category: 'DEPENDENCY', code: `SQLSTATE_${state}` }
 }
 
