@@ -19,6 +19,12 @@ it('doubles the pause of shared commits while deadlocks recur, and starts again 
   expect([0, 1, 1, 1, 1, 1, 1, 1, 600].map(pauseAfter)).toEqual([10, 20, 40, 80, 160, 320, 600, 600, 10])
 })
 
+it('recognizes a deadlock inside the error of an ORM', () => {
+  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger)
+  pauses.failed(handler, Object.assign(new Error('query failed'), { original: deadlock }))
+  expect(pauses.isPaused(handler)).toBe(true)
+})
+
 it('does not pause for other errors, other handlers or batch handlers', () => {
   const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger)
   const batchHandler = { ...handler, batch: {} }

@@ -9,6 +9,7 @@ import {
   noTelemetry,
   postpone,
   reject,
+  retry,
   silentLogger,
   type Telemetry,
   type TransactionalBusContext,
@@ -149,20 +150,18 @@ it('starts no further message after the timeout, and then runs each alone', asyn
   expect([calls, commits]).toEqual([21, 20])
 })
 
-it.each<[string, (error: pg.DatabaseError) => object]>([
-  ['pg', (error) => error],
-  ['Drizzle', (cause) => new Error('query failed', { cause })],
-  ['Prisma', ({ code }) => ({ meta: { driverAdapterError: { cause: { originalCode: code } } } })],
-])('commits each message alone after a deadlock in the form of %s', async (_, wrap) => {
+it.each<[string, (error: Error) => unknown]>([
+  ['throws', (error) => Promise.reject(error)],
+  ['replaces with its own error', () => Promise.reject(new Error('not booked'))],
+  ['answers with a retry', () => retry({ code: 'BUSY' })],
+])('commits each message alone after a deadlock that the handler %s', async (_, react) => {
   const warn = jest.fn()
   let calls = 0
   const { rows, commits } = await run(
-    async (_, { transaction }) => {
-      if ((calls += 1) > 1) return
-      await transaction.query('do $$ begin raise deadlock_detected; end $$').catch((error: unknown) => {
-        throw wrap(error as pg.DatabaseError) as Error
-      })
-    },
+    (_, { transaction }) =>
+      (calls += 1) > 1
+        ? undefined
+        : transaction.query('do $$ begin raise deadlock_detected; end $$').catch(react),
     { logger: { ...silentLogger, warn } },
   )
   expect([commits, rows.filter(({ attempt }) => attempt === 1).length]).toEqual([20, 20])

@@ -50,7 +50,10 @@ export async function completeWith(
         } catch (error) {
           handler.failed = true
           await lent.takeBack('failed')
-          handler.error = (await isOpen(run)) ? whatAborted(error) : new TransactionEndedByHandlerError()
+          // The caller has to know of a deadlock between shared transactions, even if the handler has caught it.
+          const cause =
+            isShared && sqlStateOf(lent.failure()) === '40P01' ? lent.failure() : whatAborted(error)
+          handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
         const answer = await complete(run, commitSql)

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
@@ -162,7 +162,9 @@ it('keeps the result of a job out of the SQL text, which the server logs if the 
 it('accepts a response that arrived while the event loop was blocked beyond the statement timeout', async () => {
   await using scope = new AsyncDisposableStack()
   const statementTimeoutMs = 2000
-  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, statementTimeoutMs + 50)
+  const block = jest.fn(() =>
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, statementTimeoutMs + 50),
+  )
   const pool = poolWith(
     scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end()),
     (statement, send) => {
@@ -176,6 +178,7 @@ it('accepts a response that arrived while the event loop was blocked beyond the 
   if (leased === undefined) throw new Error('expected a message')
   const lease = { ...leased.lease, result: '1' }
   expect(await blocked.inbox.completeInTransaction(lease, () => Promise.resolve())).toBe('applied')
+  expect(block).toHaveBeenCalledTimes(1)
 })
 
 it('sets no idle timeout between the statements of a handler', async () => {
