@@ -1,31 +1,13 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import {
-  createBus,
-  publishBatch,
-  scheduleRecurring,
-  sendBatch,
-  type GroupOptions,
-  type LiteBus,
-} from '@litebus/bus'
-import {
-  defineBatchHandler,
-  defineContract,
-  defineHandler,
-  defineTransactionalHandler,
-  isLiteBusError,
-  postpone,
-  reject,
-  retry,
-  silentLogger,
-  type BusContext,
-  type HandlerContext,
-  type HandlerResult,
-  type Transport,
-} from '@litebus/core'
-import type { ContractName, Operation, Script, Send } from './history.ts'
-import { hasJobs, job, reactionsOf } from './jobs.ts'
-import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
+import { createBus, publishBatch, scheduleRecurring, sendBatch, type LiteBus } from '@litebus/bus'
+import { silentLogger, type BusContext, type Transport } from '@litebus/core'
+import type { Gate } from './gate.ts'
+import { groupsOf, handlerOf } from './handlers.ts'
+import { contractOf, isEvent } from './contracts.ts'
+import type { Operation, Script, Send } from './history.ts'
+import { hasJobs, reactionsOf } from './jobs.ts'
+import type { Call, Journal, Scope, Subscriber } from './journal.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
@@ -38,6 +20,9 @@ import { middlewareOf, recordLeases } from './wrappers.ts'
 export interface Environment {
   readonly world: World
   readonly journal: Journal
+  readonly gate: Gate
+  /** The labels of the crashes and failed tries that have happened. Each happens once. */
+  readonly spent: Set<string>
   readonly services: readonly string[]
   /** By label. The label travels in a header, so that different senders write equal bodies. */
   readonly scripts: Map<
@@ -54,15 +39,17 @@ export interface Environment {
 interface Place {
   readonly label: string
   readonly scope?: Scope | undefined
+  readonly transaction?: unknown
   readonly context?: BusContext | undefined
   /** The request has been made before: only its messages with an identity are sent again. */
   readonly isRepeat?: boolean
+  readonly skipsTransactions?: boolean
   /** How often the handler has postponed its message. Each time, its calls for timers start anew. */
   readonly round?: number
   /** The run of a handler, with the timers that it has set so far and those that its script cancels. */
   readonly run?: { readonly id: number; readonly set: Set<string>; readonly cancels: readonly string[] }
-  /** In an independent transaction, a change of a timer could wait for the transaction around it. */
-  readonly skipsTimers?: boolean
+  /** In an independent transaction, a change of a timer or row could wait for the transaction around it. */
+  readonly skipsLocks?: boolean
 }
 
 const delayMs = 1500
@@ -71,23 +58,12 @@ const timerScripts: Partial<Record<string, Script>> = {
   unique: { busyMs: 3000 },
   series: { fails: ['reject'] },
 }
-const isEvent = (name: string): boolean => name === 'placed' || name === 'paid'
-
-function contractOf(name: ContractName, receiver: string) {
-  const route = name === 'command' ? { name: `command-${receiver}`, receiver } : { name }
-  return defineContract<string>({ ...route, version: 1, ...(isEvent(name) && { stream: 'orders' }) })
-}
-
-function cancelsOf(operations: readonly Operation[]): string[] {
-  return operations.flatMap((one) =>
-    'transaction' in one ? cancelsOf(one.transaction) : 'cancel' in one ? one.cancel : [],
-  )
-}
 
 export class Instance {
   readonly bus: LiteBus<unknown>
   readonly process: SimulatedProcess
   readonly release: Release
+  isStopping = false
   readonly #environment: Environment
   /** The services that get its events, and the one that gets its commands. */
   readonly #audience: readonly string[]
@@ -102,24 +78,27 @@ export class Instance {
     this.#audience = transport ? services : [service]
     this.#next = this.#audience[(this.#audience.indexOf(service) + 1) % this.#audience.length] ?? service
     this.process = new SimulatedProcess(world.clock, () => {
+      environment.journal.isCalm = false
       void transport?.close()
       void this.bus.stop()
     })
     const schedule = {
       contract: contractOf('tick', service),
-      cron: `*/${String((cronSeconds ?? 0) / (world.isVirtual ? 1 : 5))} * * * * *`,
+      cron: `*/${String(cronSeconds)} * * * * *`,
       message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
     }
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
     this.bus = createBus({
       sagas,
       service,
-      storage: this.process.connect(recordLeases(world.open(service), environment.journal)),
+      storage: this.process.connect(
+        recordLeases(world.open(service, this.process), environment.journal, world.clock),
+      ),
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service)],
       sends: [contractOf('command', this.#next)],
       handlers: [
-        ...release.handlers.map(({ subscriber, group }) => this.#handler(subscriber, group)),
+        ...release.handlers.map(({ subscriber, group }) => handlerOf(this, environment, subscriber, group)),
         ...reactionsOf(release, environment),
         ...sagaJobs,
       ],
@@ -142,9 +121,38 @@ export class Instance {
   }
 
   async operate(operation: Operation, place: Place): Promise<void> {
-    if ('transaction' in operation) return this.#transact(operation, place)
+    const { gate, world } = this.#environment
+    if ('transaction' in operation) {
+      if (place.skipsTransactions) return this.perform(operation.transaction, place)
+      if (operation.retried && !operation.parallel && this.#isFirst(place))
+        await this.#transact(
+          { ...operation, throws: true },
+          { ...place, ...(place.run && { run: { ...place.run, set: new Set(place.run.set) } }) },
+        )
+      return this.#transact(operation, place)
+    }
     if ('send' in operation) return this.#send(operation, place)
-    if (place.isRepeat || place.skipsTimers) return
+    if (place.isRepeat) return
+    if ('sleepMs' in operation) await this.process.sleep(operation.sleepMs)
+    else if ('hold' in operation) await gate.pass(operation.hold, this.process.crashed)
+    else if ('crash' in operation) {
+      if (this.#isFirst(place)) this.process.crash()
+    } else if (place.skipsLocks) return
+    else if (!('lock' in operation)) await this.#changeTimer(operation, place)
+    else if (place.transaction) await world.sql?.lockRow(place.transaction, operation.lock)
+  }
+
+  #isFirst({ label }: Place): boolean {
+    const { spent } = this.#environment
+    const isFirst = !spent.has(label)
+    spent.add(label)
+    return isFirst
+  }
+
+  async #changeTimer(
+    operation: Extract<Operation, { schedule: string } | { cancel: string }>,
+    place: Place,
+  ): Promise<void> {
     const { context: caller = this.bus, round = 0, run } = place
     const { service } = this.release
     const key = 'cancel' in operation ? operation.cancel : operation.schedule
@@ -213,9 +221,9 @@ export class Instance {
       ...place,
       label: `${place.label}.${String(n)}`,
     }))
-    const entries = places.map((own, n) =>
-      this.#entry(n === 0 ? operation : { ...operation, followUps: [], fails: [], busyMs: 0 }, own),
-    )
+    const unscripted = { ...operation, followUps: [], fails: [], busyMs: 0 }
+    delete unscripted.failsForGood
+    const entries = places.map((own, n) => this.#entry(n === 0 ? operation : unscripted, own))
     // The journal gets all calls before the write starts.
     const receipts = Promise.withResolvers<readonly { outcome: string }[]>()
     const calls = places.map((own, n) =>
@@ -225,6 +233,9 @@ export class Instance {
       isEvent(name) ? publishBatch(sender, contract, entries) : sendBatch(sender, contract, entries),
     )
     await Promise.all(calls)
+    const { world, journal } = this.#environment
+    if (batchOf >= 100 && place.transaction && world.sql)
+      journal.lockCounts.push({ label: place.label, locks: await world.sql.countLocks(place.transaction) })
   }
 
   #entry(operation: Send, { label, context }: Place) {
@@ -245,8 +256,7 @@ export class Instance {
       ...(priority && { priority }),
       ...(tenantId && { tenantId }),
       ...(delay === 'afterMs' && { afterMs: delayMs }),
-      // PostgreSQL does not follow the faster clock.
-      ...(delay === 'at' && { at: new Date((world.isVirtual ? world.clock : Date).now() + delayMs) }),
+      ...(delay === 'at' && { at: new Date(world.clock.now() + delayMs) }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
     return { message: body, options }
@@ -277,17 +287,17 @@ export class Instance {
     const { journal, world } = this.#environment
     const { transaction: operations, parallel, throws } = operation
     const independent = operation.independent === true && !outer.label.includes('>')
-    const scope = this.#begin(independent ? undefined : outer.scope)
+    const scope = journal.beginScope(independent ? undefined : outer.scope)
     // In a transactional handler, this is shared code that knows only the bus.
     const context = outer.scope && outer.context && 'transaction' in outer.context ? undefined : outer.context
-    const place = { ...outer, scope, context, ...(independent && { skipsTimers: true }) }
     let branches: Promise<void>[] = []
     const work = async (transaction: unknown): Promise<void> => {
+      const place = { ...outer, scope, transaction, context, ...(independent && { skipsLocks: true }) }
       await world.writeRow(this.release.service, transaction, scope.start)
       if (!parallel) await this.perform(operations, place)
       else
         branches = operations.map(async (one, index) => {
-          if (throws && index > 0) await this.#sleep(10)
+          if (throws && index > 0) await this.process.sleep(10)
           await this.operate(one, { ...place, label: `${place.label}.${String(index)}` })
         })
       await Promise.all([...branches, ...(throws ? [Promise.reject(scripted)] : [])])
@@ -304,130 +314,12 @@ export class Instance {
     }
   }
 
-  #begin(parent?: Scope): Scope {
-    const { journal } = this.#environment
-    const scope = { ...journal.begin(), parent }
-    journal.scopes.push(scope)
-    return scope
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.process.clock.schedule(ms, resolve))
-  }
-
-  #handler(subscriber: Subscriber, group: string) {
-    const { journal, world, scripts } = this.#environment
-    const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
-    const starts = new WeakMap<object, number>()
-    const handleAll = async (
-      items: readonly {
-        readonly message: string
-        readonly context: HandlerContext & BusContext
-      }[],
-    ): Promise<HandlerResult> => {
-      const transaction = items[0]?.context.transaction
-      const shared = begun.get(transaction as object)
-      const timeMs = shared?.timeMs ?? world.clock.monotonic()
-      const scope = transaction === undefined ? undefined : (shared?.scope ?? this.#begin())
-      if (scope && !shared) {
-        begun.set(transaction as object, { timeMs, scope })
-        await world.writeRow(subscriber.service, transaction, scope.start)
-      }
-      for (const { message, context } of items) {
-        this.process.assertAlive()
-        const { messageId, headers } = context
-        const label = headers['label'] ?? message
-        const run: Run = {
-          ...journal.begin(),
-          label: headers['label'] && headers['scheduled-at'] ? `${label}@${headers['scheduled-at']}` : label,
-          subscriber,
-          group,
-          messageId,
-          body: message,
-          tenantId: context.tenantId,
-          timeMs,
-          storedMs: Number(context.createdAt),
-          scope,
-          succeeded: false,
-        }
-        journal.runs.push(run)
-        starts.set(context, run.start)
-        const { followUps = [], busyMs, fails = [], failed } = scripts.get(label) ?? {}
-        const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
-        const timers = { id: run.start, set: new Set<string>(), cancels: cancelsOf(followUps) }
-        try {
-          if (busyMs) await this.#sleep(busyMs)
-          await this.perform(followUps, {
-            label: `${label}>${subscriber.name}`,
-            scope,
-            context,
-            round,
-            run: timers,
-          })
-        } catch (error) {
-          if (journal.isCalm) this.report(error)
-          throw error
-        } finally {
-          run.end = journal.step()
-        }
-        this.process.assertAlive()
-        const count = failed?.get(subscriber) ?? 0
-        const failure = fails[count]
-        run.succeeded = failure === undefined
-        if (run.succeeded) continue
-        if (items.length === 1 && !shared) failed?.set(subscriber, count + 1)
-        if (scope) scope.result = 'rejected'
-        if (failure === 'throw') throw scripted
-        if (failure === 'reject') return reject({ code: 'SCRIPTED' })
-        return failure === 'retry' ? retry({ code: 'AGAIN', afterMs: 8000 }) : postpone({ afterMs: 3000 })
-      }
-      return undefined
-    }
-    const common = { contract: contractOf(subscriber.contract, subscriber.service), group }
-    if (subscriber.kind === 'batch')
-      return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
-    const define =
-      subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
-    if (subscriber.contract === 'job' && hasJobs(this.release))
-      return define({
-        contract: job,
-        group,
-        ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
-        handle: async (message, context) => (await handleAll([{ message, context }])) ?? starts.get(context),
-      })
-    return define({
-      ...common,
-      ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
-      handle: (message, context) => handleAll([{ message, context }]),
-    })
-  }
-
-  /** Records an error, unless a crash explains it, or transactions that lock two timers in opposite orders. */
+  /** Records an error, unless a crash explains it, or transactions that lock two timers or rows in opposite orders. */
   report(error: unknown): void {
-    const isDeadlock =
-      isLiteBusError(error) && /deadlock|40P01/u.test(`${error.message} ${String(error.cause)}`)
-    if (this.process.isAlive && !isDeadlock) this.#environment.journal.errors.push(String(error))
+    if (this.process.isAlive && !isDeadlock(error)) this.#environment.journal.errors.push(String(error))
   }
 }
 
-function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
-  const groups: Record<string, GroupOptions<unknown>> = {}
-  for (const { group } of [...handlers, ...removed]) {
-    const origin = movedFrom[group]
-    const ignore = removed
-      .filter((one) => one.group === group)
-      .map(({ subscriber }) => contractOf(subscriber.contract, service))
-    groups[group] =
-      group !== 'default' && !handlers.some((one) => one.group === group)
-        ? { removed: true }
-        : {
-            ignore,
-            ...(origin && { movedFrom: origin }),
-            ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: 1 }),
-            ...(group === 'mail' && limit === 'rate' && { rateLimit: { max: 2, perMs: 1000, burst: 2 } }),
-            ...(limit === 'tenantConcurrency' && { tenantLimits: { concurrency: 1 } }),
-            ...(limit === 'tenantRate' && { tenantLimits: { rateLimit: { max: 2, perMs: 1000, burst: 2 } } }),
-          }
-  }
-  return groups
+export function isDeadlock(error: unknown): boolean {
+  return error instanceof Error && /deadlock|40P01/u.test(`${error.message} ${String(error.cause)}`)
 }

@@ -1,10 +1,6 @@
 /* The rules of docs/guides/jobs.md. This file must import nothing from the packages. */
-import type { Call, Journal, Run } from './journal.ts'
-
-interface Facts {
-  readonly effective: readonly Run[]
-  readonly commits: (scope: Call['scope']) => boolean
-}
+import type { Facts } from './facts.ts'
+import type { Journal } from './journal.ts'
 
 const underwent = ({ actions }: Journal, label: string, action: string): boolean =>
   actions.some((one) => one.label === label && one.action === action)
@@ -25,17 +21,19 @@ export function* results(journal: Journal, { effective, commits }: Facts) {
         timedOut: true,
         stopped: true,
       }[state]
-      if (!isTrue) yield `${label} answered ${state}, which was untrue`
+      yield !isTrue && `${label} answered ${state}, which was untrue`
     }
 }
 
 /** A cancelled job stays cancelled. It does not start again, and no transaction commits for it. */
-export function* cancellations({ jobs, runs, isCalm }: Journal, { effective }: Facts) {
+export function* cancellations({ jobs, runs, isExact }: Journal, { effective }: Facts) {
   for (const { id, label, cancelledAt, answers } of jobs) {
     if (cancelledAt === undefined) continue
-    if (effective.some(({ messageId, scope }) => messageId === id && scope))
-      yield `${label} took effect although it was cancelled`
-    if (isCalm && runs.some(({ messageId, start }) => messageId === id && start > cancelledAt))
+    yield (
+      effective.some(({ messageId, scope }) => messageId === id && scope) &&
+      `${label} took effect although it was cancelled`
+    )
+    if (isExact && runs.some(({ messageId, start }) => messageId === id && start > cancelledAt))
       yield `${label} started after it was cancelled`
     if (answers.some(({ state }) => state === 'succeeded')) yield `${label} was cancelled, but succeeded`
   }
@@ -49,7 +47,10 @@ export function* reactions(journal: Journal) {
     const reacted = journal.reactions.filter(
       (one) => one.label === label && journal.committed.has(one.step),
     ).length
-    if (reacted < failed || (reacted > failed && !underwent(journal, label, 'purge')))
-      yield `${label} failed ${String(failed)} times, and had ${String(reacted)} reactions`
+    if (failed + reacted > 0)
+      yield (
+        (reacted < failed || (reacted > failed && !underwent(journal, label, 'purge'))) &&
+        `${label} failed ${String(failed)} times, and had ${String(reacted)} reactions`
+      )
   }
 }

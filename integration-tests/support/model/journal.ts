@@ -1,6 +1,12 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
 
+/** The codes of a script that fails for good. */
+export const permanentCodes = ['REJECTED_FOR_GOOD', 'RETRIED_FOR_GOOD']
+export const rawRollbackCode = 'INVALID_OPERATION'
+/** The default of a worker. */
+export const maxAttempts = 10
+
 /** Steps number all observations in the order in which they happened. `end` is infinite if it was not observed. */
 export interface Span {
   readonly start: number
@@ -42,7 +48,7 @@ export interface Subscriber extends Pick<HandlerSpec, 'contract' | 'kind'> {
   movedAt: number
 }
 
-/** One run of a handler on one message. */
+/** One run of a handler on one message. If it joins the transaction of other runs, it writes its `start` as an application row. */
 export interface Run extends Span {
   readonly label: string
   readonly subscriber: Subscriber
@@ -54,7 +60,10 @@ export interface Run extends Span {
   /** When its message was stored, since the epoch. */
   readonly storedMs: number
   readonly scope: Scope | undefined
+  readonly attempt: number
   succeeded: boolean
+  /** Whether its signal was aborted when it ended. */
+  isAborted?: boolean
 }
 
 /** An operator's change to one row. It ends when the row is redriven. */
@@ -115,6 +124,7 @@ export class Journal {
   /** What the workers leased. */
   readonly batches: (Span & {
     owner: string
+    startMs: number
     labels: readonly string[]
     priorities: readonly (string | undefined)[]
   })[] = []
@@ -132,19 +142,41 @@ export class Journal {
   readonly subscribers: Subscriber[] = []
   readonly pauses: { service: string; group: string; fromMs: number; untilMs: number }[] = []
   readonly limits = new Map<string, ServiceSpec['limit']>()
-  readonly deadLetters: { label: string; code: string }[] = []
+  readonly deadLetters: { label: string; code: string; attempt: number }[] = []
+  /** The requests of each `unrelated` command, and the step at which the wait for them ended. */
+  readonly unrelated: { label: string; end: number }[] = []
+  /** The locks of a transaction after a large batch. */
+  readonly lockCounts: { label: string; locks: number }[] = []
+  readonly orderedRequests: { label: string; isVictim: boolean }[] = []
+  /** The lost wake-ups, if the store has a repair pass. */
+  repairs: number | undefined
+  /** Whether a handler has ended its transaction by SQL. */
+  hasRawRollback = false
   /** Errors that the history gave no reason for. */
   readonly errors: string[] = []
   /** Work that was left at the end. */
   unfinished: readonly string[] = []
   /** The application rows that exist at the end. */
   committed: ReadonlySet<number> = new Set()
-  /** Whether no lease can have been lost, and times are exact. */
+  /** Whether no lease can have been lost. */
   isCalm = true
+  /** Whether storage calls take no time. */
+  isInstant = true
   #steps = 0
+
+  /** Whether rules can rely on exact times. */
+  get isExact(): boolean {
+    return this.isCalm && this.isInstant
+  }
 
   step(): number {
     return (this.#steps += 1)
+  }
+
+  beginScope(parent?: Scope): Scope {
+    const scope = { ...this.begin(), parent }
+    this.scopes.push(scope)
+    return scope
   }
 
   begin(): Span {

@@ -1,80 +1,76 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
-import { cancellations, reactions, results } from './job-rules.ts'
-import type { Call, Inspection, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+import * as contentionRules from './contention-rules.ts'
+import { factsOf, isBefore, overlap, visibleAt, type Facts } from './facts.ts'
+import * as jobRules from './job-rules.ts'
+import {
+  maxAttempts,
+  permanentCodes,
+  rawRollbackCode,
+  type Call,
+  type Inspection,
+  type Journal,
+  type Run,
+} from './journal.ts'
 import { sagas } from './saga-rules.ts'
 import { maxWait, series, unique } from './timer-rules.ts'
 
-/** Returns one line per broken rule. */
-export function judge(journal: Journal): string[] {
-  const facts = factsOf(journal)
-  return [
-    transactions,
-    effects,
-    identity,
-    receipts,
-    order,
-    turns,
-    priorities,
-    delays,
-    timers,
-    maxWait,
-    unique,
-    series,
-    ticks,
-    limits,
-    changes,
-    results,
-    cancellations,
-    reactions,
-    sagas,
-    reasons,
-    progress,
-  ].flatMap((rule) => [...rule(journal, facts)].map((text) => `${rule.name}: ${text}`))
+/** A rule yields a text for each violation, and `false` for each case that it has judged and found correct. */
+const rules = {
+  transactions,
+  effects,
+  identity,
+  receipts,
+  order,
+  lastEffects,
+  attempts,
+  turns,
+  priorities,
+  delays,
+  timers,
+  maxWait,
+  unique,
+  series,
+  ticks,
+  concurrency,
+  rates,
+  pauses,
+  changes,
+  ...jobRules,
+  sagas,
+  ...contentionRules,
+  reasons,
+  progress,
+} satisfies Record<string, (journal: Journal, facts: Facts) => Iterable<string | false>>
+
+export type RuleName = keyof typeof rules
+export const ruleNames = Object.keys(rules) as RuleName[]
+
+export interface Verdict {
+  /** One line per violation. */
+  readonly broken: readonly string[]
+  /** The rules that had a case to judge. */
+  readonly judged: readonly RuleName[]
 }
 
-type Facts = ReturnType<typeof factsOf>
-const rootOf = (scope: Scope): Scope => (scope.parent === undefined ? scope : rootOf(scope.parent))
-/** The step by which the effect of a call was visible to others. */
-const visibleAt = (call: Call): number => (call.scope === undefined ? call.end : rootOf(call.scope).end)
-const isBefore = (a: Call, b: Call): boolean =>
-  (a.scope && b.scope && rootOf(a.scope) === rootOf(b.scope) ? a.end : visibleAt(a)) < b.start
-const overlap = (a: Span, b: Span): boolean => a.start < b.end && b.start < a.end
-
-function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
-  const commits = (scope: Scope | undefined): boolean =>
-    scope === undefined ||
-    (scope.result !== 'rejected' && (scope.parent ? commits(scope.parent) : committed.has(scope.start)))
-  /** Calls that took effect or, without an answer, may have. */
-  const durable = calls.filter(({ scope, answer }) => answer !== 'refused' && commits(scope))
-  const byLabel = Map.groupBy(durable, ({ label }) => label)
-  const effective = runs.filter(({ succeeded, scope }) => succeeded && commits(scope))
-  const effectsByLabel = Map.groupBy(effective, ({ label }) => label)
-  const subscribersOf = ({ contract, receivers }: Call): Subscriber[] =>
-    subscribers.filter((one) => one.contract === contract && receivers.includes(one.service))
-  const underwent = ({ label }: Call, ...kinds: string[]): boolean =>
-    actions.some((one) => one.label === label && kinds.includes(one.action))
+export function judge(journal: Journal): Verdict {
+  const facts = factsOf(journal)
+  const results = ruleNames.map((name) => ({ name, cases: [...rules[name](journal, facts)] }))
   return {
-    isDisplaced: (call: Call): boolean => underwent(call, 'cancel', 'skip', 'purge', 'erase'),
-    isBefore,
-    commits,
-    byLabel,
-    effective,
-    subscribersOf,
-    /** The first durable call of each label. */
-    firsts: durable.filter((call) => byLabel.get(call.label)?.[0] === call),
-    dueTo: (call: Call): Subscriber[] =>
-      underwent(call, 'purge', 'erase') ? [] : subscribersOf(call).filter(({ since }) => since < call.start),
-    effectsOf: (label: string, subscriber: Subscriber): Run[] =>
-      (effectsByLabel.get(label) ?? []).filter((run) => run.subscriber === subscriber),
+    broken: results.flatMap(({ name, cases }) => cases.flatMap((text) => (text ? `${name}: ${text}` : []))),
+    judged: results.filter(({ cases }) => cases.length > 0).map(({ name }) => name),
   }
 }
 
 /** A transaction commits if and only if it resolves, and so do all around it. */
-function* transactions({ scopes, committed }: Journal, { commits }: Facts) {
+function* transactions({ scopes, runs, committed }: Journal, { commits }: Facts) {
+  for (const { label, start, scope } of runs)
+    if (committed.has(start) && !commits(scope)) yield `a write of ${label} escaped its rollback`
   for (const scope of scopes) {
     const expected = commits(scope) || (scope.parent === undefined && scope.result === 'resolved')
-    if (committed.has(scope.start) !== expected)
-      yield `a ${scope.parent ? 'nested' : 'top-level'} transaction should ${expected ? '' : 'not '}have committed`
+    yield (
+      committed.has(scope.start) !== expected &&
+      `a ${scope.parent ? 'nested' : 'top-level'} transaction should ${expected ? '' : 'not '}have committed`
+    )
   }
 }
 
@@ -94,8 +90,7 @@ function* effects({ runs, isCalm }: Journal, facts: Facts) {
   for (const call of firsts) {
     if (call.method !== 'send' || byLabel.get(call.label)?.every(({ answer }) => !answer)) continue
     for (const subscriber of dueTo(call))
-      if (effectsOf(call.label, subscriber).length === 0)
-        yield `${subscriber.name} never handled ${call.label}`
+      yield effectsOf(call.label, subscriber).length === 0 && `${subscriber.name} never handled ${call.label}`
   }
 }
 
@@ -103,7 +98,8 @@ function* effects({ runs, isCalm }: Journal, facts: Facts) {
 function* identity({ runs }: Journal) {
   const nameOf = ({ label, subscriber }: Run): string => `${label} in ${subscriber.name}`
   for (const [name, same] of Map.groupBy(runs, nameOf))
-    if (new Set(same.map(({ messageId }) => messageId)).size > 1) yield `${name} had several ids`
+    if (same.length > 1)
+      yield new Set(same.map(({ messageId }) => messageId)).size > 1 && `${name} had several ids`
   for (const same of Map.groupBy(runs, ({ messageId }) => messageId).values()) {
     const names = [...new Set(same.map(nameOf))]
     if (names.length > 1) yield `${names.join(' and ')} had one id`
@@ -115,13 +111,16 @@ function* receipts(_: Journal, { firsts, byLabel, dueTo }: Facts) {
   for (const first of firsts.filter((call) => call.method === 'send' && dueTo(call).length > 0)) {
     const answers = (byLabel.get(first.label) ?? []).map(({ answer }) => answer)
     const sent = answers.filter((answer) => answer === 'sent').length
-    if (sent > 1 || (sent === 0 && !answers.includes(undefined)))
-      yield `the sends of ${first.label} answered ${answers.join(', ')}`
+    if (answers.length > 1 || sent === 0)
+      yield (
+        (sent > 1 || (sent === 0 && !answers.includes(undefined))) &&
+        `the sends of ${first.label} answered ${answers.join(', ')}`
+      )
   }
 }
 
-/** Within a key, path and group, a message starts after those before it have succeeded, unless its handler has moved. */
-function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplaced }: Facts) {
+/** The pairs of messages that have an order: within a key, path and group, unless their handler has moved. */
+function* orderedPairs({ runs }: Journal, { firsts, dueTo, effectsOf, isDisplaced }: Facts) {
   const deliveries = firsts
     .filter((call) => call.key !== undefined && call.answer === 'sent' && !isDisplaced(call))
     .flatMap((call) =>
@@ -135,20 +134,48 @@ function* order({ runs, isCalm }: Journal, { firsts, dueTo, effectsOf, isDisplac
     [call.service, call.key, call.contract.replace('paid', 'placed'), subscriber.service, group].join(),
   )
   for (const path of paths.values())
-    for (const a of path)
-      for (const b of path) {
-        // The items of a batch start together, and a run that has lost its lease may have no effect.
-        const { start } =
-          isCalm && !['batch', 'sharedCommit'].includes(b.effect.subscriber.kind) ? b.started : b.effect
-        if (isBefore(a.call, b.call) && start < a.effect.end)
-          yield `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
-      }
+    for (const a of path) for (const b of path) if (isBefore(a.call, b.call)) yield [a, b] as const
+}
+
+/** A message starts after those before it have succeeded. */
+function* order(journal: Journal, facts: Facts) {
+  for (const [a, b] of orderedPairs(journal, facts)) {
+    // The items of a batch start together, and a run that has lost its lease may have no effect.
+    const { start } =
+      journal.isCalm && !['batch', 'sharedCommit'].includes(b.effect.subscriber.kind) ? b.started : b.effect
+    yield start < a.effect.end && `${b.call.label} overtook ${a.call.label} in ${b.effect.subscriber.name}`
+  }
+}
+
+/** If a message takes effect again, so do the later ones of its key. Only a run that ignores its signal can come last. */
+function* lastEffects(journal: Journal, facts: Facts) {
+  for (const [{ effect: a }, { effect: b }] of orderedPairs(journal, facts)) {
+    const again = facts.effectsOf(a.label, a.subscriber).findLast(({ isAborted }) => !isAborted) ?? a
+    const last = facts.effectsOf(b.label, b.subscriber).at(-1) ?? b
+    if (again.end < a.subscriber.movedAt)
+      yield (
+        again !== a &&
+        last.start < again.start &&
+        `${a.label} took effect again after the last effect of ${b.label}`
+      )
+  }
+}
+
+/** A message that keeps failing becomes a dead letter with its last attempt. */
+function* attempts({ runs, deadLetters }: Journal) {
+  for (const { label, attempt } of runs)
+    if (attempt > maxAttempts) yield `${label} had attempt ${String(attempt)}`
+  for (const { label, attempt } of deadLetters.filter(({ code }) => code === 'RETRIED_FOR_GOOD'))
+    yield attempt !== maxAttempts && `${label} was given up after ${String(attempt)} attempts`
 }
 
 /** A delayed message does not start early, unless an operator runs it. A `Date` drops fractions of a millisecond. */
-function* delays({ runs, dueMs, isCalm }: Journal) {
+function* delays({ runs, dueMs, isCalm, isInstant }: Journal) {
+  // The clock of a database can differ a little.
+  const toleranceMs = isInstant ? 1 : 250
   for (const { label, timeMs } of runs)
-    if (isCalm && timeMs + 1 < (dueMs.get(label) ?? 0)) yield `${label} started before it was due`
+    if (isCalm && dueMs.get(label))
+      yield timeMs + toleranceMs < Number(dueMs.get(label)) && `${label} started before it was due`
 }
 
 /** The batches that no other overlapped, and the jobs of backlogs, each of which is ready from its commit on. */
@@ -182,8 +209,10 @@ function* priorities(journal: Journal, facts: Facts) {
     for (const batch of journal.batches) {
       if (batch.owner !== own?.owner || batch.start < visibleAt(job) || batch.end > own.start) continue
       passed = alone.includes(batch) && !batch.priorities.includes(job.priority) ? passed + 1 : 0
-      if (passed === { high: 2, normal: 8, low: 13 }[job.priority ?? 'normal'])
-        yield `${String(passed)} batches in a row passed the priority of ${job.label}`
+      yield (
+        passed === { high: 2, normal: 8, low: 13 }[job.priority ?? 'normal'] &&
+        `${String(passed)} batches in a row passed the priority of ${job.label}`
+      )
     }
   }
 }
@@ -204,12 +233,15 @@ function* turns(journal: Journal, facts: Facts) {
     const passing = alone.filter(
       ({ end, labels }) => end < (own?.start ?? 0) && later.some(({ label }) => labels.includes(label)),
     )
-    if (passing.length > 0) yield `${String(passing.length)} lease batches overtook ${job.label}`
+    yield passing.length > 0 && `${String(passing.length)} lease batches overtook ${job.label}`
   }
 }
 
 /** `scheduled` adds a run, `rescheduled` replaces one and `cancelled` takes one away. Repeated calls change nothing. */
-function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueTo, effectsOf }: Facts) {
+function* timers(
+  { runs, deadLetters, isCalm, isExact }: Journal,
+  { firsts, byLabel, dueTo, effectsOf }: Facts,
+) {
   const startOf = (call: Call): number => runs.find(({ label }) => label === call.label)?.start ?? Infinity
   const hasRun = (call: Call): boolean => startOf(call) < Infinity
   const timerCalls = firsts.filter(({ contract }) => contract === 'timer')
@@ -228,8 +260,10 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
     const ended = calls.filter(
       (call) => hasRun(call) || deadLetters.some(({ label }) => label === call.label),
     )
-    if (ended.length !== count('scheduled') - count('cancelled'))
-      yield `timer ${name} ran ${String(ended.length)} times after ${calls.map(({ answer }) => answer).join(', ')}`
+    yield (
+      ended.length !== count('scheduled') - count('cancelled') &&
+      `timer ${name} ran ${String(ended.length)} times after ${calls.map(({ answer }) => answer).join(', ')}`
+    )
     for (const [index, call] of calls.entries()) {
       const set = calls[index - 1]
       if (set?.method !== 'schedule' || !isBefore(set, call)) continue
@@ -240,7 +274,7 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
         rescheduled: hasRun(set) && set.key !== 'unique',
         notFound: true,
         // A handler that is starting during the call can be observed just after it.
-        alreadyStarted: isCalm && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
+        alreadyStarted: isExact && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
       }[call.answer ?? '']
       if (isWrong) yield `${call.label} answered ${String(call.answer)} for ${set.label}, which was untrue`
     }
@@ -248,7 +282,7 @@ function* timers({ runs, deadLetters, isCalm }: Journal, { firsts, byLabel, dueT
 }
 
 /** Ticks are written on time. A gap exceeds the longest period only if the expression changed, and no instance ran at its tick. */
-function* ticks({ runs, isCalm, schedules }: Journal) {
+function* ticks({ runs, isExact, schedules }: Journal) {
   const lacksTick = (service: string, after: number, before: number): boolean => {
     if (before - after <= 30_000) return false
     const running = [...schedules.values()].filter(
@@ -262,55 +296,75 @@ function* ticks({ runs, isCalm, schedules }: Journal) {
       )
     )
   }
-  const all = runs.filter(({ label }) => isCalm && label.startsWith('tick '))
+  const all = runs.filter(({ label }) => isExact && label.startsWith('tick '))
   const timeOf = ({ label }: Run): number => Number(label.split(' ')[1]) * 1000
   for (const [{ name, service, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
     for (const [index, run] of own.sort((a, b) => timeOf(a) - timeOf(b)).entries()) {
-      if (lacksTick(service, timeOf(own[index - 1] ?? run), timeOf(run)))
-        yield `${name} lost the tick before ${run.label}`
+      yield (
+        lacksTick(service, timeOf(own[index - 1] ?? run), timeOf(run)) &&
+        `${name} lost the tick before ${run.label}`
+      )
       if (run.start < movedAt && run.storedMs - timeOf(run) > 20_000) yield `${name} got ${run.label} late`
     }
 }
 
-/** The group `mail`, or a tenant in a group, runs one handler at a time, or two per second with a burst of two. A paused group starts none. */
-function* limits({ runs, limits: limitOf, pauses, isCalm }: Journal) {
-  if (!isCalm) return
-  const runsOf = (service: string, group: string): Run[] =>
-    runs.filter((run) => run.subscriber.service === service && run.group === group)
-  for (const [service, limit] of limitOf) {
-    const ofTenants = runs.filter((run) => run.subscriber.service === service && run.tenantId !== undefined)
-    const limited = limit?.startsWith('tenant')
-      ? Map.groupBy(ofTenants, ({ group, tenantId }) => [group, tenantId].join()).values()
-      : [runsOf(service, 'mail')]
-    for (const own of limited)
-      for (const [index, run] of own.sort((a, b) => a.timeMs - b.timeMs).entries()) {
-        if (
-          (limit === 'concurrency' || limit === 'tenantConcurrency') &&
-          own.slice(0, index).some((other) => overlap(other, run))
-        )
-          yield `${run.label} exceeded the concurrency of ${service}`
-        if (
-          (limit === 'rate' || limit === 'tenantRate') &&
-          run.timeMs - (own[index - 4]?.timeMs ?? -Infinity) < 1000
-        )
-          yield `${run.label} exceeded the rate of ${service}`
-      }
+/** The runs that share a limit, in the order of their starts: those of the group `mail`, or of a tenant in a group. */
+function* limitedRuns({ runs, limits, isCalm }: Journal, ofGroup: string, ofTenant: string) {
+  for (const [service, limit] of isCalm ? limits : []) {
+    const own = runs.filter((run) => run.subscriber.service === service)
+    if (limit === ofGroup) yield own.filter(({ group }) => group === 'mail')
+    if (limit === ofTenant)
+      yield* Map.groupBy(
+        own.filter(({ tenantId }) => tenantId),
+        ({ group, tenantId }) => [group, tenantId].join(),
+      ).values()
   }
-  for (const { service, group, fromMs, untilMs } of pauses)
-    for (const { label, timeMs } of runsOf(service, group))
-      if (timeMs > fromMs + 2000 && timeMs < untilMs) yield `${label} started while ${group} was paused`
+}
+
+/** Under a concurrency of one, no runs overlap. */
+function* concurrency(journal: Journal) {
+  for (const own of limitedRuns(journal, 'concurrency', 'tenantConcurrency'))
+    for (const [index, run] of own.entries())
+      if (index > 0)
+        yield (
+          own.slice(0, index).some((other) => overlap(other, run)) &&
+          `${run.label} exceeded the concurrency of ${run.subscriber.service}`
+        )
+}
+
+/** At two per second with a burst of two, five starts take a second. If calls take time, it counts from their first lease. */
+function* rates(journal: Journal) {
+  const earliestMs = ({ label, start, timeMs }: Run): number =>
+    journal.isInstant
+      ? timeMs
+      : (journal.batches.find((one) => one.end < start && one.labels.includes(label))?.startMs ?? -Infinity)
+  for (const own of limitedRuns(journal, 'rate', 'tenantRate'))
+    for (const [index, run] of own.sort((a, b) => a.timeMs - b.timeMs).entries())
+      if (index >= 4)
+        yield (
+          run.timeMs - Math.min(...own.slice(index - 4, index + 1).map(earliestMs)) < 1000 &&
+          `${run.label} exceeded the rate of ${run.subscriber.service}`
+        )
+}
+
+/** A paused group starts no handler. */
+function* pauses(journal: Journal) {
+  for (const { service, group, fromMs, untilMs } of journal.isExact ? journal.pauses : [])
+    for (const run of journal.runs)
+      if (run.subscriber.service === service && run.group === group && run.timeMs > fromMs + 2000)
+        yield run.timeMs < untilMs && `${run.label} started while ${group} was paused`
 }
 
 /** No transaction commits for a cancelled message until it is redriven, none for an erased one, and none for the old body of a corrected one. */
 function* changes({ actions }: Journal, { effective }: Facts) {
   for (const { action, messageId, label, end } of actions) {
     if (actions.some((other) => other.label === label && other.action === 'purge')) continue
-    for (const run of effective.filter((one) => one.messageId === messageId && one.scope)) {
-      if (action === 'cancel' && run.start < end) yield `${label} took effect although it was cancelled`
-      if (action === 'erase') yield `${label} took effect although it was erased`
-      if (action === 'correct' && run.body !== 'corrected')
-        yield `${label} took effect without its correction`
-    }
+    const own = effective.filter((one) => one.messageId === messageId && one.scope)
+    if (action === 'cancel')
+      yield own.some(({ start }) => start < end) && `${label} took effect although it was cancelled`
+    if (action === 'erase') yield own.length > 0 && `${label} took effect although it was erased`
+    if (action === 'correct')
+      yield own.some(({ body }) => body !== 'corrected') && `${label} took effect without its correction`
   }
 }
 
@@ -336,8 +390,10 @@ function* reasons({ inspections, actions }: Journal) {
       return row.isDue ? 'queued' : row.state === 'awaiting' ? 'delayed' : 'retry'
     }
     for (const row of rows)
-      if (!truthOf(row).includes(String(row.reason)))
-        yield `${row.group}/${row.contract} was ${truthOf(row)}, but its reason was ${String(row.reason)}`
+      yield (
+        !truthOf(row).includes(String(row.reason)) &&
+        `${row.group}/${row.contract} was ${truthOf(row)}, but its reason was ${String(row.reason)}`
+      )
     const isUnpolled = ({ group }: Row): boolean =>
       group !== 'default' && !handled.some((name) => name.startsWith(`${group}/`))
     const isStalled =
@@ -352,9 +408,12 @@ function* reasons({ inspections, actions }: Journal) {
 }
 
 /** Once the faults end, all work finishes, and only a cause in the history makes an error or a dead letter. */
-function* progress({ unfinished, errors, deadLetters }: Journal) {
+function* progress({ unfinished, errors, deadLetters, hasRawRollback }: Journal) {
+  const expected = ['SCRIPTED', ...permanentCodes, ...(hasRawRollback ? [rawRollbackCode] : [])]
   yield* unfinished.map((what) => `${what} is unfinished`)
   yield* errors
   for (const { label, code } of deadLetters)
-    if (code !== 'SCRIPTED' && !label.endsWith('conflict')) yield `${label} became a dead letter with ${code}`
+    yield (
+      !expected.includes(code) && !label.endsWith('conflict') && `${label} became a dead letter with ${code}`
+    )
 }

@@ -4,7 +4,7 @@ import { isLiteBusError, silentLogger } from '@litebus/core'
 import { createServiceOperations, type Action } from '@litebus/operations'
 import { erase } from './erasure.ts'
 import type { OperatorAction } from './history.ts'
-import type { Journal } from './journal.ts'
+import { permanentCodes, rawRollbackCode, type Journal } from './journal.ts'
 import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 import { failedJob } from './jobs.ts'
@@ -113,19 +113,38 @@ export function createOperator(
       }
     },
 
-    /** Requeues the dead letters that the history explains, and purges the others. */
+    /** Requeues the dead letters that can succeed, and purges the others. */
     async redrive(): Promise<void> {
       for (const store of [storage.inbox, storage.outbox])
         for (const { message, failures } of (await store.query({ states: ['parked'] })).records) {
           const code = failures.at(-1)?.code ?? ''
           const isCancelled = code === 'CANCELLED_BY_OPERATOR'
           if (!isCancelled)
-            journal.deadLetters.push({ label: message.headers?.['label'] ?? message.contractName, code })
+            journal.deadLetters.push({
+              label: message.headers?.['label'] ?? message.contractName,
+              code,
+              attempt: failures.at(-1)?.attempt ?? 0,
+            })
           // A redrive makes a delayed message due.
           journal.dueMs.set(message.headers?.['label'] ?? '', 0)
           for (const action of journal.actions)
             if (action.id === message.id) action.end = Math.min(action.end, journal.step())
-          await store[isCancelled || code === 'SCRIPTED' ? 'requeue' : 'purge']({ ids: [message.id] })
+          const { id, originalId: messageId = id, headers } = message
+          if (permanentCodes.includes(code))
+            journal.actions.push({
+              ...journal.begin(),
+              action: 'purge',
+              id,
+              messageId,
+              label: String(headers?.['label']),
+            })
+          await store[
+            isCancelled || code === 'SCRIPTED' || (journal.hasRawRollback && code === rawRollbackCode)
+              ? 'requeue'
+              : 'purge'
+          ]({
+            ids: [id],
+          })
         }
     },
 

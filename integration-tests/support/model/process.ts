@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import type { BusStorage } from '@litebus/bus'
 import { StoreUnavailableError, type Clock } from '@litebus/core'
 
@@ -12,17 +13,22 @@ const transactional = new Set([
 ])
 const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy'])
 
-/** Stands between a bus and its storage and clock, to crash or freeze it as if it had a process of its own. */
+/** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {
-  isAlive = true
+  jitterMs = 0
+  /** How long the calls of a storage method take to arrive. */
+  readonly lagMs = new Map<string, number>()
   /** It crashes after this many further storage calls. The last one takes effect, but its answer is lost. */
   callsLeft = Infinity
   readonly clock: Clock
   readonly #onCrash: () => void
+  readonly #life = new AbortController()
+  readonly crashed = this.#life.signal
   #frozen: PromiseWithResolvers<void> | undefined
 
   constructor(clock: Clock, onCrash: () => void) {
     this.#onCrash = onCrash
+    setMaxListeners(0, this.crashed)
     this.clock = {
       ...clock,
       schedule: (delayMs, callback) => {
@@ -43,6 +49,14 @@ export class SimulatedProcess {
     }
   }
 
+  get isAlive(): boolean {
+    return !this.crashed.aborted
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.clock.schedule(ms, resolve))
+  }
+
   freeze(): void {
     this.#frozen ??= Promise.withResolvers()
   }
@@ -54,7 +68,7 @@ export class SimulatedProcess {
 
   crash(): void {
     if (!this.isAlive) return
-    this.isAlive = false
+    this.#life.abort()
     this.thaw()
     this.#onCrash()
   }
@@ -72,13 +86,17 @@ export class SimulatedProcess {
       if (name === 'forService') return [name, (profile: unknown) => this.connect(method(profile) as object)]
       const guard = (work: unknown): unknown =>
         transactional.has(name) && typeof work === 'function' ? this.#guarded(work as Method) : work
-      return [name, (...values: unknown[]) => this.#guarded(method)(...values.map(guard))]
+      return [
+        name,
+        (...values: unknown[]) => this.#guarded(method, this.lagMs.get(name))(...values.map(guard)),
+      ]
     })
     return { ...target, ...Object.fromEntries(wrapped) } as T
   }
 
-  #guarded(method: Method): Method {
+  #guarded(method: Method, lagMs = 0): Method {
     return async (...values) => {
+      if (lagMs > 0) await this.sleep(lagMs)
       if (this.#frozen) await this.#frozen.promise
       this.assertAlive()
       const result = await method(...values)

@@ -18,9 +18,9 @@ export function* sagas({ sagaStates, sagaRuns, sagaMessages, committed }: Journa
       .filter(({ action, isLate }) => action === 'job' && !isLate)
       .map(({ label }) => `${label} report`)
     for (const label of [...notes.map((note) => note.label), ...reports])
-      if (labels.filter((one) => one === label).length !== 1) yield `${label} did not have one step in ${key}`
+      yield labels.filter((one) => one === label).length !== 1 && `${label} did not have one step in ${key}`
     const ordered = notes
-      .filter(({ action }) => !['reject', 'linger'].includes(action))
+      .filter(({ action }) => !['reject', 'linger', 'race'].includes(action))
       .map(({ label }) => label)
     if (labels.filter((label) => ordered.includes(label)).join() !== ordered.join())
       yield `${key} ran out of order: ${labels.join()}`

@@ -41,6 +41,7 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
     if (action === 'clear') saga.clearTimeout('due')
     if (action === 'end') saga.complete()
     if (action === 'job') await saga.send(task, message)
+    if (action === 'race') await new Promise<void>((resolve) => world.clock.schedule(500, resolve))
     if (action === 'linger' && isFirst) return postpone({ afterMs: 5000 })
     if (action === 'throw' && isFirst) throw new Error('scripted')
     return action === 'reject' && isFirst ? reject({ code: 'SCRIPTED' }) : next
@@ -85,13 +86,17 @@ export async function useSaga(
   index: number,
   journal: Journal,
 ): Promise<void> {
-  for (const action of release.saga ? actions : []) {
+  for (const action of actions) {
     const message: SagaMessage = {
       key: release.service + String(index % 2),
       action,
       label: `${action} ${String(journal.step())}`,
     }
-    await bus.send(action === 'open' ? opened : noted, message, action === 'linger' ? { afterMs: 0 } : {})
+    await bus.send(
+      action === 'open' ? opened : noted,
+      message,
+      ['linger', 'race'].includes(action) ? { afterMs: 0 } : {},
+    )
     journal.sagaMessages.push({ ...message, step: journal.step() })
   }
 }

@@ -1,13 +1,9 @@
 /* The rules of debounced, unique and recurring timers. Each kind has one key, named after it. */
+import { isBefore, type Facts } from './facts.ts'
 import type { Call, Journal, Run } from './journal.ts'
 
 export const maxWaitMs = 8000
 export const everyMs = 15_000
-
-interface Facts {
-  readonly firsts: readonly Call[]
-  readonly isBefore: (a: Call, b: Call) => boolean
-}
 
 const byService = (calls: readonly Call[], key: string) =>
   Map.groupBy(
@@ -25,20 +21,22 @@ export function* maxWait({ pendingTimers }: Journal, { firsts }: Facts) {
       (one) => one.service === service && one.key === 'debounce',
     )) {
       const created = calls.filter(({ answer, start }) => answer === 'scheduled' && start < step)
-      if (created.every(({ endMs }) => dueMs > endMs + maxWaitMs))
-        yield `the timer of ${String(created.at(-1)?.label)} was moved past its maximum wait`
+      yield (
+        created.every(({ endMs }) => dueMs > endMs + maxWaitMs) &&
+        `the timer of ${String(created.at(-1)?.label)} was moved past its maximum wait`
+      )
     }
 }
 
 /** A run follows each trigger, at most one job waits, and the jobs of a handler do not overlap. */
-export function* unique({ runs, isCalm }: Journal, { firsts }: Facts) {
+export function* unique({ runs, isCalm, isExact }: Journal, { firsts }: Facts) {
   for (const calls of byService(firsts, 'unique').values()) {
     const own = runs.filter((run) => calls.some(({ label }) => label === run.label))
     for (const call of calls)
-      if (isCertain(call, isCalm) && !own.some(({ start }) => start > call.start))
-        yield `the trigger ${call.label} was lost`
+      if (isCertain(call, isCalm))
+        yield !own.some(({ start }) => start > call.start) && `the trigger ${call.label} was lost`
     if (!isCalm) continue
-    const jobs = calls.filter(({ answer }) => answer === 'scheduled')
+    const jobs = calls.filter(({ answer }) => isExact && answer === 'scheduled')
     for (const { label, end, endMs } of jobs) {
       const hasStarted = (job: Call): boolean =>
         own.some((run) => run.label === job.label && run.timeMs <= endMs)
@@ -51,7 +49,7 @@ export function* unique({ runs, isCalm }: Journal, { firsts }: Facts) {
 }
 
 /** A committed series ticks without gaps until it is replaced or cancelled, and no tick starts after a cancel. */
-export function* series({ runs, isCalm, remainingSeries }: Journal, { firsts, isBefore }: Facts) {
+export function* series({ runs, isCalm, isExact, remainingSeries }: Journal, { firsts }: Facts) {
   const ticks = Map.groupBy(
     runs.filter(({ label }) => label.includes('@')),
     ({ label }) => label.split('@')[0],
@@ -61,14 +59,14 @@ export function* series({ runs, isCalm, remainingSeries }: Journal, { firsts, is
     if (!firsts.some((call) => call.label === label)) yield `${String(label)} ticked, but was never committed`
     const times = [...new Set(own.map(timeOf))].sort((a, b) => a - b)
     const isCancelled = firsts.some(({ key, method }) => key === 'series' && method === 'cancel')
-    if (isCalm && !isCancelled && times.some((time, index) => time !== Number(times[0]) + index * everyMs))
+    if (isExact && !isCancelled && times.some((time, index) => time !== Number(times[0]) + index * everyMs))
       yield `${String(label)} lost a tick`
   }
   for (const [service, calls] of byService(firsts, 'series')) {
     const last = calls.find((call) => calls.every((other) => other === call || isBefore(other, call)))
-    if (last && isCertain(last, isCalm) && (last.method === 'schedule') !== remainingSeries.has(service))
-      yield `${last.label} did not last`
-    for (const cancel of calls.filter(({ answer }) => isCalm && answer === 'cancelled'))
+    if (last && isCertain(last, isCalm))
+      yield (last.method === 'schedule') !== remainingSeries.has(service) && `${last.label} did not last`
+    for (const cancel of calls.filter(({ answer }) => isExact && answer === 'cancelled'))
       for (const set of calls.filter((call) => isBefore(call, cancel)))
         for (const [label, same] of Map.groupBy(ticks.get(set.label) ?? [], (run) => run.label))
           if (same.every(({ timeMs }) => timeMs > cancel.endMs))

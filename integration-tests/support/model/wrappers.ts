@@ -1,14 +1,19 @@
 /* What an instance puts around its storage and its calls. */
 import type { BusOptions, BusStorage } from '@litebus/bus'
+import type { Clock } from '@litebus/core'
 import { failedJob } from './jobs.ts'
 import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
 
-export function recordLeases(storage: BusStorage<unknown>, journal: Journal): BusStorage<unknown> {
+export function recordLeases(
+  storage: BusStorage<unknown>,
+  journal: Journal,
+  clock: Clock,
+): BusStorage<unknown> {
   const { inbox } = storage
   const forService = storage.forService?.bind(storage)
   const lease: typeof inbox.lease = async (request) => {
-    const span = journal.begin()
+    const span = { ...journal.begin(), startMs: clock.monotonic() }
     const batch = await inbox.lease(request)
     // A reaction inherits the label of the failed message.
     const labels = batch.envelopes.map(({ message }) =>
@@ -22,7 +27,7 @@ export function recordLeases(storage: BusStorage<unknown>, journal: Journal): Bu
   return {
     ...storage,
     inbox: { ...inbox, lease },
-    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal) }),
+    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal, clock) }),
   }
 }
 

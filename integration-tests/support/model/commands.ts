@@ -1,0 +1,180 @@
+/* What each command of a history does to the system. */
+import type { Instance } from './application.ts'
+import { backlogOf, bulk, steady } from './backlogs.ts'
+import { recordPublishes } from './brokers.ts'
+import { createClients } from './clients.ts'
+import type { Command, History } from './history.ts'
+import { useJob } from './jobs.ts'
+import { removeAgain } from './releases.ts'
+import { useSaga } from './sagas.ts'
+import type { Service, System } from './system.ts'
+
+/** How long a release runs at least. In this time, the registration of a crashed instance expires. */
+const releaseMs = 65_000
+/** The commands that do not wait for background requests. In a `block`, none does. */
+const concurrent = [
+  'request',
+  'duplicates',
+  'waitMs',
+  'saga',
+  'backlog',
+  'lag',
+  'crashAfterCalls',
+  'togglePause',
+]
+
+/** Returns the function that executes a command. */
+export function createCommands(history: History, system: System) {
+  const {
+    environment,
+    broker,
+    services,
+    instances,
+    complete,
+    start,
+    replace,
+    replaceCrashed,
+    subscribe,
+    rollOut,
+    finishDeployment,
+    endFaults,
+  } = system
+  const { world, journal, gate } = environment
+  const redeliveries = recordPublishes(broker)
+  const clients = createClients(system)
+
+  /** Events are published right after the loss. The guarantee needs subscribers that return within a minute. */
+  const forgetBindings = async (label: string): Promise<void> => {
+    if (history.broker === 'none' || services.some(({ postponed }) => postponed)) return
+    journal.isCalm = false
+    await endFaults()
+    await world.pass(25_000)
+    broker.declareExchange({ name: 'orders.events', bindings: [], dropUnrouted: true })
+    await execute(
+      {
+        on: 0,
+        request: [
+          { send: 'placed', key: 'k1' },
+          { send: 'paid', key: 'k1' },
+        ],
+      },
+      label,
+    )
+    await world.pass(30_000)
+  }
+  const block = async (
+    { on, block: request, meanwhile }: Extract<Command, { block: unknown }>,
+    label: string,
+  ): Promise<void> => {
+    await system.drain()
+    gate.close()
+    await execute({ on, request, background: true }, label)
+    await system.until(`${label} never reached its hold`, () => gate.arrivals > 0)
+    for (const [index, command] of meanwhile.entries()) await execute(command, `${label}:${String(index)}`)
+    gate.open('brief', 'long')
+    await world.pass(5000)
+  }
+
+  const dispatch = async (command: Command, label: string): Promise<void> => {
+    const able = [...instances].filter(({ release }) =>
+      'saga' in command ? release.saga : !('job' in command) || release.jobs,
+    )
+    const instance = able[command.on % able.length] as Instance
+    const service = services.find(({ name }) => name === instance.release.service) as Service
+    const request = (work: Promise<void>): Promise<void> => complete(label, clients.serve(instance, work))
+    if ('request' in command) {
+      service.requests.set(label, command.request)
+      await clients.request(instance, command, label)
+    } else if ('duplicates' in command) {
+      for (const [first, operations] of [...service.requests].slice(-1))
+        clients.duplicate(instance, operations, first, command.duplicates)
+    } else if ('block' in command) await block(command, label)
+    else if ('unrelated' in command) await clients.runUnrelated(instance, command.unrelated, label)
+    else if ('drain' in command) await system.drain()
+    else if ('overload' in command) {
+      await request(
+        instance.operate({ bulk, steady }[command.overload], { label: `${label} ${command.overload}` }),
+      )
+      if (command.overload === 'bulk') {
+        await world.pass(6000)
+        await request(instance.operate({ send: 'job', priority: 'high' }, { label: `${label} urgent` }))
+      }
+      await system.drain()
+    } else if ('lag' in command) {
+      if (command.lag === 'wire') instance.process.jitterMs = command.ms
+      else {
+        journal.isInstant = false
+        instance.process.lagMs.set(command.lag, command.ms)
+      }
+    } else if ('backlog' in command) {
+      await request(instance.operate(backlogOf(command, label), { label: `${label} backlog` }))
+    } else if ('repeatRequests' in command) {
+      for (const [first, operations] of service.requests)
+        // After a purge, the repeat would be a new message under the same label.
+        if (!journal.actions.some((one) => one.action === 'purge' && one.label.startsWith(`${first}.`)))
+          await request(instance.perform(operations, { label: first, isRepeat: true }))
+    } else if ('conflictingTimer' in command) {
+      await request(instance.operate({ send: 'job', once: 'idempotency' }, { label }))
+      await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))
+    } else if ('waitMs' in command) await world.pass(command.waitMs)
+    else if ('restart' in command) await replace(instance)
+    else if ('rotateKeys' in command) {
+      if (environment.keys === undefined) return
+      environment.keys += 1
+      await replace(instance)
+    } else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
+    else if ('saga' in command) await request(useSaga(instance, command.saga, command.on, journal))
+    else if ('redrive' in command) await complete(label, service.operator.redrive())
+    else if ('act' in command)
+      await complete(
+        label,
+        service.operator.act(command.act, command.on, label, service.postponed?.handlers.at(-1)),
+      )
+    else if ('togglePause' in command) await service.operator.togglePause(command.togglePause)
+    else if ('broker' in command) {
+      if (command.broker === 'loseAck') broker.faults.failNextSettlement({ result: 'unknown' })
+      else if (command.broker === 'loseConfirm')
+        broker.faults.failNextPublish({ status: 'ambiguous', stored: true })
+      else if (command.broker === 'disconnect') broker.faults.dropConnections()
+      else if (command.broker === 'forgetBindings') await forgetBindings(label)
+      else for (const redeliver of redeliveries) redeliver()
+    } else if ('deploy' in command) {
+      await finishDeployment(service)
+      while (service.previous) {
+        await world.pass(releaseMs)
+        if ([...instances].every(({ process }) => process.isAlive)) break
+        await replaceCrashed()
+      }
+      service.previous = service.current
+      service.current = service.releases.next(service.current, command.deploy)
+      await start(service.current)
+      subscribe(service.current.handlers)
+    } else if ('rollout' in command) {
+      const { current, previous } = service
+      if (command.rollout === 'rollBack' && previous) {
+        if (current.handlers.length > previous.handlers.length) service.postponed = current
+        removeAgain(previous, current)
+        service.current = previous
+      }
+      await rollOut(service)
+    } else {
+      journal.isCalm = false
+      if ('jumpMs' in command) await world.jump(command.jumpMs)
+      else if ('freezeMs' in command) {
+        instance.process.freeze()
+        world.clock.schedule(command.freezeMs, instance.process.thaw.bind(instance.process))
+      } else if (command.crashAfterCalls === 0) instance.process.crash()
+      else instance.process.callsLeft = command.crashAfterCalls
+    }
+  }
+
+  const execute = async (command: Command, label: string): Promise<void> => {
+    if (!gate.isClosed && !concurrent.some((name) => name in command)) await clients.join()
+    await replaceCrashed()
+    await dispatch(command, label)
+    await replaceCrashed()
+    // `doctor` rightly reports the timers that a blocker has locked.
+    if (journal.isExact && !gate.isClosed) await system.inspect()
+  }
+  return execute
+}

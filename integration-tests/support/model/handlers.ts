@@ -1,0 +1,156 @@
+/* The handlers of the application. They follow the script of each message, and write their runs to the journal. */
+import type { GroupOptions } from '@litebus/bus'
+import {
+  defineBatchHandler,
+  defineHandler,
+  defineTransactionalHandler,
+  postpone,
+  reject,
+  retry,
+  type BusContext,
+  type HandlerContext,
+  type HandlerResult,
+} from '@litebus/core'
+import type { Environment, Instance } from './application.ts'
+import { contractOf } from './contracts.ts'
+import type { Operation } from './history.ts'
+import { hasJobs, job } from './jobs.ts'
+import { maxAttempts, type Run, type Scope, type Subscriber } from './journal.ts'
+import type { Release } from './releases.ts'
+
+function cancelsOf(operations: readonly Operation[]): string[] {
+  return operations.flatMap((one) =>
+    'transaction' in one ? cancelsOf(one.transaction) : 'cancel' in one ? one.cancel : [],
+  )
+}
+
+export function handlerOf(
+  instance: Instance,
+  environment: Environment,
+  subscriber: Subscriber,
+  group: string,
+) {
+  const { journal, world, scripts } = environment
+  const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
+  const starts = new WeakMap<object, number>()
+  const handleAll = async (
+    items: readonly {
+      readonly message: string
+      readonly context: HandlerContext & BusContext
+    }[],
+  ): Promise<HandlerResult> => {
+    const transaction = items[0]?.context.transaction
+    const shared = begun.get(transaction as object)
+    const timeMs = shared?.timeMs ?? world.clock.monotonic()
+    const scope = transaction === undefined ? undefined : (shared?.scope ?? journal.beginScope())
+    if (scope && !shared) {
+      begun.set(transaction as object, { timeMs, scope })
+      await world.writeRow(subscriber.service, transaction, scope.start)
+    }
+    for (const { message, context } of items) {
+      instance.process.assertAlive()
+      const { messageId, headers } = context
+      const label = headers['label'] ?? message
+      const run: Run = {
+        ...journal.begin(),
+        label: headers['label'] && headers['scheduled-at'] ? `${label}@${headers['scheduled-at']}` : label,
+        subscriber,
+        group,
+        messageId,
+        body: message,
+        tenantId: context.tenantId,
+        timeMs,
+        storedMs: Number(context.createdAt),
+        scope,
+        succeeded: false,
+        attempt: context.attempt,
+      }
+      journal.runs.push(run)
+      context.signal.addEventListener('abort', () => {
+        if (instance.isStopping && run.end === Infinity) journal.isCalm = false
+      })
+      starts.set(context, run.start)
+      const { followUps = [], busyMs, fails = [], failsForGood, failed } = scripts.get(label) ?? {}
+      const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
+      const timers = { id: run.start, set: new Set<string>(), cancels: cancelsOf(followUps) }
+      try {
+        if (scope && (shared || items.length > 1))
+          await world.writeRow(subscriber.service, transaction, run.start)
+        if (busyMs) await instance.process.sleep(busyMs)
+        await instance.perform(followUps, {
+          label: `${label}>${subscriber.name}`,
+          scope,
+          transaction,
+          context,
+          round,
+          run: timers,
+        })
+      } catch (error) {
+        if (journal.isCalm) instance.report(error)
+        throw error
+      } finally {
+        run.end = journal.step()
+        run.isAborted = context.signal.aborted
+      }
+      instance.process.assertAlive()
+      const count = failed?.get(subscriber) ?? 0
+      const failure = fails[count]
+      run.succeeded = failure === undefined && failsForGood === undefined
+      if (run.succeeded) continue
+      if (failure === 'rollback' || (items.length === 1 && !shared)) failed?.set(subscriber, count + 1)
+      if (scope) scope.result = 'rejected'
+      if (failure === undefined)
+        return failsForGood === 'retry' && run.attempt <= maxAttempts
+          ? retry({ code: 'RETRIED_FOR_GOOD', afterMs: 100 })
+          : reject({ code: 'REJECTED_FOR_GOOD' })
+      if (failure === 'rollback' && scope && world.sql) {
+        journal.hasRawRollback = true
+        await world.sql.rollBack(transaction)
+        return undefined
+      }
+      if (failure === 'throw' || failure === 'rollback') throw new Error('scripted')
+      if (failure === 'reject') return reject({ code: 'SCRIPTED' })
+      return failure === 'retry' ? retry({ code: 'AGAIN', afterMs: 8000 }) : postpone({ afterMs: 3000 })
+    }
+    return undefined
+  }
+  const common = { contract: contractOf(subscriber.contract, subscriber.service), group }
+  if (subscriber.kind === 'batch')
+    return defineBatchHandler<string, unknown>({ ...common, skipMiddleware: true, handle: handleAll })
+  const define =
+    subscriber.kind === 'plain' ? defineHandler : (defineTransactionalHandler as typeof defineHandler)
+  if (subscriber.contract === 'job' && hasJobs(instance.release))
+    return define({
+      contract: job,
+      group,
+      ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
+      handle: async (message, context) => (await handleAll([{ message, context }])) ?? starts.get(context),
+    })
+  return define({
+    ...common,
+    ...(subscriber.kind === 'sharedCommit' && { maxPerCommit: 5 }),
+    handle: (message, context) => handleAll([{ message, context }]),
+  })
+}
+
+export function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
+  const groups: Record<string, GroupOptions<unknown>> = {}
+  for (const { group } of [...handlers, ...removed]) {
+    const origin = movedFrom[group]
+    const ignore = removed
+      .filter((one) => one.group === group)
+      .map(({ subscriber }) => contractOf(subscriber.contract, service))
+    groups[group] =
+      group !== 'default' && !handlers.some((one) => one.group === group)
+        ? { removed: true }
+        : {
+            ignore,
+            ...(origin && { movedFrom: origin }),
+            ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: 1 }),
+            ...(group === 'mail' && limit === 'rate' && { rateLimit: { max: 2, perMs: 1000, burst: 2 } }),
+            ...(limit === 'tenantConcurrency' && { tenantLimits: { concurrency: 1 } }),
+            ...(limit === 'tenantRate' && { tenantLimits: { rateLimit: { max: 2, perMs: 1000, burst: 2 } } }),
+          }
+  }
+  return groups
+}

@@ -1,0 +1,141 @@
+/*
+ * PostgreSQL on a clock that skips idle time. The database follows it, because the schema `model` shadows the time functions.
+ * No time is skipped while a statement runs, so a slow machine does not make leases expire.
+ */
+import { setImmediate, setTimeout } from 'node:timers/promises'
+import { noTelemetry, silentLogger, type Clock } from '@litebus/core'
+import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import pg from 'pg'
+import { createTimerQueue } from './timer-queue.ts'
+import { Wire } from './wire.ts'
+import type { World } from './worlds.ts'
+
+const searchPath = 'model,pg_catalog,pg_temp'
+/** Without timeouts, a call that is starved stays so, and the model reports it. */
+const timeouts = {
+  connectTimeoutMs: 86_400_000,
+  statementTimeoutMs: 86_400_000,
+  maintenanceTimeoutMs: 86_400_000,
+}
+/** The server detects deadlocks and times locks out in real time. While a statement waits, the clock is only this much faster. */
+const speedBesideLocks = 20
+
+const connectionTo = (url: string) => ({ connectionString: url, options: `-c search_path=${searchPath}` })
+
+/** Installs the clock, the application's tables and the schemas of the services in an empty database. */
+export async function prepareDatabase(url: string, services: readonly ('a' | 'b')[]): Promise<void> {
+  const shadows = ['clock_timestamp', 'now', 'statement_timestamp', 'transaction_timestamp'].map(
+    (
+      name,
+    ) => `create function model.${name}() returns timestamptz language plpgsql ${name === 'clock_timestamp' ? 'volatile' : 'stable'}
+      as $$ begin return pg_catalog.${name}() + coalesce(pg_sequence_last_value('model.skipped_ms'), 0) * interval '1 ms'; end $$;`,
+  )
+  const pool = new pg.Pool(connectionTo(url))
+  try {
+    await pool.query(`create schema model; create sequence model.skipped_ms minvalue 0; ${shadows.join('')}
+      create table model.row (id integer); create table model.account (id integer primary key)`)
+    for (const schema of services) {
+      await using storage = postgresStorage({ pool, schema, logger: silentLogger })
+      await storage.schema.migrate()
+    }
+    await pool.query(`do $$ declare name text; begin
+      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text in ('a', 'b') and proconfig::text like '%search_path%'
+      loop execute format('alter function %s set search_path = ${searchPath}', name); end loop; end $$`)
+  } finally {
+    await pool.end()
+  }
+}
+
+/** Empties a database of {@link prepareDatabase}, which serves one history at a time. */
+export async function postgresWorld(url: string): Promise<World> {
+  const client = new pg.Client(connectionTo(url))
+  await client.connect()
+  await client.query(`do $$ declare name text; begin
+    for name in select format('%I.%I', schemaname, tablename) from pg_tables
+      where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc
+    loop execute 'delete from ' || name; end loop;
+    perform setval('model.skipped_ms', 0); end $$`)
+  let skippedMs = 0
+  let repairs = 0
+  const monotonic = (): number => performance.now() + skippedMs
+  const timers = createTimerQueue(monotonic)
+  const ticker = setInterval(timers.fireDue, 20)
+  const clock: Clock = { now: () => Date.now() + skippedMs, monotonic, schedule: timers.schedule }
+  const wire = new Wire(clock)
+
+  const skip = async (ms: number): Promise<void> => {
+    skippedMs += ms
+    await wire.holdDuring(client.query("select setval('model.skipped_ms', $1)", [skippedMs]))
+    timers.fireDue()
+  }
+  const activity = async (): Promise<'idle' | 'blocked' | 'running'> => {
+    if (wire.busy > 0) await wire.answered(20)
+    const isSlow = wire.busy > 0
+    for (let turn = 0; turn < 3; turn += 1) await setImmediate()
+    if (wire.busy === 0) return 'idle'
+    if (!isSlow) return 'running'
+    const { rows } = await client.query({
+      name: 'blocked',
+      text: "select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'",
+    })
+    return rows.length > 0 && rows.length >= wire.busy ? 'blocked' : 'running'
+  }
+  const query = (transaction: unknown, text: string, values?: unknown[]) =>
+    (transaction as PostgresTransaction).query(text, values)
+
+  return {
+    clock,
+    isVirtual: false,
+    open: (schema, link) =>
+      postgresStorage({
+        ...timeouts,
+        connection: { ...connectionTo(url), stream: () => wire.socket(link) },
+        schema,
+        clock,
+        // A process measures this one in real time, which a loaded machine can use up.
+        ownerTimeoutMs: 30_000,
+        logger: silentLogger,
+        telemetry: {
+          ...noTelemetry,
+          count({ name }, value) {
+            if (name.endsWith('.keys.repaired')) repairs += value
+          },
+        },
+      }),
+    writeRow: (_, transaction, row) => query(transaction, 'insert into model.row values ($1)', [row]),
+    readRows: async () => (await client.query<{ id: number }>('table model.row')).rows.map(({ id }) => id),
+    sql: {
+      lockRow: (transaction, row) =>
+        query(transaction, 'insert into model.account values ($1) on conflict (id) do update set id = $1', [
+          row,
+        ]),
+      rollBack: (transaction) => query(transaction, 'rollback'),
+      countLocks: async (transaction) =>
+        (await query(transaction, 'select from pg_locks where pid = pg_backend_pid() and not fastpath')).rows
+          .length,
+      countRepairs: () => repairs,
+    },
+    async pass(ms, isDone) {
+      // Busy time counts only in part: enough to end the wait for a system that never rests.
+      const elapsed = (): number => skippedMs + performance.now() / 10
+      for (const end = elapsed() + ms; elapsed() < end;) {
+        const state = await activity()
+        if (isDone?.()) return
+        if (state === 'running') continue
+        const leftMs = end - elapsed()
+        // A long wait takes growing steps, which saves most polls.
+        const leastMs = wire.delayed > 0 ? 1 : Math.min(isDone ? 1000 : 5000, 100 + (ms - leftMs) / 4)
+        const stepMs = Math.ceil(
+          Math.max(1, Math.min(leftMs, Math.max(leastMs, timers.nextAt() - monotonic()))),
+        )
+        await skip(stepMs)
+        if (state === 'blocked') await setTimeout(Math.max(0, stepMs / speedBesideLocks - 20))
+      }
+    },
+    jump: skip,
+    async [Symbol.asyncDispose]() {
+      clearInterval(ticker)
+      await client.end()
+    },
+  }
+}

@@ -1,0 +1,68 @@
+/* Runs the model test on both stores. */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { postgres } from '../services/index.ts'
+import type { History } from './history.ts'
+import { ruleNames, type RuleName, type Verdict } from './model.ts'
+import { postgresWorld, prepareDatabase } from './postgres-world.ts'
+import { runHistory } from './run-history.ts'
+import type { Scenario } from './scenarios.ts'
+import { memoryWorld } from './worlds.ts'
+
+/** For one history on a loaded machine. */
+export const timeoutMs = 300_000
+
+const needDatabase: readonly RuleName[] = ['lockTable', 'wakeUps']
+const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
+
+interface Store {
+  readonly name: 'memory' | 'postgres'
+  /** The rules that apply to it. */
+  readonly rules: readonly RuleName[]
+  readonly run: (history: History) => Promise<Verdict>
+}
+
+export function describeStores(
+  services: Parameters<typeof prepareDatabase>[1],
+  define: (store: Store) => void,
+): void {
+  describe('in memory', () => {
+    define({
+      name: 'memory',
+      rules: ruleNames.filter((rule) => !needDatabase.includes(rule)),
+      run: (history) => runHistory(history, memoryWorld()),
+    })
+  })
+
+  describe('on PostgreSQL', () => {
+    let database: AsyncDisposable & { readonly url: string }
+    beforeAll(async () => {
+      database = await (await postgres()).createDatabase()
+      await prepareDatabase(database.url, services)
+    }, timeoutMs)
+    afterAll(async () => {
+      await database[Symbol.asyncDispose]()
+    })
+    define({
+      name: 'postgres',
+      rules: ruleNames.filter((rule) => !needExactTime.includes(rule)),
+      async run(history) {
+        await using world = await postgresWorld(database.url)
+        return await runHistory(history, world)
+      },
+    })
+  })
+}
+
+export function describeScenarios(scenarios: readonly Scenario[]): void {
+  describeStores(['a'], ({ rules, run }) => {
+    it.each(scenarios.map((one) => [one.name, one] as const))(
+      '%s',
+      async (_, { history, judges }) => {
+        const { broken, judged } = await run(history)
+        const unjudged = judges.filter((rule) => rules.includes(rule) && !judged.includes(rule))
+        expect({ broken, unjudged }).toEqual({ broken: [], unjudged: [] })
+      },
+      timeoutMs,
+    )
+  })
+}
