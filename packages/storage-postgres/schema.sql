@@ -192,6 +192,7 @@ CREATE TABLE litebus.inbox_queue (
   priority smallint NOT NULL DEFAULT 0,
   progress text,
   was_released boolean,
+  turn_runs smallint,
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 

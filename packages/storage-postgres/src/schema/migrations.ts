@@ -1,17 +1,5 @@
-import { citusMarker } from './current/citus-marker.ts'
-import { appendFunctions, currentFunctions, lineFunctions } from './current/functions.ts'
-import { historyTables } from './current/history-tables.ts'
-import { jobSchema } from './current/jobs.ts'
-import { lineSchema } from './current/line.ts'
-import { lineageTable } from './current/lineage-table.ts'
-import { messageColumns } from './current/message-columns.ts'
-import { replayTable } from './current/replay-table.ts'
-import { sagaSchema } from './current/sagas.ts'
-import { streamNoteTable } from './current/stream-note-table.ts'
-import { tenantTable } from './current/tenant-counters.ts'
-import { timerFunctions } from './current/timer-functions.ts'
-import { timerRecords } from './current/timer-tables.ts'
-import { grantFunctionLike, grantLike, grantOverloadsAlike } from './grants.ts'
+import { currentFunctions } from './current/functions.ts'
+import { grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
 import { axisTables, sharedTables } from './released/v1-tables.ts'
@@ -32,6 +20,8 @@ import {
   sharedGroupTables,
   timerTables,
 } from './released/v3-tables.ts'
+import { axisOfVersion4 } from './released/v4-axis.ts'
+import { sharedOfVersion4 } from './released/v4-shared.ts'
 
 /** One step from a version of the schema to the next. Never edited once released. */
 export interface Migration {
@@ -124,29 +114,21 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations:
       'timer_(firing|call)|saga|saga_job|lineage|stream_note|replay|citus_marker|action|history|history_mark|(inbox|outbox)_(failure|tenant)',
-    functions: `inbox_announce_failure|saga_(lock|save|report|unkeyed)|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|${lineFunctions.join('|')})`,
+    functions:
+      'inbox_announce_failure|saga_(lock|save|report|unkeyed)|citus_(mark|prepare)|timer_(await|change|serialize|start)|(inbox|outbox)_(wake_key|keep_failure|lease|fair_front|find_tenants|tenant_front|end_leases|sweep_line|repair)',
     statements: (names) => [
-      ...[names.inbox, names.outbox].flatMap((axis) => [
-        ...lineSchema(axis),
-        messageColumns(axis),
-        ...tenantTable(axis),
-        ...currentFunctions(names, axis),
-        grantOverloadsAlike(appendFunctions.map((name) => axis.fn(name))),
-        grantFunctionLike(
-          `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
-          lineFunctions.map((name) => axis.fn(name)).join(', '),
-        ),
-      ]),
-      `alter table ${names.sleeper} add column statistics json`,
-      ...timerRecords(names),
-      ...historyTables(names),
-      ...timerFunctions(names),
-      ...lineageTable(names),
-      ...jobSchema(names),
-      ...sagaSchema(names),
-      ...streamNoteTable(names),
-      ...replayTable(names),
-      ...citusMarker(names),
+      ...[names.inbox, names.outbox].flatMap((axis) => axisOfVersion4(names, axis)),
+      ...sharedOfVersion4(names),
+    ],
+  },
+  {
+    version: 5,
+    marker: 'outbox_queue.turn_runs',
+    name: 'turns of ordering keys, and a bound on identity locks',
+    isAdditive: true,
+    statements: (names) => [
+      ...[names.inbox, names.outbox].map(({ queue }) => `alter table ${queue} add column turn_runs smallint`),
+      ...currentFunctions(names),
     ],
   },
 ]

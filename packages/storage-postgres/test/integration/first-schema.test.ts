@@ -83,7 +83,7 @@ describe('a database of the first version', () => {
   })
 
   it('keeps every message in its state', async () => {
-    expect(await storage.schema.migrate()).toEqual({ installed: 4, expected: 4 })
+    expect(await storage.schema.migrate()).toEqual({ installed: 5, expected: 5 })
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     const { records } = await storage.inbox.query({})
     expect(Object.fromEntries(records.map(({ message, state }) => [message.contractName, state]))).toEqual({
@@ -105,7 +105,7 @@ describe('a database of the first version', () => {
   it('refuses packages of the first version', async () => {
     // They accept the schema only if its highest version is their own.
     const { rows } = await pool.query(`select max(version)::int as version from "${schema}".migration`)
-    expect(rows).toEqual([{ version: 4 }])
+    expect(rows).toEqual([{ version: 5 }])
   })
 
   it('grants the new objects to the roles that had the old ones', async () => {

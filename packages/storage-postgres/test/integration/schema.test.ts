@@ -73,7 +73,7 @@ describe('the schema manager', () => {
       code: 'STORE_UNAVAILABLE',
       message: expect.stringContaining('migrate first') as unknown,
     })
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 4 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 5 })
   })
 
   it('refuses a newer schema and leaves it alone', async () => {
@@ -99,7 +99,7 @@ describe('the schema manager', () => {
         code: 'STORE_UNAVAILABLE',
         message: expect.stringContaining('encoding UTF8, found LATIN1') as unknown,
       })
-      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 4 })
+      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 5 })
     } finally {
       await storage.close()
       await sql(`drop database ${name}`)

@@ -1,4 +1,3 @@
-import { grantFunctionLike, grantLike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 
 const asOwner = 'language plpgsql volatile security definer set search_path = pg_catalog, pg_temp'
@@ -27,34 +26,16 @@ export function unmarkedTables(names: Names): string {
  * Triggers make that write, so it covers every driver and release. They stay disabled until Citus is found, and
  * enabling them does not change the manifest.
  */
-export function citusMarker(names: Names): readonly string[] {
-  const { citusMarker: marker, inbox, outbox } = names
-  const sharedWrites = {
-    insert: [inbox.message, outbox.message, inbox.done, outbox.done, names.timerCall],
-    update: [names.dedup],
-    'insert or update or delete': [names.timer, names.saga],
-  }
+export function citusFunctions(names: Names): readonly string[] {
   return [
-    `create table ${marker} (id integer primary key)`,
-    grantLike(names.sleeper, marker),
-    `create function ${names.fn('citus_mark')}() returns trigger
+    `create or replace function ${names.fn('citus_mark')}() returns trigger
 ${asOwner}
 as $litebus$
 begin
-  delete from ${marker};
+  delete from ${names.citusMarker};
   return null;
 end $litebus$`,
-    ...Object.entries(sharedWrites).flatMap(([events, tables]) =>
-      tables.flatMap((table) => [
-        `create trigger citus_mark before ${events} on ${table} execute function ${names.fn('citus_mark')}()`,
-        `alter table ${table} disable trigger citus_mark`,
-      ]),
-    ),
     prepareFunction(names),
-    grantFunctionLike(
-      `${inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
-      `${names.fn('citus_mark')}, ${names.fn('citus_prepare')}`,
-    ),
   ]
 }
 
@@ -63,7 +44,7 @@ end $litebus$`,
  * and waits long enough for autovacuum to give way.
  */
 function prepareFunction(names: Names): string {
-  return `create function ${names.fn('citus_prepare')}() returns boolean
+  return `create or replace function ${names.fn('citus_prepare')}() returns boolean
 ${asOwner} set lock_timeout = '2s'
 as $litebus$
 declare

@@ -3,12 +3,17 @@ import { appendFunction, appendNewFunction, appendWaitingFunction } from './appe
 import { appendOneFunctions } from './append-one.ts'
 import { sleepFunction } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
+import { citusFunctions } from './citus-marker.ts'
 import { fairFrontFunction } from './fair-front.ts'
 import { groupLimitFunctions } from './group-limits.ts'
 import { restoreGroupFunction } from './group-parts.ts'
+import { keepFailureFunction } from './history-tables.ts'
+import { announceFailureFunction } from './jobs.ts'
 import { leaseFunction } from './lease.ts'
+import { wakeKeyFunction } from './line.ts'
 import { endLeasesFunction } from './lost-leases.ts'
 import { repairFunction } from './repair.ts'
+import { sagaFunctions } from './sagas.ts'
 import {
   completeFunction,
   releaseFunction,
@@ -18,33 +23,20 @@ import {
 } from './settle.ts'
 import { sweepFunction } from './sweep.ts'
 import { findTenantsFunction, tenantFrontFunction } from './tenant-front.ts'
+import { timerFunctions } from './timer-functions.ts'
 
-/** The functions that version 4 adds for processors. */
-export const lineFunctions: readonly string[] = [
-  'lease',
-  'fair_front',
-  'find_tenants',
-  'tenant_front',
-  'end_leases',
-  'sweep_line',
-  'repair',
-]
+/** Creates or replaces every function that this package uses. A replaced function keeps its privileges and triggers. */
+export function currentFunctions(names: Names): readonly string[] {
+  return [
+    ...[names.inbox, names.outbox].flatMap((axis) => axisFunctions(names, axis)),
+    ...timerFunctions(names),
+    announceFailureFunction(names),
+    ...sagaFunctions(names),
+    ...citusFunctions(names),
+  ]
+}
 
-/** The functions to which version 4 adds an overload. */
-export const appendFunctions: readonly string[] = [
-  'append',
-  'append_waiting',
-  'append_new',
-  'append_one',
-  'append_one_new',
-  'append_one_full',
-]
-
-/**
- * Creates or replaces the functions of one axis. A replaced function keeps its privileges. The leasing and appending
- * functions of version 3 stay installed for released packages.
- */
-export function currentFunctions(names: Names, axis: AxisNames): readonly string[] {
+function axisFunctions(names: Names, axis: AxisNames): readonly string[] {
   return [
     appendFunction(names, axis),
     ...appendOneFunctions(names, axis),
@@ -53,6 +45,8 @@ export function currentFunctions(names: Names, axis: AxisNames): readonly string
     sleepFunction(names, axis),
     checkServerFunction(axis),
     restoreGroupFunction(axis),
+    wakeKeyFunction(axis),
+    keepFailureFunction(axis),
     leaseFunction(names, axis),
     fairFrontFunction(axis),
     findTenantsFunction(axis),

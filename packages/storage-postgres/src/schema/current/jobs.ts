@@ -1,32 +1,17 @@
-import { cancelledByOperator, defaultGroup, failurePrefix } from '@litebus/core/internal'
+import { defaultGroup, failurePrefix } from '@litebus/core/internal'
 import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { groupOf, headersPattern } from './message-columns.ts'
-
-/** Progress and results are columns of the row's state, so whatever ends or deletes the row takes them along. */
-export function jobSchema(names: Names): readonly string[] {
-  const { inbox, outbox } = names
-  return [
-    `alter table ${inbox.queue} add column progress text`,
-    ...[inbox, outbox].map(
-      ({ done }) =>
-        `alter table ${done} add column result text, add column moved_to uuid, add column is_cancelled boolean`,
-    ),
-    announceFailureFunction(names),
-    `create trigger announce_failure after insert on ${inbox.dead} for each row
-  when (new.code <> ${literal(cancelledByOperator.code)}) execute function ${inbox.fn('announce_failure')}()`,
-  ]
-}
 
 /**
  * Appends one message per handler of `failureOf`; while a handler moves, for its newer group. A trigger, so that this
  * commits with the dead letter whoever writes it. It must not fail, so it parses neither body nor metadata. The
  * `append_one` of version 3 takes the group from the metadata.
  */
-function announceFailureFunction({ inbox, subscription, lineage }: Names): string {
+export function announceFailureFunction({ inbox, subscription, lineage }: Names): string {
   const member = (name: string): string =>
     `substring(r.fields from ${literal(String.raw`"${name}":("(?:[^"\\]|\\.)*")`)})`
-  return `create function ${inbox.fn('announce_failure')}() returns trigger
+  return `create or replace function ${inbox.fn('announce_failure')}() returns trigger
 ${leasingSettings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 declare

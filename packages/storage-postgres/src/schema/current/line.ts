@@ -89,22 +89,10 @@ export function tenantLineFrom(names: AxisNames, tenants: string, start: string,
 export const wakeUp =
   'is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end'
 
-/** Adds the line to the queue, without rewriting it. Existing rows are awake, and fall asleep when a lease reaches them. */
-export function lineSchema(names: AxisNames): readonly string[] {
-  const { queue, dead } = names
-  const indexed = (expression: string): string => `(${expression.replaceAll('q.', '')})`
-  const wakeKey = `execute function ${names.fn('wake_key')}()`
-  return [
-    `alter table ${queue} add column queued_at timestamptz, add column behind_seq bigint,
-  add column is_asleep boolean not null default false, add column is_anchor boolean not null default false,
-  add column keeps_turn boolean not null default false, add column line_tenant text collate "C",
-  add column priority smallint not null default 0`,
-    `alter table ${queue} alter column queued_at set default clock_timestamp()`,
-    `create index ${names.index('queue_line')} on ${queue} (group_name, priority, ${indexed(place)}, seq) where not is_asleep`,
-    `create index ${names.index('queue_turns')} on ${queue} ((group_name || ''), priority, ${indexed(tenantOfRow)}, ${indexed(place)}, seq)
-  where not is_asleep and ${indexed(tenantOfRow)} is not null`,
-    // Triggers, so that the rule also holds for the statements of released packages and of operators.
-    `create function ${names.fn('wake_key')}() returns trigger
+/** Wakes a key whose anchor was deleted. A trigger, so that it also covers the statements of released packages and of operators. */
+export function wakeKeyFunction(names: AxisNames): string {
+  const { queue } = names
+  return `create or replace function ${names.fn('wake_key')}() returns trigger
 ${lineSettings}
 as $litebus$
 begin
@@ -112,8 +100,5 @@ begin
   where q.seq = (select q.seq from ${queue} q where ${rowsOfLane('old.lane', '0')} order by q.lane, q.seq limit 1 for update)
     and (q.is_asleep or not q.is_anchor);
   return null;
-end $litebus$`,
-    `create trigger wake_key after delete on ${queue} for each row when (old.is_anchor) ${wakeKey}`,
-    `create trigger wake_key after delete on ${dead} for each row when (old.blocks and old.lane is not null) ${wakeKey}`,
-  ]
+end $litebus$`
 }

@@ -4,7 +4,7 @@
  * header values, and the metadata of a foreign row may be invalid.
  */
 import { isStorableText } from '@litebus/core/adapter'
-import { literal, type AxisNames } from '../names.ts'
+import { literal } from '../names.ts'
 import { indexedId, mentions, type MetadataId } from './search-indexes.ts'
 
 const idColumns: Readonly<Record<MetadataId, string>> = {
@@ -15,12 +15,6 @@ const idColumns: Readonly<Record<MetadataId, string>> = {
 
 /** Matches the headers in the metadata, which can have the name of a field. */
 export const headersPattern: string = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
-
-/** Adds the columns. They have no default, so the table is neither read nor rewritten. */
-export function messageColumns({ message }: AxisNames): string {
-  const columns = ['group_name', ...Object.values(idColumns)]
-  return `alter table ${message} ${columns.map((name) => `add column ${name} text`).join(', ')}, add column priority smallint`
-}
 
 /** The value of an id's column. */
 export function storedId(id: string | undefined): string | null {

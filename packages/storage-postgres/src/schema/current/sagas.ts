@@ -1,7 +1,6 @@
 import { cancelledByOperator, sagaPrefix } from '@litebus/core/internal'
 import { laneIdSql } from '../../database/lane-id.ts'
 import { priorityCodes } from '../../database/priority.ts'
-import { grantFunctionLike, grantLike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { lineOrder, lineSettings } from './line.ts'
@@ -15,51 +14,9 @@ export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
   return `json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress${withBody ? ", encode(s.body, 'base64')" : ''})::text`
 }
 
-/** The instances of sagas, and the jobs that will report to them. */
-export function sagaSchema(names: Names): readonly string[] {
-  const { saga, sagaJob, inbox } = names
-  const report = `execute function ${names.fn('saga_report')}()`
-  return [
-    // A step changes no indexed column, and the free space lets it update its row in place.
-    `create table ${saga} (
-  id uuid not null,
-  ended_at timestamptz,
-  version integer not null,
-  key text not null,
-  saga text not null,
-  tenant text not null,
-  status text not null,
-  correlation_id text not null,
-  progress json not null,
-  body bytea,
-  primary key (key, saga, tenant)
-) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02)`,
-    `create index ${names.index('saga_status')} on ${saga} (status, id)`,
-    `create index ${names.index('saga_ended')} on ${saga} (saga, ended_at) where ended_at is not null`,
-    `create table ${sagaJob} (
-  id uuid primary key,
-  sent_id uuid not null,
-  instance_id uuid not null,
-  ordering_key text not null,
-  saga text not null,
-  tenant text not null
-) with (autovacuum_vacuum_scale_factor = 0.02)`,
-    `create index ${names.index('saga_job_instance')} on ${sagaJob} (instance_id)`,
-    ...[saga, sagaJob].map((table) => grantLike(names.timer, table)),
-    // Tells a postponed row, which has used no attempt, from a delayed one.
-    ...[inbox, names.outbox].map(({ queue }) => `alter table ${queue} add column was_released boolean`),
-    unkeyedFunction(names),
-    lockFunction(names),
-    saveFunction(names),
-    reportFunction(names),
-    grantFunctionLike(
-      `${inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
-      `${names.fn('saga_lock')}, ${names.fn('saga_save')}, ${names.fn('saga_unkeyed')}`,
-    ),
-    `create trigger saga_report after insert or update of moved_to on ${inbox.done} for each row
-  when (new.result is not null or new.moved_to is not null or new.is_cancelled) ${report}`,
-    `create trigger saga_report after insert on ${inbox.dead} for each row ${report}`,
-  ]
+/** The functions of sagas. */
+export function sagaFunctions(names: Names): readonly string[] {
+  return [unkeyedFunction(names), lockFunction(names), saveFunction(names), reportFunction(names)]
 }
 
 /**
@@ -76,7 +33,7 @@ function unkeyedFunction(names: Names): string {
       (priority) => `q.priority = ${String(priority)} and not q.is_asleep order by ${lineOrder}`,
     ),
   ].map((part) => `(select q.* from ${queue} q where q.group_name = t.group_name and ${part} limit 1000)`)
-  return `create function ${names.fn('saga_unkeyed')}(p_id uuid) returns text
+  return `create or replace function ${names.fn('saga_unkeyed')}(p_id uuid) returns text
 ${lineSettings}
 as $litebus$
 declare
@@ -96,7 +53,7 @@ end $litebus$`
 function lockFunction(names: Names): string {
   const read = `select ${sagaJson({ withBody: true })} into v_found from ${names.saga} s
   where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;`
-  return `create function ${names.fn('saga_lock')}(p_key text, p_saga text, p_tenant text) returns text
+  return `create or replace function ${names.fn('saga_lock')}(p_key text, p_saga text, p_tenant text) returns text
 ${settings}
 as $litebus$
 declare
@@ -112,7 +69,7 @@ end $litebus$`
 
 /** Without an id, it deletes the instance. */
 function saveFunction(names: Names): string {
-  return `create function ${names.fn('saga_save')}(
+  return `create or replace function ${names.fn('saga_save')}(
   p_key text, p_saga text, p_tenant text, p_id uuid default null, p_status text default null, p_correlation_id text default null,
   p_version integer default null, p_progress json default null, p_body bytea default null, p_jobs uuid[] default null
 ) returns text
@@ -147,7 +104,7 @@ end $litebus$`
 /** A trigger, so that the report commits with the end of the job, whoever ends it. It must not fail, so it parses nothing. */
 function reportFunction(names: Names): string {
   const { sagaJob, inbox } = names
-  return `create function ${names.fn('saga_report')}() returns trigger
+  return `create or replace function ${names.fn('saga_report')}() returns trigger
 ${leasingSettings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 declare

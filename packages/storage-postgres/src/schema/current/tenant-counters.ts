@@ -1,24 +1,7 @@
-import { grantLike } from '../grants.ts'
 import { literal, type AxisNames } from '../names.ts'
 import { laneLockSlots } from './examine-key.ts'
 import { tokens } from './group-limits.ts'
 import { isOver } from './line.ts'
-
-/** The slots and tokens of tenants, counted like those of groups. A tenant without a row has all of them. */
-export function tenantTable({ tenant, lane }: AxisNames): readonly string[] {
-  return [
-    `create table ${tenant} (
-  counted_at timestamptz not null,
-  tokens double precision,
-  refill_seconds double precision not null,
-  group_name text collate "C",
-  tenant text collate "C",
-  leased bigint[] not null,
-  primary key (group_name, tenant)
-) with (fillfactor = 50)`,
-    grantLike(lane, tenant),
-  ]
-}
 
 /** Takes the mutex of a tenant `u.tenant` without waiting. Its counter must be read by a later statement. */
 export function tenantMutex({ lockSeed }: AxisNames): string {

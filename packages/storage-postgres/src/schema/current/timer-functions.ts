@@ -1,4 +1,3 @@
-import { grantFunctionLike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 import { isolationGuard } from './function-parts.ts'
 import { ownerOf, recurring } from './timer-tables.ts'
@@ -6,20 +5,9 @@ import { ownerOf, recurring } from './timer-tables.ts'
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off set jit = off'
 
-/** Creates the functions of timers, for the roles that may renew leases. */
+/** The functions of timers. */
 export function timerFunctions(names: Names): readonly string[] {
-  return [
-    serializeFunction(names),
-    changeFunction(names),
-    startFunction(names),
-    awaitFunction(names),
-    grantFunctionLike(
-      `${names.inbox.fn('renew')}(bigint[], bigint[], text, double precision)`,
-      ['timer_serialize', 'timer_change', 'timer_start', 'timer_await']
-        .map((name) => names.fn(name))
-        .join(', '),
-    ),
-  ]
+  return [serializeFunction(names), changeFunction(names), startFunction(names), awaitFunction(names)]
 }
 
 /** True unless a running instance would handle the message of a timer without calling `timer_start`. */
